@@ -1,7 +1,6 @@
 package workspace
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,22 +20,22 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
 
-// Revision holds the files of a Git commit. Close reports whether any could not be read.
+// Revision gives access to the files of a Git commit. Close returns an error if any file could not be read.
 type Revision interface {
 	fs.FS
 	io.Closer
-	// ID is the full name of the commit.
+	// ID returns the full hash of the commit.
 	ID() string
-	// Branch is the one that it was named by, empty for a tag or a commit.
+	// Branch returns the branch by which the user named the commit. It is empty for a tag or a hash.
 	Branch() string
-	// Gaps returns what cannot be compared with the work tree, as far as it was read.
+	// Gaps returns the paths that cannot be compared with the work tree, among the paths read so far.
 	Gaps() []uncloned.Gap
-	// BeforeEdits yields the commit before each edit of a folder, the newest first, with its text
-	// of a file in that folder.
+	// BeforeEdits yields the commit before each edit of a folder, newest first, with one file of that folder as the
+	// commit has it.
 	BeforeEdits(ctx context.Context, folder, file string) iter.Seq2[string, []byte]
 }
 
-// assembler gives a comparison the functions of package fleet.
+// assembler passes the functions of package fleet to package compare, which must not import it.
 type assembler struct{}
 
 func (assembler) FollowRendered(
@@ -51,8 +50,8 @@ func (assembler) Open(snapshot *repo.Snapshot, options lint.Options) compare.Fle
 	return fleet.New(snapshot, options)
 }
 
-// lintChange returns the findings that are new since --base.
-func (w *Workspace) lintChange(ctx context.Context, paths []string) (result *lint.Result, err error) {
+// validateChange returns the findings that are new since --base.
+func (w *Workspace) validateChange(ctx context.Context, paths []string) (result *lint.Result, err error) {
 	err = w.withComparison(ctx, paths, func(comparison *compare.Comparison) error {
 		result = comparison.Result
 		return nil
@@ -60,26 +59,27 @@ func (w *Workspace) lintChange(ctx context.Context, paths []string) (result *lin
 	return result, err
 }
 
-// Review returns the new findings and what has changed in the rendered objects since the Base, from one comparison.
-func (w *Workspace) Review(ctx context.Context, paths []string) (result *lint.Result, found *compare.Diff, err error) {
+// Review compares the paths with --base. It returns the new findings, and the differences in the rendered objects.
+func (w *Workspace) Review(ctx context.Context, paths []string) (result *lint.Result, diff *compare.Diff, err error) {
 	err = w.withComparison(ctx, paths, func(comparison *compare.Comparison) error {
 		result = comparison.Result
-		found, err = comparison.Diff(ctx)
+		diff, err = comparison.Diff(ctx)
 		return err
 	})
-	return result, found, err
+	return result, diff, err
 }
 
-// WithoutBase returns the findings of the paths, old and new. Nothing is logged, since the comparison did that.
+// WithoutBase returns all findings of the paths, old and new. It follows a comparison, so it repeats no log line.
 func (w *Workspace) WithoutBase(ctx context.Context, paths []string) (*lint.Result, error) {
-	whole := *w
-	whole.Base = ""
-	whole.Logf = func(string, ...any) {}
-	whole.change = nil
-	return whole.Validate(ctx, paths)
+	standalone := *w
+	standalone.Base = ""
+	standalone.Logf = discardLog
+	standalone.change = nil
+	return standalone.Validate(ctx, paths)
 }
 
-// withComparison compares the paths with --base. The base can be read until the function returns.
+// withComparison compares the work tree (the head) with --base, and passes the comparison to use.
+// The base's files are read on demand, so they stay open until use returns.
 func (w *Workspace) withComparison(
 	ctx context.Context,
 	paths []string,
@@ -88,115 +88,146 @@ func (w *Workspace) withComparison(
 	if w.NoRender || slices.Contains(paths, "-") {
 		return errors.New("--base cannot be combined with --no-render or standard input")
 	}
-
 	defer w.cache.Save()
 	w.shareRoots()
-	files, err := w.openBase(ctx, paths)
+
+	baseFiles, err := w.openBase(ctx, paths)
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
 	}
-
-	revision, inGit := files.(Revision)
-	if inGit {
-		w.baseBranch = revision.Branch()
-		defer func() { err = errors.Join(err, revision.Close()) }()
+	baseCommit, isCommit := baseFiles.(Revision)
+	if isCommit {
+		w.baseBranch = baseCommit.Branch()
+		defer func() { err = errors.Join(err, baseCommit.Close()) }()
 	}
 
-	w.change = &remote.Change{Base: files, Head: w.openRoot(w.locate(paths).Root)}
-	defer func() { w.change = nil }()
-	if paths, err = w.withUsers(ctx, paths); err != nil { // Only what changed is checked, so no focus is needed.
-		return err
-	}
+	w.change = &remote.Change{Base: baseFiles, Head: w.openRoot(w.locate(paths).Root)}
+	defer func() {
+		w.change = nil
+		w.copiedRoots = nil
+	}()
 
-	base, head, err := w.loadRevisions(ctx, files, paths)
+	// A comparison checks only the changes, so the wider paths need no fleet.Focus to narrow them again.
+	paths, err = w.widenToUsers(ctx, paths)
 	if err != nil {
 		return err
 	}
-
-	w.copiedRoots = slices.Concat(head.Snapshot.CopiedRoots(base.Snapshot), base.Snapshot.CopiedRoots(head.Snapshot))
-	if len(w.copiedRoots) > 0 {
-		defer func() { w.copiedRoots = nil }()
-		w.Logf(
-			"skipped %q: it is a copy of a root that both revisions have (%d in all)",
-			head.Snapshot.DisplayPath(w.copiedRoots[0]),
-			len(w.copiedRoots),
-		)
-		if base, head, err = w.loadRevisions(ctx, files, paths); err != nil {
-			return err
-		}
+	base, head, err := w.loadRevisionsWithoutCopies(ctx, baseFiles, paths)
+	if err != nil {
+		return err
 	}
 	if err := w.keepFormerRoots(ctx, &head, base); err != nil {
 		return err
 	}
 
-	earlier := history{w: w, base: revision, location: head.Snapshot.Location, paths: paths}
+	earlier := history{workspace: w, base: baseCommit, location: head.Snapshot.Location, paths: paths}
 	defer func() { err = errors.Join(err, earlier.close()) }()
+
 	comparison, err := compareWithEitherKustomize(ctx, base, head, &earlier)
 	if err != nil {
 		return err
 	}
+	w.finishComparison(comparison, head.Snapshot, baseCommit)
+	return use(comparison)
+}
 
+// finishComparison prepares the findings for the output. baseCommit is nil if the base is a directory.
+func (w *Workspace) finishComparison(comparison *compare.Comparison, head *repo.Snapshot, baseCommit Revision) {
 	var gaps []uncloned.Gap
-	if inGit {
-		gaps = slices.DeleteFunc(slices.Clone(revision.Gaps()), func(gap uncloned.Gap) bool {
-			return comparison.Excludes(gap.Path)
-		})
+	if baseCommit != nil {
+		isExcluded := func(gap uncloned.Gap) bool { return comparison.Excludes(gap.Path) }
+		gaps = slices.DeleteFunc(slices.Clone(baseCommit.Gaps()), isExcluded)
+	}
+	reportGaps(comparison.Result, head, gaps)
+
+	const requested = true // The user asks about every file that the change edits.
+	lowerInferredErrors(comparison.Result, requested)
+
+	w.applyConfig(comparison.Result, head)
+	comparison.ClassifyChangedPaths(w.pathScope(head, baseCommit, gaps))
+	comparison.MaskResult()
+}
+
+// loadRevisionsWithoutCopies loads both revisions. If the change adds or removes a mere copy of a root Application,
+// it loads them again without that copy, so that both revisions have the same clusters.
+func (w *Workspace) loadRevisionsWithoutCopies(
+	ctx context.Context,
+	baseFiles fs.FS,
+	paths []string,
+) (base, head compare.Revision, err error) {
+	base, head, err = w.loadRevisions(ctx, baseFiles, paths)
+	if err != nil {
+		return base, head, err
 	}
 
-	reportGaps(comparison.Result, head.Snapshot, gaps)
-	doubtInferred(comparison.Result, true)
-	w.applyConfig(comparison.Result, head.Snapshot, false)
-	comparison.ClassifyChangedPaths(w.pathScope(head.Snapshot, revision, gaps))
-	comparison.MaskResult()
-	return use(comparison)
+	w.copiedRoots = slices.Concat(head.Snapshot.CopiedRoots(base.Snapshot), base.Snapshot.CopiedRoots(head.Snapshot))
+	if len(w.copiedRoots) == 0 {
+		return base, head, nil
+	}
+
+	firstCopy := head.Snapshot.DisplayPath(w.copiedRoots[0])
+	w.Logf("skipped %q: it is a copy of a root that both revisions have (%d in all)", firstCopy, len(w.copiedRoots))
+	return w.loadRevisions(ctx, baseFiles, paths)
 }
 
 func (w *Workspace) loadRevisions(
 	ctx context.Context,
-	files fs.FS,
+	baseFiles fs.FS,
 	paths []string,
 ) (base, head compare.Revision, err error) {
-	if head.Snapshot, err = w.load(ctx, paths); err != nil {
+	head.Snapshot, err = w.load(ctx, paths)
+	if err != nil {
 		return base, head, err
 	}
-	if head.Options, err = w.lintOptions(ctx, head.Snapshot); err != nil {
+	head.Options, err = w.lintOptions(ctx, head.Snapshot)
+	if err != nil {
 		return base, head, err
 	}
 
+	location := head.Snapshot.Location
 	head.CRDs = w.crds
 	head.Assembler = assembler{}
-	location := head.Snapshot.Location
-	head.Checkout = sync.OnceValue(func() remote.Checkout { return w.repositories(location).Own })
-	if base, err = w.loadBase(ctx, files, head.Snapshot.Location, paths); err != nil {
+	head.Checkout = sync.OnceValue(func() remote.Checkout { return w.newRepositoryResolver(location).Own })
+
+	base, err = w.loadBase(ctx, baseFiles, location, paths)
+	if err != nil {
 		return base, head, fmt.Errorf("--base: %w", err)
 	}
-
 	return base, head, nil
 }
 
-// openBase prefers a revision to a folder of the repository with the same name, such as "production".
+// openBase opens --base as a Git revision or as a directory. If "production" is both a branch and a folder of the
+// repository, the branch wins.
 func (w *Workspace) openBase(ctx context.Context, paths []string) (fs.FS, error) {
 	location := repo.Find(paths, w.WorkingDir, w.DirFS)
-	_, inside := location.Inside(w.Base)
-	err := fmt.Errorf("%q is not a directory, and %q is not in a Git repository", w.Base, paths[0])
-	_, noGit := fs.Stat(w.DirFS(location.Root), ".git")
-	mayBeRevision := inside || !w.isDir(w.Base)
-	if noGit == nil && w.MergeBase != nil && mayBeRevision {
-		var revision Revision
-		if revision, err = w.MergeBase(ctx, location.Root, w.Base, w.openRoot(location.Root)); err == nil {
+	_, inRepository := location.Inside(w.Base)
+	isDirectory := w.isDir(w.Base)
+
+	mayBeRevision := inRepository || !isDirectory
+	if mayBeRevision && w.MergeBase != nil && w.isGitCheckout(location.Root) {
+		revision, err := w.MergeBase(ctx, location.Root, w.Base, w.openRoot(location.Root))
+		if err == nil {
 			return revision, nil
 		}
-	}
-	if !w.isDir(w.Base) {
-		return nil, err
-	}
-	if len(paths) != 1 || !w.isDir(paths[0]) {
-		return nil, fmt.Errorf(
-			"%q is a directory, so name exactly one other: the root of the changed repository",
-			w.Base,
-		)
+		if !isDirectory {
+			return nil, err
+		}
 	}
 
+	if !isDirectory {
+		return nil, fmt.Errorf("%q is not a directory, and %q is not in a Git repository", w.Base, paths[0])
+	}
+	return w.openBaseDirectory(location, paths)
+}
+
+// openBaseDirectory handles "--base old new", in which each directory is the root of a repository.
+func (w *Workspace) openBaseDirectory(location repo.Location, paths []string) (fs.FS, error) {
+	if len(paths) != 1 || !w.isDir(paths[0]) {
+		return nil, fmt.Errorf("%q is a directory, so name exactly one other: "+
+			"the root of the changed repository", w.Base)
+	}
+
+	// Hidden folders are not checked, so the base may be one of them.
 	location.Root = w.absolute(paths[0])
 	if name, inside := location.Inside(w.Base); inside && !strings.HasPrefix(name, ".") {
 		return nil, fmt.Errorf("the directory %q would be checked as part of %q; move it out", w.Base, paths[0])
@@ -218,49 +249,73 @@ func (w *Workspace) isDir(name string) bool {
 	return err == nil && info.IsDir()
 }
 
-// loadBase reads those of the paths that the base has, with its own directory of charts if it has one.
+func (w *Workspace) isGitCheckout(dir string) bool {
+	_, err := fs.Stat(w.DirFS(dir), ".git")
+	return err == nil
+}
+
+// loadBase loads the paths from an earlier revision. A path that this revision does not have is left out.
 func (w *Workspace) loadBase(
 	ctx context.Context,
 	files fs.FS,
 	location repo.Location,
 	paths []string,
-) (out compare.Revision, err error) {
-	inBase := func(p string) (string, bool) {
-		name, inside := location.Inside(p)
-		_, err := fs.Stat(files, name)
-		return name, inside && err == nil
-	}
-	out.Assembler = assembler{}
-	if commit, ok := files.(interface{ Unchanged(name string) bool }); ok {
-		out.Unchanged = commit.Unchanged
-	}
-
-	base := *w
-	base.Logf = func(string, ...any) {}
-	if name, ok := inBase(cmp.Or(w.Charts, w.Variable(envCharts, defaultCharts))); ok {
-		charts, _ := fs.Sub(files, name) // The name is valid, since it exists.
-		reader := base
-		reader.DirFS = func(string) fs.FS { return charts }
-		reader.Root = nil
-		base.Catalogue = sync.OnceValues(reader.openCharts)
-		base.wired = nil
-	}
-
-	base.rootDir, base.config = location.Root, w.config.At(files, location)
-	paths = slices.DeleteFunc(slices.Clone(paths), func(p string) bool {
-		_, ok := inBase(p)
-		return !ok
+) (compare.Revision, error) {
+	base := w.forBase(files, location)
+	paths = slices.DeleteFunc(slices.Clone(paths), func(path string) bool {
+		_, exists := findInRevision(files, location, path)
+		return !exists
 	})
-	options := base.repoOptions(ctx, paths)
-	if _, inGit := files.(Revision); !inGit {
-		options.Ignored = w.ignoredByGit(repo.Location{Root: w.absolute(w.Base)})
-	}
-	if out.Snapshot, err = repo.Load(ctx, files, paths, options); err == nil {
-		out.Snapshot, err = base.followRendered(ctx, out.Snapshot)
-	}
-	if err == nil {
-		out.Options, err = base.lintOptions(ctx, out.Snapshot)
+
+	repoOptions := base.repoOptions(ctx, paths)
+	if _, isCommit := files.(Revision); !isCommit {
+		repoOptions.Ignored = w.ignoredByGit(repo.Location{Root: w.absolute(w.Base)})
 	}
 
-	return out, err
+	snapshot, err := repo.Load(ctx, files, paths, repoOptions)
+	if err != nil {
+		return compare.Revision{}, err
+	}
+	snapshot, err = base.followRendered(ctx, snapshot)
+	if err != nil {
+		return compare.Revision{}, err
+	}
+	options, err := base.lintOptions(ctx, snapshot)
+	if err != nil {
+		return compare.Revision{}, err
+	}
+
+	revision := compare.Revision{Snapshot: snapshot, Options: options, Assembler: assembler{}}
+	if commit, tracksChanges := files.(interface{ Unchanged(name string) bool }); tracksChanges {
+		revision.Unchanged = commit.Unchanged
+	}
+	return revision, nil
+}
+
+// forBase returns a silent copy of the workspace for an earlier revision. If the directory of charts is part of that
+// revision, the copy uses the charts as they were then.
+func (w *Workspace) forBase(files fs.FS, location repo.Location) *Workspace {
+	base := *w
+	base.Logf = discardLog
+	base.rootDir = location.Root
+	base.config = w.config.At(files, location)
+
+	if name, exists := findInRevision(files, location, w.chartsDir()); exists {
+		charts, _ := fs.Sub(files, name) // The name is valid, since it exists.
+
+		chartReader := base
+		chartReader.DirFS = func(string) fs.FS { return charts }
+		chartReader.Root = nil
+
+		base.Catalogue = sync.OnceValues(chartReader.openCharts)
+		base.checkers = nil // The existing checkers use the charts of the work tree.
+	}
+	return &base
+}
+
+// findInRevision converts a path of the command line into a name in the repository, and looks for it in a revision.
+func findInRevision(files fs.FS, location repo.Location, path string) (name string, exists bool) {
+	name, inside := location.Inside(path)
+	_, err := fs.Stat(files, name)
+	return name, inside && err == nil
 }

@@ -8,43 +8,50 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Build returns everything that the named clusters get from the paths, or that all of them get if none is named.
+// Build returns every object that the paths deploy to the named clusters. Without names, it covers all clusters.
 func (w *Workspace) Build(ctx context.Context, paths, clusters []string) (*lint.Built, error) {
 	defer w.cache.Save()
+
 	snapshot, err := w.load(ctx, paths, clusters...)
 	if err != nil {
 		return nil, err
 	}
-
 	options, err := w.lintOptions(ctx, snapshot)
 	if err != nil {
 		return nil, err
 	}
 
+	// The build may be repeated with an older Kustomize. The last result counts.
 	var built *lint.Built
-	_, err = withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
+	buildSnapshot := func(snapshot *repo.Snapshot) (*lint.Result, error) {
 		built, err = fleet.Build(ctx, snapshot, options, clusters)
 		if err != nil {
 			return nil, err
 		}
 		return built.Result, nil
-	})
-	if err != nil {
+	}
+	if _, err := withEitherKustomize(ctx, snapshot, options, buildSnapshot); err != nil {
 		return nil, err
 	}
 
-	// An ignore accepts a finding. It must not hide that objects are missing from the output.
-	absent := map[*lint.Entry][]lint.Finding{}
-	for _, e := range built.Result.Entries {
-		if e.HasUnknownObjects() {
-			absent[e], e.Findings = e.Findings, nil
+	w.applyConfigToBuild(built.Result, snapshot)
+	return built, nil
+}
+
+// applyConfigToBuild applies the user's ignores, except to the resources whose objects are missing from the build.
+// An ignore must not make an incomplete output look complete.
+func (w *Workspace) applyConfigToBuild(result *lint.Result, snapshot *repo.Snapshot) {
+	setAside := map[*lint.Entry][]lint.Finding{}
+	for _, entry := range result.Entries {
+		if entry.HasUnknownObjects() {
+			setAside[entry] = entry.Findings
+			entry.Findings = nil
 		}
 	}
 
-	w.applyConfig(built.Result, snapshot, false)
-	for e, findings := range absent {
-		e.Findings = findings
-	}
+	w.applyConfig(result, snapshot)
 
-	return built, nil
+	for entry, findings := range setAside {
+		entry.Findings = findings
+	}
 }

@@ -18,95 +18,111 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// envCharts is the environment variable that names the charts. The manager reads it as well.
+// envCharts is the environment variable that names the directory of charts. The manager reads it too.
 const envCharts = "HELM_CHARTS"
 
+// defaultCharts is the directory of charts if neither the flag nor the variable is set.
 const defaultCharts = "charts"
 
-// choosesCharts reports whether a person said where charts are.
-func (w *Workspace) choosesCharts() bool { return w.Charts != "" || w.Variable(envCharts, "") != "" }
+func (w *Workspace) chartsDir() string {
+	if w.Charts != "" {
+		return w.Charts
+	}
+	return w.Variable(envCharts, defaultCharts)
+}
 
-// openCharts opens the charts and logs which of them cannot be used. Without any directory there are none.
+// hasChartsSetting reports whether the user has named a directory of charts.
+func (w *Workspace) hasChartsSetting() bool { return w.Charts != "" || w.Variable(envCharts, "") != "" }
+
+// openCharts opens the directory of charts, and logs the charts in it that cannot be used.
+// A directory that the user has named must exist. The default directory is optional.
 func (w *Workspace) openCharts() (*chart.Catalogue, error) {
-	dir := w.Charts
-	setBy := "--charts"
-	if dir == "" {
-		dir = w.Variable(envCharts, "")
-		setBy = envCharts
-	}
-	if dir == "" {
-		dir = defaultCharts
-		setBy = ""
-	}
+	dir := w.chartsDir()
 
-	tree := w.DirFS(dir)
-	if info, err := fs.Stat(tree, "."); err != nil || !info.IsDir() {
-		if setBy != "" {
-			return nil, &lint.FatalError{Err: fmt.Errorf("%s: %q is not a directory", setBy, dir)}
-		}
-		if err == nil || errors.Is(err, fs.ErrNotExist) {
+	info, err := fs.Stat(w.DirFS(dir), ".")
+	if err != nil || !info.IsDir() {
+		switch {
+		case w.Charts != "":
+			return nil, newNotADirectoryError("--charts", dir)
+		case w.hasChartsSetting():
+			return nil, newNotADirectoryError(envCharts, dir)
+		case err == nil || errors.Is(err, fs.ErrNotExist):
 			return &chart.Catalogue{}, nil
 		}
+		// Any other error, such as a missing permission, is logged below.
 	}
 
 	catalogue, problems := w.readCatalogue(dir)
-	for _, p := range problems {
-		w.Logf("warning: skipped chart %q: %s", p.Entry, p.Sentence)
+	for _, problem := range problems {
+		w.Logf("warning: skipped chart %q: %s", problem.Entry, problem.Sentence)
 	}
-
 	return catalogue, nil
 }
 
-// readCatalogue follows the links inside charts only where they can lead neither out of the
-// directory nor to Git's credentials.
+func newNotADirectoryError(setting, dir string) error {
+	return &lint.FatalError{Err: fmt.Errorf("%s: %q is not a directory", setting, dir)}
+}
+
+// readCatalogue reads the charts in a directory. If some fail because they contain symbolic links, it tries again and
+// follows the links, provided that they can reach neither the outside of the directory nor Git's credentials.
 func (w *Workspace) readCatalogue(dir string) (*chart.Catalogue, []chart.Problem) {
 	limits := chart.DefaultLimits()
 	catalogue, problems := chart.OpenCatalogue(w.DirFS(dir), limits)
-	hasLinks := slices.ContainsFunc(problems, func(p chart.Problem) bool { return errors.Is(&p, chart.ErrNoFile) })
-	if _, err := fs.Stat(w.DirFS(dir), ".git"); !hasLinks || err == nil || w.Root == nil {
+
+	isLink := func(problem chart.Problem) bool { return errors.Is(&problem, chart.ErrNoFile) }
+	canConfineLinks := !w.isGitCheckout(dir) && w.Root != nil
+	if !canConfineLinks || !slices.ContainsFunc(problems, isLink) {
 		return catalogue, problems
 	}
-	if confined, err := w.Root(dir); err == nil {
-		limits.FollowLinks = true
-		if linked, fewer := chart.OpenCatalogue(confined, limits); len(fewer) < len(problems) {
-			return linked, fewer
-		}
+
+	confined, err := w.Root(dir)
+	if err != nil {
+		return catalogue, problems
+	}
+
+	limits.FollowLinks = true
+	withLinks, remainingProblems := chart.OpenCatalogue(confined, limits)
+	if len(remainingProblems) < len(problems) {
+		return withLinks, remainingProblems
 	}
 	return catalogue, problems
 }
 
 // gitopsChecker returns the checker of Flux, Argo CD and Kustomize releases.
 func (w *Workspace) gitopsChecker(ctx context.Context) fleet.GitOps {
-	checker := schemas.NewChecker()
-	from := gitops.Charts{Limits: chart.DefaultLimits(), Folders: &gitops.Folders{}}
-	checker.Helm4 = true
-	if w.Puller != nil {
-		from.Pull = w.Puller.Find
-		checker.Fetch = func(address string) ([]byte, error) { return w.Puller.File(ctx, address, true) }
-	}
+	schemaChecker := schemas.NewChecker()
+	schemaChecker.Helm4 = true
 	if !w.Pull {
-		checker.FetchAdvice = "use --pull"
+		schemaChecker.FetchAdvice = "use --pull"
 	}
-	if !w.Pull &&
-		!w.choosesCharts() { // A folder named charts may hold others than those of chart repositories, so it comes last.
-		from.Nearby = func() *chart.Catalogue {
-			nearby, _ := w.Catalogue() // It fails only for a folder that the user named.
+
+	sources := gitops.Charts{Limits: chart.DefaultLimits(), Folders: &gitops.Folders{}}
+	if w.Puller != nil {
+		sources.Pull = w.Puller.Find
+		schemaChecker.Fetch = func(address string) ([]byte, error) { return w.Puller.File(ctx, address, true) }
+	}
+
+	// The default directory may hold the repository's own charts, whose names can collide with published charts.
+	// So it is only the last resort.
+	if !w.Pull && !w.hasChartsSetting() {
+		sources.Nearby = func() *chart.Catalogue {
+			nearby, _ := w.Catalogue() // It fails only for a directory that the user has named.
 			return nearby
 		}
 	}
 
-	return fleet.GitOps{
-		Tools: chartcheck.Tools{Schemas: checker, Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
-		Charts: sync.OnceValues(func() (_ gitops.Charts, err error) {
-			if w.choosesCharts() {
-				from.Catalogue, err = w.Catalogue()
-			}
-			return from, err
-		}),
+	openSources := func() (gitops.Charts, error) {
+		var err error
+		if w.hasChartsSetting() {
+			sources.Catalogue, err = w.Catalogue()
+		}
+		return sources, err
 	}
+	tools := chartcheck.Tools{Schemas: schemaChecker, Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()}
+	return fleet.GitOps{Tools: tools, Charts: sync.OnceValues(openSources)}
 }
 
-// fetcher returns what downloads the remote resources of kustomizations; nil without --pull.
+// fetcher returns the function that downloads the remote resources of a kustomization file, or nil without --pull.
 func (w *Workspace) fetcher(ctx context.Context) func(url string) ([]byte, error) {
 	if w.Puller == nil || !w.Pull {
 		return nil

@@ -19,97 +19,120 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// configure reads the configuration of the repository that the paths lie in, once.
-func (w *Workspace) configure(paths []string) (err error) {
+// configure reads the .portcullis.yaml for the paths, and finds the checkouts of other repositories that it lists.
+// Only the first call does anything.
+func (w *Workspace) configure(paths []string) error {
 	if w.config != nil {
 		return nil
 	}
 
-	at := w.locate(paths)
-	files := w.openRoot(at.Root)
-	if w.ConfigFile == "" {
-		w.config, err = config.Find(files, at, cmp.Or(paths...))
-	} else {
-		dir, inside := at.Inside(filepath.Dir(w.ConfigFile))
-		if !inside || filepath.Base(w.ConfigFile) != config.FileName {
-			dir = "."
-		}
-		w.config, err = config.Read(
-			w.DirFS(filepath.Dir(w.ConfigFile)),
-			filepath.Base(w.ConfigFile),
-			w.ConfigFile,
-			files,
-			dir,
-		)
-	}
+	location := w.locate(paths)
+	files := w.openRoot(location.Root)
+
+	var err error
+	w.config, err = w.readConfig(files, location, paths)
 	if err != nil {
 		return err
 	}
 
 	w.checkouts = w.config.Checkouts()
 	for _, url := range slices.Sorted(maps.Keys(w.checkouts)) {
-		if w.checkouts[url], err = w.checkout(files, at, w.checkouts[url]); err != nil {
+		w.checkouts[url], err = w.resolveCheckout(files, location, w.checkouts[url])
+		if err != nil {
 			return fmt.Errorf("the configured checkout of %s: %w", url, err)
 		}
 	}
-
 	return nil
 }
 
-// checkout returns the directory of a mapped repository. The checked repository must not open just
-// any folder of the machine.
-func (w *Workspace) checkout(files fs.FS, at repo.Location, name string) (string, error) {
+// readConfig reads the file of --config, or else the configuration that is nearest to the first path.
+func (w *Workspace) readConfig(files fs.FS, location repo.Location, paths []string) (*config.Config, error) {
+	if w.ConfigFile == "" {
+		return config.Find(files, location, cmp.Or(paths...))
+	}
+
+	dir := filepath.Dir(w.ConfigFile)
+	name := filepath.Base(w.ConfigFile)
+
+	// The paths in a .portcullis.yaml of the repository start at its folder. In any other file, they start at the root.
+	baseDir, inRepository := location.Inside(dir)
+	if !inRepository || name != config.FileName {
+		baseDir = "."
+	}
+	return config.Read(w.DirFS(dir), name, w.ConfigFile, files, baseDir)
+}
+
+// resolveCheckout returns the directory that the configuration names as the checkout of another repository.
+//
+// A merge request can edit the repository's configuration, so that must not open any folder of the machine. It may
+// name only a folder of the repository, or a Git checkout.
+func (w *Workspace) resolveCheckout(files fs.FS, location repo.Location, name string) (string, error) {
 	dir := name
 	if !filepath.IsAbs(dir) {
-		dir = filepath.Join(at.Root, dir)
+		dir = filepath.Join(location.Root, dir)
 	}
 	if _, err := fs.Stat(w.DirFS(dir), "."); err != nil {
 		return "", fmt.Errorf("%q is not a directory; clone the repository there", name)
 	}
-	if w.ConfigFile == "" && !isPlainFolder(files, name) && remote.Describe(dir, nil, w.DirFS).Dir == "" {
-		return "", fmt.Errorf(
-			"%q is not a Git checkout; to read another folder outside the repository, name the configuration with --config",
-			name,
-		)
+
+	isTrustedConfig := w.ConfigFile != ""
+	if isTrustedConfig || isPlainFolder(files, name) {
+		return dir, nil
+	}
+	if remote.Describe(dir, nil, w.DirFS).Dir == "" {
+		return "", fmt.Errorf("%q is not a Git checkout; "+
+			"to read another folder outside the repository, name the configuration with --config", name)
 	}
 	return dir, nil
 }
 
-// isPlainFolder reports whether a name leads to a folder through no link and not through .git.
+// isPlainFolder reports whether a name is a folder whose path contains neither a symbolic link nor .git.
 func isPlainFolder(files fs.FS, name string) bool {
 	info, err := fs.Lstat(files, name)
-	return err == nil && info.IsDir() && !strings.EqualFold(path.Base(name), ".git") &&
-		(name == "." || isPlainFolder(files, path.Dir(name)))
+	if err != nil || !info.IsDir() || strings.EqualFold(path.Base(name), ".git") {
+		return false
+	}
+	return name == "." || isPlainFolder(files, path.Dir(name))
 }
 
-// withUsers returns the paths to load so that named files are checked through what uses them.
-func (w *Workspace) withUsers(ctx context.Context, paths []string) ([]string, error) {
+// widenToUsers returns the paths to load for the paths that the user has named. A values file or a patch can be checked
+// only through the release or overlay that uses it, so the result may be wider. w.focus then keeps the named paths.
+func (w *Workspace) widenToUsers(ctx context.Context, paths []string) ([]string, error) {
 	if err := w.configure(paths); err != nil {
 		return nil, err
 	}
-	at := w.locate(paths)
-	paths, w.focus = w.config.Inputs(ctx, w.openRoot(at.Root), at, paths)
-	return paths, nil
+
+	location := w.locate(paths)
+	widerPaths, focus := w.config.Inputs(ctx, w.openRoot(location.Root), location, paths)
+	w.focus = focus
+	return widerPaths, nil
 }
 
-// loadWithUsers loads the paths and, if they need it, the repository around them with the focus on their users.
+// loadWithUsers loads the paths together with the resources that use them. The focus limits the checks to those
+// resources, and is nil if only the paths themselves were loaded.
 func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Snapshot, *fleet.Focus, error) {
-	wider, err := w.withUsers(ctx, paths)
+	widerPaths, err := w.widenToUsers(ctx, paths)
 	if err != nil {
 		return nil, nil, err
 	}
-	snapshot, err := w.load(ctx, wider)
-	if err != nil || w.focus == nil {
-		return snapshot, nil, err
+
+	snapshot, err := w.load(ctx, widerPaths)
+	if err != nil {
+		return nil, nil, err
 	}
-	focus := fleet.NewFocus(snapshot, w.focus)
-	if focus == nil {
-		snapshot, err = w.load(ctx, paths)
+	if w.focus == nil {
+		return snapshot, nil, nil
 	}
-	return snapshot, focus, err
+	if focus := fleet.NewFocus(snapshot, w.focus); focus != nil {
+		return snapshot, focus, nil
+	}
+
+	// The wider paths add nothing, so the named paths are checked by themselves.
+	snapshot, err = w.load(ctx, paths)
+	return snapshot, nil, err
 }
 
-// codesOfChanges are the codes of findings about a change. A run without a base cannot tell that
+// codesOfChanges lists the finding codes that only a comparison reports. A run without a base cannot tell whether
 // their ignores are unused.
 func codesOfChanges() []finding.Code {
 	return []finding.Code{
@@ -145,46 +168,58 @@ func codesOfChanges() []finding.Code {
 	}
 }
 
-// applyConfig applies severities and ignores. Only a complete run can tell that an ignore is unused.
-func (w *Workspace) applyConfig(result *lint.Result, snapshot *repo.Snapshot, complete bool) {
-	scope := config.Scope{NotRun: codesOfChanges()}
-	if len(w.Policies) == 0 {
-		scope.NotRun = append(scope.NotRun, finding.PolicyViolated, finding.PolicyUndecided)
+// applyConfig applies the configured severities and ignores to a result. It reports no ignore as unused.
+func (w *Workspace) applyConfig(result *lint.Result, snapshot *repo.Snapshot) {
+	w.config.Apply(result, snapshot, config.Scope{NotRun: w.codesNotChecked()})
+}
+
+// applyConfigToFullCheck is applyConfig for validate without a base. That run sees every finding of its paths, so it
+// also reports unused ignores.
+func (w *Workspace) applyConfigToFullCheck(result *lint.Result, snapshot *repo.Snapshot) {
+	scope := config.Scope{
+		NotRun:     w.codesNotChecked(),
+		CountMinor: w.isOverview() && len(w.loaded) == 1 && !w.AllWarnings,
 	}
-	if complete && !w.NoRender && w.Shard.Count <= 1 {
+
+	seesAllFindings := !w.NoRender && w.Shard.Count <= 1
+	if seesAllFindings {
 		scope.Paths = w.loaded
 		if w.focus != nil {
 			scope.Paths = w.focus
 		}
 	}
-	scope.CountMinor = complete && w.isOverview() && len(w.loaded) == 1 && !w.AllWarnings
 	w.config.Apply(result, snapshot, scope)
 }
 
-// Discover returns the configuration that the layout of a repository suggests. Unless again is set,
-// it must not have one yet.
-func (w *Workspace) Discover(
-	ctx context.Context,
-	dir string,
-	again bool,
-) (at repo.Location, found *config.Config, err error) {
-	at = w.locate([]string{dir})
+func (w *Workspace) codesNotChecked() []finding.Code {
+	codes := codesOfChanges()
+	if len(w.Policies) == 0 {
+		codes = append(codes, finding.PolicyViolated, finding.PolicyUndecided)
+	}
+	return codes
+}
+
+// Discover returns the configuration that the layout of a repository suggests, for the init command.
+// An existing configuration is an error, except in a dry run.
+func (w *Workspace) Discover(ctx context.Context, dir string, dryRun bool) (repo.Location, *config.Config, error) {
+	location := w.locate([]string{dir})
 	if !w.isDir(dir) {
-		return at, nil, fmt.Errorf("%q is not a directory", dir)
-	}
-	if files, _ := fs.Glob(w.DirFS(at.Root), ".portcullis.y*ml"); len(files) > 0 && !again {
-		return at, nil, fmt.Errorf("%s already exists; --dry-run prints what init would write", at.DisplayPath(files[0]))
+		return location, nil, fmt.Errorf("%q is not a directory", dir)
 	}
 
-	w.config = &config.Config{}
-	snapshot, err := w.load(ctx, []string{at.DisplayPath(".")})
-	if err == nil {
-		found, err = config.Discover(ctx, snapshot, lint.Options{
-			Checkers: lint.Checkers{w.gitopsChecker(ctx)},
-			Cluster:  w.Target,
-			Cache:    w.cache,
-		})
+	existing, _ := fs.Glob(w.DirFS(location.Root), ".portcullis.y*ml") // The pattern is valid.
+	if len(existing) > 0 && !dryRun {
+		file := location.DisplayPath(existing[0])
+		return location, nil, fmt.Errorf("%s already exists; --dry-run prints what init would write", file)
 	}
 
-	return at, found, err
+	w.config = &config.Config{} // An existing file must not affect the result.
+	snapshot, err := w.load(ctx, []string{location.DisplayPath(".")})
+	if err != nil {
+		return location, nil, err
+	}
+
+	options := lint.Options{Checkers: lint.Checkers{w.gitopsChecker(ctx)}, Cluster: w.Target, Cache: w.cache}
+	discovered, err := config.Discover(ctx, snapshot, options)
+	return location, discovered, err
 }

@@ -15,58 +15,67 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// addCRDs gives a run the CRDs that every cluster has.
+// addCRDs gives a run the CRDs that every cluster is assumed to have: the CRDs of --crds, and the bundled CRDs.
 func (w *Workspace) addCRDs(options *lint.Options) error {
-	if w.known == nil {
-		for _, path := range w.CRDs {
-			found, err := w.readCRDs(path)
-			if err != nil {
-				return fmt.Errorf("--crds: %w", err)
-			}
-			w.crds = append(w.crds, found...)
-		}
-		known, err := lint.NewKnownCRDs(w.crds)
-		if err != nil {
+	if w.knownCRDs == nil {
+		if err := w.loadCRDs(); err != nil {
 			return err
 		}
-		known.AddDeferred(schema.GroupKind{Group: "apps.gitlab.com", Kind: "GitLabSecrets"}, gitLabSecretsCRD)
-		w.known = known
 	}
 
-	options.CRDs = w.known
+	options.CRDs = w.knownCRDs
+	return nil
+}
+
+func (w *Workspace) loadCRDs() error {
+	for _, path := range w.CRDs {
+		crds, err := w.readCRDs(path)
+		if err != nil {
+			return fmt.Errorf("--crds: %w", err)
+		}
+		w.crds = append(w.crds, crds...)
+	}
+
+	known, err := lint.NewKnownCRDs(w.crds)
+	if err != nil {
+		return err
+	}
+
+	// GitLab's chart can render a GitLabSecrets. Its CRD is parsed only if that happens.
+	known.AddDeferred(schema.GroupKind{Group: "apps.gitlab.com", Kind: "GitLabSecrets"}, gitLabSecretsCRD)
+	w.knownCRDs = known
 	return nil
 }
 
 const gitLabSecretsName = "gitlabsecrets.apps.gitlab.com"
 
-// gitLabSecretsCRD returns our CRD of the kind that GitLab's chart renders.
+// gitLabSecretsCRD returns the CRD of GitLabSecrets from the CRDs that are embedded in this program.
 func gitLabSecretsCRD() (*unstructured.Unstructured, error) {
 	files, err := crd.Files()
 	if err != nil {
 		return nil, err
 	}
 
-	i := slices.IndexFunc(files, func(file []byte) bool {
+	index := slices.IndexFunc(files, func(file []byte) bool {
 		return bytes.Contains(file, []byte("name: "+gitLabSecretsName))
 	})
-	if i < 0 {
+	if index < 0 {
 		return nil, fs.ErrNotExist
 	}
 
-	text, err := values.YAMLToJSON(files[i])
+	encoded, err := values.YAMLToJSON(files[index])
 	if err != nil {
 		return nil, err
 	}
 
-	own := &unstructured.Unstructured{}
-	err = own.UnmarshalJSON(text)
-	if err != nil {
+	decoded := &unstructured.Unstructured{}
+	if err := decoded.UnmarshalJSON(encoded); err != nil {
 		return nil, fmt.Errorf("decode CRD %s: %w", gitLabSecretsName, err)
 	}
-
-	return own, nil
+	return decoded, nil
 }
 
+// readCRDs reads one path of --crds. It skips objects of other kinds, so the path may be a whole installation manifest.
 func (w *Workspace) readCRDs(path string) ([]*unstructured.Unstructured, error) {
 	documents, err := w.Read([]string{path})
 	if err != nil {
@@ -74,23 +83,20 @@ func (w *Workspace) readCRDs(path string) ([]*unstructured.Unstructured, error) 
 	}
 
 	var crds []*unstructured.Unstructured
-	for _, d := range documents {
+	for _, document := range documents {
 		switch {
-		case d.Problem != nil:
-			return nil, unreadable(d)
-		case definition.ReadCRD(&d.Unstructured) != nil:
-			crds = append(crds, &d.Unstructured)
-		case d.GetKind() == "CustomResourceDefinition":
-			return nil, fmt.Errorf(
-				"%s: a CRD needs apiVersion apiextensions.k8s.io/v1, spec.group, spec.names.kind and spec.versions",
-				d.FileLine(),
-			)
+		case document.Problem != nil:
+			return nil, unreadable(document)
+		case definition.ReadCRD(&document.Unstructured) != nil:
+			crds = append(crds, &document.Unstructured)
+		case document.GetKind() == "CustomResourceDefinition":
+			return nil, fmt.Errorf("%s: a CRD needs apiVersion apiextensions.k8s.io/v1, "+
+				"spec.group, spec.names.kind and spec.versions", document.FileLine())
 		}
 	}
 
 	if len(crds) == 0 {
 		return nil, fmt.Errorf("no CustomResourceDefinition in %q", path)
 	}
-
 	return crds, nil
 }

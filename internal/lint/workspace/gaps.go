@@ -1,7 +1,6 @@
 package workspace
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -12,11 +11,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
 
-// reportGaps names the parts of a change that the clone has no files for.
+// reportGaps adds a NotCompared warning for each path whose content the clone does not have, such as a submodule that
+// is not checked out.
 func reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Gap) {
 	for _, gap := range gaps {
 		if gap.InWorkTree {
-			doubtLosses(result, gap.Path)
+			lowerDataLosses(result, gap.Path)
 		}
 
 		problem := repo.Located{
@@ -29,45 +29,50 @@ func reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Ga
 				Remedy:    gap.Remedy,
 			},
 		}
-		e := lint.NewEntry(snapshot, &repo.Document{File: problem.File, Problem: &problem}, nil)
-		e.AddAt(problem)
-		result.Entries = append(result.Entries, e)
+
+		entry := lint.NewEntry(snapshot, &repo.Document{File: problem.File, Problem: &problem}, nil)
+		entry.AddAt(problem)
+		result.Entries = append(result.Entries, entry)
 	}
 }
 
-// doubtLosses turns losses into warnings, because what seems removed may have moved to a file that cannot be read.
-func doubtLosses(result *lint.Result, unread string) {
-	for _, e := range result.Entries {
-		for i, f := range e.Findings {
-			if f.Code == finding.DataLoss && f.Severity == finding.Error {
-				e.Findings[i].Fault = f.Lower(finding.Unless("it moved to " + unread))
+// lowerDataLosses turns DataLoss errors into warnings, because an object that seems removed may have moved to the
+// unreadable path.
+func lowerDataLosses(result *lint.Result, unreadablePath string) {
+	for _, entry := range result.Entries {
+		for i, reported := range entry.Findings {
+			if reported.Code == finding.DataLoss && reported.Severity == finding.Error {
+				entry.Findings[i].Fault = reported.Lower(finding.Unless("it moved to " + unreadablePath))
 			}
 		}
 	}
 }
 
-// pathScope returns what the verdicts of the changed files need. The base is nil for a directory.
-func (w *Workspace) pathScope(head *repo.Snapshot, base Revision, gaps []uncloned.Gap) compare.PathScope {
+// pathScope tells the comparison which paths have a special role, so that it can account for every changed file.
+// baseCommit is nil if the base is a directory.
+func (w *Workspace) pathScope(head *repo.Snapshot, baseCommit Revision, gaps []uncloned.Gap) compare.PathScope {
 	scope := compare.PathScope{Asked: w.loaded}
-	if name, inside := head.Inside(cmp.Or(w.Charts, w.Variable(envCharts, defaultCharts))); inside {
+	if name, inside := head.Inside(w.chartsDir()); inside {
 		scope.Charts = name
 	}
-
-	// A pipeline has to keep these in the work tree.
-	foreign := append(slices.Collect(maps.Values(w.checkouts)), w.Variable("XDG_CACHE_HOME", ""))
-	if base == nil {
-		foreign = append(foreign, w.Base)
-	}
-
 	for _, gap := range gaps {
 		scope.Uncloned = append(scope.Uncloned, gap.Path)
 	}
 
-	for _, dir := range foreign {
-		if name, inside := head.Inside(dir); dir != "" && inside && name != "." {
+	// A pipeline often has to keep these directories inside the work tree, but they are not part of the change.
+	foreignDirs := slices.Collect(maps.Values(w.checkouts))
+	foreignDirs = append(foreignDirs, w.Variable("XDG_CACHE_HOME", ""))
+	if baseCommit == nil {
+		foreignDirs = append(foreignDirs, w.Base)
+	}
+
+	for _, dir := range foreignDirs {
+		if dir == "" {
+			continue
+		}
+		if name, inside := head.Inside(dir); inside && name != "." {
 			scope.Foreign = append(scope.Foreign, name)
 		}
 	}
-
 	return scope
 }

@@ -25,121 +25,155 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// HelmUpgrade holds the arguments of "helm upgrade", and names the running release.
+// The two revisions of a release get different generations. Helm upgrades even if nothing has changed, so the
+// comparison must never skip the release as unchanged.
+const (
+	runningGeneration = 1
+	nextGeneration    = 2
+)
+
+// HelmUpgrade holds the arguments of a "helm upgrade" command, and describes the release that it would upgrade.
 type HelmUpgrade struct {
 	helm.Flags
-	Name, Namespace string
-	Chart, Version  string
-	// HasRepo says that --repo is given, so that Chart is no path.
-	HasRepo     bool
-	ValuesFiles []string
-	Set         gitops.SetFlags
+	Name      string
+	Namespace string
 
-	ReuseValues, ResetThenReuseValues, ResetValues bool
-	SkipSchemaValidation, DependencyUpdate         bool
+	Chart   string
+	Version string
+	// HasRepo is true with --repo. Chart is then a name in that repository, and never a path.
+	HasRepo          bool
+	DependencyUpdate bool
 
-	// BaseValues, BaseChart and BaseVersion describe the running release, together with Options.Base.
-	BaseValues, BaseChart, BaseVersion string
-	// Accepted are entries of binding.AnnotationAccept.
+	ValuesFiles          []string
+	Set                  gitops.SetFlags
+	ReuseValues          bool
+	ResetThenReuseValues bool
+	ResetValues          bool
+	SkipSchemaValidation bool
+
+	// BaseValues names a file with the running release's output of "helm get values".
+	BaseValues string
+	// BaseChart is the running release's chart, if that differs from Chart.
+	BaseChart string
+	// BaseVersion is the running release's chart version.
+	BaseVersion string
+	// Accepted lists the risks to GitLab's data that the user accepts, as entries of binding.AnnotationAccept.
 	Accepted []string
+
 	// Helm downloads charts and values files.
 	Helm HelmClient
 	// Renderer renders both revisions. The default is Set.Renderer.
 	Renderer chartcheck.Renderer
 }
 
-// HelmClient downloads with Helm's code and the user's settings for Helm.
+// HelmClient downloads charts and files as Helm does, with the user's own Helm settings.
 type HelmClient interface {
 	// Chart returns a chart of a repository or a registry. An empty version selects the newest.
 	Chart(reference, version string) (*chart.Chart, error)
-	// Namespace returns that of the release: from the flag, $HELM_NAMESPACE or the kubeconfig.
+	// Namespace returns the release's namespace: from the flag, from $HELM_NAMESPACE, or from the kubeconfig.
 	Namespace() string
 	// File returns the content of a URL.
 	File(address string) ([]byte, error)
 }
 
-// HelmRun checks one HelmUpgrade, as a Workspace checks paths.
+// HelmRun checks one "helm upgrade" command. It presents the command as a repository with a single release, so that
+// the same checks apply as for a HelmRelease.
 type HelmRun struct {
 	HelmUpgrade
-	w        *Workspace
-	location repo.Location
-	// texts has each file by its argument. A pipe can be read only once.
-	texts map[string][]byte
-	next  helmInputs
-	// checker keeps the parsed chart for both revisions.
+	workspace *Workspace
+	location  repo.Location
+	// fileContents caches each file by its argument, because a pipe can be read only once.
+	fileContents map[string][]byte
+	// next is the release after the upgrade.
+	next helmInputs
+	// checker is shared by both revisions, so that a chart is parsed only once.
 	checker *fleet.GitOps
-	// notes say what is assumed about the running release.
+	// notes tell the user about the assumptions that were made.
 	notes []string
-	// guessedChart and guessedValues say which inputs of the running release are not known.
-	guessedChart, guessedValues bool
+	// guessedChart is true if the running release's chart is only assumed.
+	guessedChart bool
+	// guessedValues is true if any of the running release's values are only assumed.
+	guessedValues bool
 }
 
-// helmInputs are what one revision of a release is made from.
+// helmInputs are the chart and the values of one revision of a release.
 type helmInputs struct {
 	gitops.HelmCommand
-	chart helmChart
-	// revision is 1 for the running release and 2 for the next. It makes the two differ, since Helm
-	// upgrades in any case.
-	revision int64
+	chart      helmChart
+	generation int64
 }
 
 // OpenHelm reads the chart and the values of an upgrade.
 func (w *Workspace) OpenHelm(upgrade HelmUpgrade) (*HelmRun, error) {
-	r := &HelmRun{HelmUpgrade: upgrade, w: w, texts: map[string][]byte{}}
-	start := r.locate()
-	w.rootDir = r.location.Root
-	if err := w.configure([]string{start}); err != nil {
+	run := &HelmRun{HelmUpgrade: upgrade, workspace: w, fileContents: map[string][]byte{}}
+
+	root, firstPath := run.findRepository()
+	run.location = repo.Location{Root: root, WorkingDir: w.WorkingDir, IncludesOutside: true}
+	w.rootDir = root
+	if err := w.configure([]string{firstPath}); err != nil {
 		return nil, err
 	}
 
-	r.next = helmInputs{
-		revision:    2,
-		HelmCommand: gitops.HelmCommand{Set: r.Set, ReadFile: r.read, SkipsSchema: r.SkipSchemaValidation},
+	command, err := run.readValues()
+	if err != nil {
+		return nil, err
 	}
-	r.next.IsSecret = isOfPlugin
-	for _, argument := range r.ValuesFiles {
-		text, err := r.read(argument)
-		if err != nil {
-			return nil, fmt.Errorf("--values: %w", err)
-		}
-		r.next.Files = append(r.next.Files, chart.File{Name: r.nameOf(argument), Data: text})
-		if isOfPlugin(argument) {
-			r.next.SecretFiles = append(r.next.SecretFiles, r.nameOf(argument))
-		}
-	}
-
-	var err error
-	r.next.chart, err = r.openChart(r.Chart, r.Version)
+	nextChart, err := run.openChart(run.Chart, run.Version)
 	if err != nil {
 		return nil, err
 	}
 
-	return r, r.checkDependencies()
+	run.next = helmInputs{HelmCommand: command, chart: nextChart, generation: nextGeneration}
+	return run, run.checkDependencies()
 }
 
-// locate finds the first Git repository that has a values file or the chart, and returns that path.
-// Without one, the working directory counts as the repository.
-func (r *HelmRun) locate() string {
-	r.location = repo.Location{Root: r.w.absolute("."), WorkingDir: r.w.WorkingDir, IncludesOutside: true}
-	for _, name := range slices.Concat(r.ValuesFiles, []string{r.Chart, "."}) {
-		name = withoutDecryption(name)
-		root := repo.Find([]string{name}, r.w.WorkingDir, r.w.DirFS).Root
-		if _, err := fs.Stat(r.w.DirFS(root), ".git"); err == nil && r.exists(name) {
-			r.location.Root = root
-			return name
+// readValues reads the files of --values. A file that a plugin decrypts is marked as secret.
+func (r *HelmRun) readValues() (gitops.HelmCommand, error) {
+	command := gitops.HelmCommand{
+		Set:         r.Set,
+		ReadFile:    r.read,
+		IsSecret:    isReadByPlugin,
+		SkipsSchema: r.SkipSchemaValidation,
+	}
+
+	for _, argument := range r.ValuesFiles {
+		text, err := r.read(argument)
+		if err != nil {
+			return command, fmt.Errorf("--values: %w", err)
+		}
+
+		name := r.snapshotName(argument)
+		command.Files = append(command.Files, chart.File{Name: name, Data: text})
+		if isReadByPlugin(argument) {
+			command.SecretFiles = append(command.SecretFiles, name)
 		}
 	}
-	return "."
+	return command, nil
+}
+
+// findRepository returns the root of the first Git repository that contains a values file, the chart or the working
+// directory, and that path. Without Git, the working directory counts as the repository.
+func (r *HelmRun) findRepository() (root, path string) {
+	for _, argument := range slices.Concat(r.ValuesFiles, []string{r.Chart, "."}) {
+		path = withoutSecretsScheme(argument)
+		root = repo.Find([]string{path}, r.workspace.WorkingDir, r.workspace.DirFS).Root
+		if r.workspace.isGitCheckout(root) && r.exists(path) {
+			return root, path
+		}
+	}
+	return r.workspace.absolute("."), "."
 }
 
 func (r *HelmRun) exists(name string) bool {
-	full := r.w.absolute(name)
-	_, err := fs.Stat(r.w.DirFS(filepath.Dir(full)), filepath.Base(full))
+	full := r.workspace.absolute(name)
+	_, err := fs.Stat(r.workspace.DirFS(filepath.Dir(full)), filepath.Base(full))
 	return err == nil
 }
 
-// HasBase reports whether a running release is named.
-func (r *HelmRun) HasBase() bool { return r.w.Base+r.BaseValues+r.BaseChart+r.BaseVersion != "" }
+// HasBase reports whether any flag describes a running release.
+func (r *HelmRun) HasBase() bool {
+	return r.workspace.Base != "" || r.BaseValues != "" || r.BaseChart != "" || r.BaseVersion != ""
+}
 
 // Validate checks the release. With a base it leaves out the warnings that the running release is known to have.
 func (r *HelmRun) Validate(ctx context.Context) (*lint.Result, error) {
@@ -154,21 +188,31 @@ func (r *HelmRun) Validate(ctx context.Context) (*lint.Result, error) {
 	return result, err
 }
 
-// Review returns the new findings and what the upgrade changes in the rendered objects.
-func (r *HelmRun) Review(ctx context.Context) (result *lint.Result, found *compare.Diff, err error) {
+// Review returns the new findings, and the differences that the upgrade makes in the rendered objects.
+func (r *HelmRun) Review(ctx context.Context) (result *lint.Result, diff *compare.Diff, err error) {
 	err = r.withComparison(ctx, func(comparison *compare.Comparison) error {
 		result = comparison.Result
-		found, err = comparison.Diff(ctx)
-		found.InputsMayDiffer = r.guessedValues || !hasSameInputs(comparison)
-		for i, hazard := range found.Hazards {
-			if hazard.Code == string(finding.ValuesReferenceInvalid) { // The objects were rendered without that file.
-				found.Hazards[i].Incomplete = true
-				found.Releases = []compare.Release{}
-			}
+		diff, err = comparison.Diff(ctx)
+		if err != nil {
+			return err
 		}
-		return err
+
+		diff.InputsMayDiffer = r.guessedValues || !hasSameInputs(comparison)
+		discardDiffOfInvalidValues(diff)
+		return nil
 	})
-	return result, found, err
+	return result, diff, err
+}
+
+// discardDiffOfInvalidValues marks a diff as incomplete if a values file is invalid. The objects were rendered without
+// that file, so their differences would mislead.
+func discardDiffOfInvalidValues(diff *compare.Diff) {
+	for i, hazard := range diff.Hazards {
+		if hazard.Code == string(finding.ValuesReferenceInvalid) {
+			diff.Hazards[i].Incomplete = true
+			diff.Releases = []compare.Release{}
+		}
+	}
 }
 
 // WithoutBase checks the release as an install.
@@ -181,24 +225,25 @@ func (r *HelmRun) WithoutBase(ctx context.Context) (*lint.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.w.applyConfig(result, next.Snapshot, false)
+	r.workspace.applyConfig(result, next.Snapshot)
 	noteMissingRoutes(result, nil)
 	return result, nil
 }
 
-// Assumptions returns what the last comparison assumed about the running release.
+// Assumptions returns a note for each assumption that the last comparison made about the running release.
 func (r *HelmRun) Assumptions() []string { return r.notes }
 
+// withComparison compares the next revision of the release with the running revision, and passes the comparison to use.
 func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparison) error) (err error) {
-	files, err := r.openRevision(ctx)
+	baseFiles, err := r.openRevision(ctx)
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
 	}
-	if revision, inGit := files.(Revision); inGit {
-		defer func() { err = errors.Join(err, revision.Close()) }()
+	if commit, isCommit := baseFiles.(Revision); isCommit {
+		defer func() { err = errors.Join(err, commit.Close()) }()
 	}
 
-	running, err := r.runningRelease(files)
+	running, err := r.runningRelease(baseFiles)
 	if err != nil {
 		return err
 	}
@@ -210,68 +255,82 @@ func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparis
 	if err != nil {
 		return err
 	}
-
 	base, err := r.load(ctx, running, nil)
 	if err != nil {
 		return err
 	}
+	base.CountsAsExisting = r.countsAsExisting
 
-	base.CountsAsExisting = r.excuses
-	var none history // Helm deploys no commit by itself, so an earlier one says nothing about the cluster.
-	comparison, err := changechecks.Run(ctx, base, head, none.revisions(ctx), none.charts(ctx))
+	// Helm deploys no commit by itself, so earlier commits say nothing about the cluster.
+	var noHistory history
+	comparison, err := changechecks.Run(ctx, base, head, noHistory.revisions(ctx), noHistory.charts(ctx))
 	if err != nil {
 		return err
 	}
 
-	isRefused := slices.ContainsFunc(comparison.Result.Entries, (*lint.Entry).HasError)
-	if r.BaseValues != "" && !isRefused && hasSameInputs(comparison) {
-		r.notef("no change was checked, because the base has the same chart and values; " +
-			`after a failed upgrade, take both from the revision that "helm history" shows as deployed`)
-	}
-
-	comparison.Result.Notes = append(comparison.Result.Notes, r.notes...)
-	r.w.applyConfig(comparison.Result, head.Snapshot, false)
-	noteMissingRoutes(comparison.Result, comparison.Base.Entries)
-	comparison.MaskResult()
+	r.finishComparison(comparison, head.Snapshot)
 	return use(comparison)
 }
 
-// load returns a revision whose only document is the release. A finding about a removed value
-// points into one of the former files.
-func (r *HelmRun) load(ctx context.Context, in helmInputs, former []chart.File) (compare.Revision, error) {
-	files := inMemory(slices.Concat(former, in.Reused, in.chart.folder, in.Files))
-	snapshot, err := repo.Load(ctx, files, nil, repo.Options{Location: r.location, Cache: r.w.builds})
-	if err != nil {
-		return compare.Revision{}, err
-	}
+// finishComparison prepares the findings and notes for the output.
+func (r *HelmRun) finishComparison(comparison *compare.Comparison, head *repo.Snapshot) {
+	result := comparison.Result
 
-	snapshot.AddCommandLine(r.resource().Object)
-
-	in.Chart = in.chart.source
-	in.Resource = r.resource()
-	in.Resource.SetGeneration(in.revision)
-	release, err := in.Release()
-	if err != nil {
-		return compare.Revision{}, err
+	hasErrors := slices.ContainsFunc(result.Entries, (*lint.Entry).HasError)
+	if r.BaseValues != "" && !hasErrors && hasSameInputs(comparison) {
+		r.notef("no change was checked, because the base has the same chart and values; " +
+			`after a failed upgrade, take both from the revision that "helm history" shows as deployed`)
 	}
+	result.Notes = append(result.Notes, r.notes...)
 
-	options, err := r.w.lintOptions(ctx, snapshot)
-	if err != nil {
-		return compare.Revision{}, err
-	}
-	if r.checker == nil {
-		r.checker = new(r.w.gitopsChecker(ctx))
-		// "helm get values" does not tell integers, so the running release gets the same.
-		r.checker.Tools.Renderer = cmp.Or(r.Renderer, r.Set.Renderer())
-	}
-
-	checker := fleet.HelmCommand{GitOps: *r.checker, Release: release}
-	checker.Charts = func() (gitops.Charts, error) { return r.charts(in.chart), nil }
-	options.Checkers = append(lint.Checkers{checker}, options.Checkers...)
-	options.Roots = nil
-	return compare.Revision{Snapshot: snapshot, Options: options, Assembler: assembler{}, CRDs: r.w.crds}, nil
+	r.workspace.applyConfig(result, head)
+	noteMissingRoutes(result, comparison.Base.Entries)
+	comparison.MaskResult()
 }
 
+// load builds a repository in memory whose only resource is the release. It includes the former values files, so that
+// a finding about a removed value can point to its old line.
+func (r *HelmRun) load(ctx context.Context, inputs helmInputs, formerFiles []chart.File) (compare.Revision, error) {
+	files := inMemory(slices.Concat(formerFiles, inputs.Reused, inputs.chart.folder, inputs.Files))
+	snapshot, err := repo.Load(ctx, files, nil, repo.Options{Location: r.location, Cache: r.workspace.builds})
+	if err != nil {
+		return compare.Revision{}, err
+	}
+	snapshot.AddCommandLine(r.resource().Object)
+
+	inputs.Chart = inputs.chart.source
+	inputs.Resource = r.resource()
+	inputs.Resource.SetGeneration(inputs.generation)
+	release, err := inputs.Release()
+	if err != nil {
+		return compare.Revision{}, err
+	}
+
+	options, err := r.workspace.lintOptions(ctx, snapshot)
+	if err != nil {
+		return compare.Revision{}, err
+	}
+
+	checker := fleet.HelmCommand{GitOps: r.sharedChecker(ctx), Release: release}
+	checker.Charts = func() (gitops.Charts, error) { return r.chartSources(inputs.chart), nil }
+	options.Checkers = append(lint.Checkers{checker}, options.Checkers...)
+	options.Roots = nil // The root charts in .portcullis.yaml are not part of this release.
+
+	return compare.Revision{Snapshot: snapshot, Options: options, Assembler: assembler{}, CRDs: r.workspace.crds}, nil
+}
+
+func (r *HelmRun) sharedChecker(ctx context.Context) fleet.GitOps {
+	if r.checker == nil {
+		r.checker = new(r.workspace.gitopsChecker(ctx))
+
+		// --set makes integers, where a file makes floats. "helm get values" loses that difference, so both revisions
+		// take it from the new flags.
+		r.checker.Tools.Renderer = cmp.Or(r.Renderer, r.Set.Renderer())
+	}
+	return *r.checker
+}
+
+// resource returns the synthetic resource that represents the command in the checks.
 func (r *HelmRun) resource() *unstructured.Unstructured {
 	resource := r.Resource(r.Namespace, r.Name)
 	annotations := resource.GetAnnotations()

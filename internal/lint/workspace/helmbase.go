@@ -19,6 +19,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// The helm commands contact no cluster. This file reconstructs the running release from the flags --base,
+// --base-values, --base-chart and --base-version, and notes every assumption that it has to make.
+
 func (r *HelmRun) notef(format string, args ...any) {
 	r.notes = append(r.notes, fmt.Sprintf(format, args...))
 }
@@ -29,12 +32,16 @@ func (r *HelmRun) assumef(format string, args ...any) {
 	r.notef(format, args...)
 }
 
-// excuses reports whether a finding is left out if the running release has it too. One that can
-// fail the upgrade never is: after a failed upgrade, "helm get values" prints the values that
-// failed.
-func (r *HelmRun) excuses(f lint.Finding) bool {
-	mayFail := f.IsBlocking() || f.Lowered != ""
-	return !r.guessedChart && !r.guessedValues && !mayFail
+// countsAsExisting reports whether a finding may be hidden because the running release has it too.
+// A finding that can fail the upgrade is never hidden: after a failed upgrade,
+// "helm get values" prints the failed values.
+func (r *HelmRun) countsAsExisting(reported lint.Finding) bool {
+	if r.guessedChart || r.guessedValues {
+		return false
+	}
+
+	mayFailUpgrade := reported.IsBlocking() || reported.Lowered != ""
+	return !mayFailUpgrade
 }
 
 // hasSameInputs reports whether both revisions render the release from the same chart and values.
@@ -47,29 +54,34 @@ func hasSameInputs(c *compare.Comparison) bool {
 
 // openRevision returns the files of --base, and nil without that flag.
 func (r *HelmRun) openRevision(ctx context.Context) (fs.FS, error) {
-	if r.w.Base == "" {
+	workspace := r.workspace
+	if workspace.Base == "" {
 		return nil, nil
 	}
+
 	root := r.location.Root
-	if _, err := fs.Stat(r.w.DirFS(root), ".git"); err != nil || r.w.MergeBase == nil {
+	if !workspace.isGitCheckout(root) || workspace.MergeBase == nil {
 		return nil, errors.New("the files are not in a Git repository; use --base-values")
 	}
-	revision, err := r.w.MergeBase(ctx, root, r.w.Base, r.w.openRoot(root))
+
+	revision, err := workspace.MergeBase(ctx, root, workspace.Base, workspace.openRoot(root))
 	if err != nil {
 		return nil, err
 	}
 	return revision, nil
 }
 
-// runningRelease returns the release that is upgraded. The revision is nil without --base.
+// runningRelease returns the chart and values of the release before the upgrade. Anything that no flag describes is
+// assumed to stay the same. The revision is nil without --base.
 func (r *HelmRun) runningRelease(revision fs.FS) (helmInputs, error) {
 	running := r.next
-	running.revision = 1
-	running.SkipsSchema = true // It was installed, whatever the schema says.
+	running.generation = runningGeneration
+	running.SkipsSchema = true // The release is installed, whatever the schema says.
+
 	var err error
 	switch {
 	case r.BaseValues != "":
-		running.Set = gitops.SetFlags{}
+		running.Set = gitops.SetFlags{} // The output of "helm get values" includes the former --set flags.
 		running.Files, err = r.baseValues()
 		r.hideDecrypted(&running)
 	case revision != nil:
@@ -78,7 +90,6 @@ func (r *HelmRun) runningRelease(revision fs.FS) (helmInputs, error) {
 	default:
 		r.assumef(`the values were not compared; pass the output of "helm get values" to --base-values`)
 	}
-
 	if err != nil {
 		return running, err
 	}
@@ -87,20 +98,22 @@ func (r *HelmRun) runningRelease(revision fs.FS) (helmInputs, error) {
 	if err != nil {
 		return running, fmt.Errorf("the running release: %w", err)
 	}
+
 	if revision != nil && !running.Set.IsEmpty() {
-		r.assumef(
-			"the running release is assumed to have the same --set flags; to check a change of those, use --base-values",
-		)
+		r.assumef("the running release is assumed to have the same --set flags; " +
+			"to check a change of those, use --base-values")
 	}
 
-	sameChart := running.chart.opened.Digest == r.next.chart.opened.Digest
-	if r.BaseValues == "" && len(r.Set.File) == 0 && sameChart && reflect.DeepEqual(running.Files, r.next.Files) {
-		r.notef(
-			"no change was checked, because the base has the same chart and values files; leave out the base to check the whole release",
-		)
+	onlyFilesCanDiffer := r.BaseValues == "" && len(r.Set.File) == 0
+	if onlyFilesCanDiffer && r.keepsChart(running) && reflect.DeepEqual(running.Files, r.next.Files) {
+		r.notef("no change was checked, because the base has the same chart and values files; " +
+			"leave out the base to check the whole release")
 	}
-
 	return running, nil
+}
+
+func (r *HelmRun) keepsChart(running helmInputs) bool {
+	return running.chart.opened.Digest == r.next.chart.opened.Digest
 }
 
 // baseValues reads the output of "helm get values".
@@ -111,142 +124,161 @@ func (r *HelmRun) baseValues() ([]chart.File, error) {
 	}
 	output = build.UTF8(output) // Windows PowerShell redirects output as UTF-16.
 	if len(bytes.TrimSpace(output)) == 0 {
-		return nil, fmt.Errorf("--base-values: %s is empty; did helm get values fail?", shownAs(r.BaseValues))
+		return nil, fmt.Errorf("--base-values: %s is empty; did helm get values fail?", displayName(r.BaseValues))
 	}
 	text, _ := values.WithoutHelmHeading(output)
 	if _, err := values.DecodeFile(text); err != nil {
-		return nil, fmt.Errorf("--base-values: %s %w", shownAs(r.BaseValues), err)
+		return nil, fmt.Errorf("--base-values: %s %w", displayName(r.BaseValues), err)
 	}
-	return []chart.File{{Name: r.nameOf(r.BaseValues), Data: text}}, nil
+	return []chart.File{{Name: r.snapshotName(r.BaseValues), Data: text}}, nil
 }
 
-// valuesAt returns the values files as a revision has them.
+// valuesAt reads the files of --values from a Git revision. The revision must have at least one of them.
 func (r *HelmRun) valuesAt(revision fs.FS) ([]chart.File, error) {
+	base := r.workspace.Base
+	ignored := r.workspace.ignoredByGit(r.location)
+
 	var files []chart.File
-	ignored := r.w.ignoredByGit(r.location)
-	committed := 0
+	anyCommitted := false
 	for i, argument := range r.ValuesFiles {
-		name, inside := r.inRepository(withoutDecryption(argument))
+		shownName := displayName(argument)
+
+		name, inside := r.inRepository(withoutSecretsScheme(argument))
 		if !inside || lint.IsAtOrBelow(name, ignored...) {
-			r.assumef("%s is not in Git, so the running release is assumed to have the same file", shownAs(argument))
+			r.assumef("%s is not in Git, so the running release is assumed to have the same file", shownName)
 			files = append(files, r.next.Files[i])
 			continue
 		}
 
 		text, err := r.readAt(revision, name, argument)
 		if errors.Is(err, fs.ErrNotExist) {
-			r.assumef(
-				"%s is not in %s, so the running release is assumed to have none of its values",
-				shownAs(argument),
-				r.w.Base,
-			)
+			r.assumef("%s is not in %s, so the running release is assumed to have none of its values", shownName, base)
 			continue
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--base: %w", err)
 		}
 		if _, err := values.DecodeFile(text); err != nil {
-			return nil, fmt.Errorf("--base: %s of %s %w; use --base-values", shownAs(argument), r.w.Base, err)
+			return nil, fmt.Errorf("--base: %s of %s %w; use --base-values", shownName, base, err)
 		}
 
-		committed++
+		anyCommitted = true
 		files = append(files, chart.File{Name: name, Data: text})
 	}
 
-	if committed == 0 && len(r.ValuesFiles) > 0 {
-		return nil, fmt.Errorf(
-			"--base: %s has none of the values files; use --base-values, or no base for a new release",
-			r.w.Base,
-		)
+	if len(r.ValuesFiles) > 0 && !anyCommitted {
+		return nil, fmt.Errorf("--base: %s has none of the values files; "+
+			"use --base-values, or no base for a new release", base)
 	}
-
 	return files, nil
 }
 
-// readerAt returns what reads a file of --set-file from a revision, or as it is now if the revision does not have it.
+// readerAt returns a reader for the files of --set-file in a revision. It falls back on the current file.
 func (r *HelmRun) readerAt(revision fs.FS) func(string) ([]byte, error) {
 	return func(argument string) ([]byte, error) {
-		if name, inside := r.inRepository(withoutDecryption(argument)); inside {
-			if text, err := r.readAt(revision, name, argument); !errors.Is(err, fs.ErrNotExist) {
-				return text, err
-			}
+		name, inside := r.inRepository(withoutSecretsScheme(argument))
+		if !inside {
+			return r.read(argument)
 		}
-		return r.read(argument)
+
+		text, err := r.readAt(revision, name, argument)
+		if errors.Is(err, fs.ErrNotExist) {
+			return r.read(argument)
+		}
+		return text, err
 	}
 }
 
 // listedChart matches a chart as "helm list" prints it, such as gitlab-10.2.4.
 var listedChart = regexp.MustCompile(`^[\w-]+-(v?\d+\.\d+.*)$`)
 
+// runningChart opens the chart of the running release: from the revision, from the flags, or else the new chart.
 func (r *HelmRun) runningChart(revision fs.FS) (helmChart, error) {
 	argument := cmp.Or(r.BaseChart, r.Chart)
 	version := listedChart.ReplaceAllString(r.BaseVersion, "$1")
-	isNamed := r.BaseChart+r.BaseVersion != ""
-	name, inside := r.inRepository(argument)
-	committed := false
-	if inside && revision != nil && r.isPath(argument) {
-		_, err := fs.Stat(revision, name)
-		committed = err == nil
-	}
+	namedByFlag := r.BaseChart != "" || r.BaseVersion != ""
+	committedName, isCommitted := r.findCommittedChart(revision, argument)
 
-	found := r.next.chart
+	var running helmChart
 	var err error
-	if committed {
-		found, err = chartIn(revision, name, argument)
-	} else if isNamed {
-		found, err = r.openChart(argument, version)
+	switch {
+	case isCommitted:
+		running, err = openLocalChart(revision, committedName, argument)
+	case namedByFlag:
+		running, err = r.openChart(argument, version)
+	default:
+		running = r.next.chart
 	}
 	if err != nil {
-		return found, err
-	}
-	if isFolder := found.source.Files != nil; !isNamed && (!committed || !isFolder) {
-		flag := "--base-version"
-		if r.isPath(argument) {
-			flag = "--base-chart"
-		}
-		r.guessedChart = true
-		r.notef("the running release is assumed to have chart %s; name another with %s", found.opened.Ref, flag)
-	}
-	if r.BaseVersion == "" {
-		return found, nil
+		return running, err
 	}
 
-	_, fits := chart.NewestOf([]string{found.opened.Ref.Version}, version)
-	otherName := version != r.BaseVersion && r.BaseVersion != found.opened.Ref.Name+"-"+version
-	if !fits || otherName {
-		return found, fmt.Errorf(
-			"%q is chart %s, not version %s; name that chart with --base-chart",
-			shownAs(argument),
-			found.opened.Ref,
-			r.BaseVersion,
-		)
+	// A committed archive is no evidence: the running release may use another archive of the same revision.
+	isCommittedFolder := isCommitted && running.isFolder()
+	if !namedByFlag && !isCommittedFolder {
+		r.assumeChart(running, argument)
 	}
 
-	return found, nil
+	if r.BaseVersion != "" && !r.matchesBaseVersion(running, version) {
+		const mismatch = "%q is chart %s, not version %s; name that chart with --base-chart"
+		return running, fmt.Errorf(mismatch, displayName(argument), running.opened.Ref, r.BaseVersion)
+	}
+	return running, nil
 }
 
-// reuseValues keeps the values of the running release where Helm does: on request, and if the upgrade sets none.
+func (r *HelmRun) findCommittedChart(revision fs.FS, argument string) (name string, found bool) {
+	name, inside := r.inRepository(argument)
+	if revision == nil || !inside || !r.isPath(argument) {
+		return "", false
+	}
+
+	_, err := fs.Stat(revision, name)
+	return name, err == nil
+}
+
+func (r *HelmRun) assumeChart(assumed helmChart, argument string) {
+	flag := "--base-version"
+	if r.isPath(argument) {
+		flag = "--base-chart"
+	}
+
+	r.guessedChart = true
+	r.notef("the running release is assumed to have chart %s; name another with %s", assumed.opened.Ref, flag)
+}
+
+// matchesBaseVersion compares a chart with --base-version. If that reads "gitlab-10.2.4", the name must match too.
+func (r *HelmRun) matchesBaseVersion(candidate helmChart, version string) bool {
+	ref := candidate.opened.Ref
+	_, versionMatches := chart.NewestOf([]string{ref.Version}, version)
+	nameMatches := r.BaseVersion == version || r.BaseVersion == ref.Name+"-"+version
+	return versionMatches && nameMatches
+}
+
+// reuseValues carries the running release's values over to the upgrade. Helm does that if a flag asks for it, and also
+// if the upgrade sets no value at all.
 func (r *HelmRun) reuseValues(running helmInputs) error {
 	if r.ResetValues {
 		return nil
 	}
-	if r.ReuseValues && running.chart.opened.Digest != r.next.chart.opened.Digest {
-		return errors.New(
-			"--reuse-values cannot be checked with another chart, whose defaults Helm would ignore; use --reset-then-reuse-values",
-		)
+	if r.ReuseValues && !r.keepsChart(running) {
+		return errors.New("--reuse-values cannot be checked with another chart, whose defaults Helm would ignore; " +
+			"use --reset-then-reuse-values")
+	}
+	if r.ReuseValues || r.ResetThenReuseValues {
+		r.next.Reused = running.Files
+		return nil
 	}
 
-	setsValues := slices.ContainsFunc(r.next.Files, func(file chart.File) bool {
-		tree, err := values.DecodeFile(file.Data)
-		return err != nil || len(tree) > 0
-	})
-	switch {
-	case r.ReuseValues || r.ResetThenReuseValues:
-		r.next.Reused = running.Files
-	case !setsValues && r.Set.IsEmpty() && len(running.Files) > 0:
+	setsValues := !r.Set.IsEmpty() || slices.ContainsFunc(r.next.Files, maySetValues)
+	if !setsValues && len(running.Files) > 0 {
 		r.next.Reused = running.Files
 		r.notef("the upgrade sets no value, so Helm keeps the values of the running release")
 	}
-
 	return nil
+}
+
+// maySetValues is false only for a valid values file without any key.
+func maySetValues(file chart.File) bool {
+	tree, err := values.DecodeFile(file.Data)
+	return err != nil || len(tree) > 0
 }

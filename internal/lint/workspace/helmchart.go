@@ -15,57 +15,69 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 )
 
-// helmChart is the chart that an argument of Helm names.
+// helmChart is the chart that the CHART argument of a helm command names: a folder, an archive, or a download.
 type helmChart struct {
 	opened *chart.Chart
-	// loaded keeps the parsed chart in memory for the whole run. It is nil if the chart does not
-	// load, which its check reports.
+	// loaded keeps the parsed chart in memory for the whole run. It is nil for an invalid chart, which the check of
+	// the release reports.
 	loaded *helmchart.Chart
 	source gitops.Source
-	// folder has the files of an unpacked chart in the repository, by their names there.
+	// folder holds the files of an unpacked chart, named by their paths in the repository.
 	folder []chart.File
 }
 
-// isPath reports whether Helm takes a chart argument for a folder or an archive.
+func (c helmChart) isFolder() bool { return c.source.Files != nil }
+
+// isPath reports whether Helm treats a chart argument as a local folder or archive.
 func (r *HelmRun) isPath(argument string) bool {
-	inRepo := r.HasRepo && argument == r.Chart
-	return !inRepo && (r.exists(argument) || filepath.IsAbs(argument) || strings.HasPrefix(argument, "."))
+	if r.HasRepo && argument == r.Chart {
+		return false
+	}
+	return r.exists(argument) || filepath.IsAbs(argument) || strings.HasPrefix(argument, ".")
 }
 
-// openChart ignores the version for a path, as Helm does.
+// openChart downloads or reads a chart. For a local chart, it ignores the version, as Helm does.
 func (r *HelmRun) openChart(argument, version string) (helmChart, error) {
 	if !r.isPath(argument) {
 		opened, err := r.Helm.Chart(argument, version)
 		if err != nil {
-			return helmChart{}, fmt.Errorf("get chart %s: %w", shownAs(argument), err)
+			return helmChart{}, fmt.Errorf("get chart %s: %w", displayName(argument), err)
 		}
 		return packedChart(opened), nil
 	}
+
 	if !r.exists(argument) {
 		return helmChart{}, fmt.Errorf("chart %q not found", argument)
 	}
 	if name, inside := r.inRepository(argument); inside {
-		return chartIn(r.w.DirFS(r.location.Root), name, argument)
+		return openLocalChart(r.workspace.DirFS(r.location.Root), name, argument)
 	}
-
-	parent, name := filepath.Split(r.w.absolute(argument))
-	found, err := chartIn(r.w.DirFS(parent), name, argument)
-	if found.source.Files != nil {
-		found.source.Label = func(file string) string { return r.nameOf(filepath.Join(parent, file)) }
-		for i, file := range found.folder {
-			found.folder[i].Name = found.source.Label(file.Name)
-		}
-	}
-
-	return found, err
+	return r.openChartOutsideRepository(argument)
 }
 
+func (r *HelmRun) openChartOutsideRepository(argument string) (helmChart, error) {
+	parent, name := filepath.Split(r.workspace.absolute(argument))
+	local, err := openLocalChart(r.workspace.DirFS(parent), name, argument)
+	if err != nil || !local.isFolder() {
+		return local, err
+	}
+
+	// The files are named relative to the parent folder, but findings need their names in the snapshot.
+	local.source.Label = func(file string) string { return r.snapshotName(filepath.Join(parent, file)) }
+	for i, file := range local.folder {
+		local.folder[i].Name = local.source.Label(file.Name)
+	}
+	return local, nil
+}
+
+// packedChart prepares a chart that comes as an archive.
 func packedChart(opened *chart.Chart) helmChart {
-	unpacked, err := chart.FromFiles(opened.Files(), chart.DefaultLimits())
-	if err == nil { // Several checks read its files.
+	// Several checks read the chart's files, so they are unpacked once. If that fails, the archive still serves.
+	if unpacked, err := chart.FromFiles(opened.Files(), chart.DefaultLimits()); err == nil {
 		opened = unpacked
 	}
-	loaded, _ := opened.Shared()
+
+	loaded, _ := opened.Shared() // The check of the release reports an invalid chart.
 	return helmChart{
 		opened: opened,
 		loaded: loaded,
@@ -73,8 +85,8 @@ func packedChart(opened *chart.Chart) helmChart {
 	}
 }
 
-// chartIn opens a folder or an archive, which messages call by its argument.
-func chartIn(files fs.FS, name, argument string) (helmChart, error) {
+// openLocalChart opens a chart folder or an archive. The argument is the user's spelling of it, for errors.
+func openLocalChart(files fs.FS, name, argument string) (helmChart, error) {
 	limits := chart.DefaultLimits()
 	limits.FollowLinks = true
 	opened, err := chart.OpenNamed(files, name, limits)
@@ -94,7 +106,7 @@ func chartIn(files fs.FS, name, argument string) (helmChart, error) {
 		folder[i].Name = path.Join(name, file.Name)
 	}
 
-	loaded, _ := opened.Shared()
+	loaded, _ := opened.Shared() // The check of the release reports an invalid chart.
 	return helmChart{
 		opened: opened,
 		loaded: loaded,
@@ -103,45 +115,47 @@ func chartIn(files fs.FS, name, argument string) (helmChart, error) {
 	}, nil
 }
 
-// checkDependencies refuses a chart that does not hold its dependencies, as Helm does.
+// checkDependencies refuses a chart whose dependencies are missing from its folder charts, as Helm does.
 func (r *HelmRun) checkDependencies() error {
 	loaded := r.next.chart.loaded
-	if loaded == nil || (r.DependencyUpdate && r.next.chart.source.Files != nil) {
+	willDownload := r.DependencyUpdate && r.next.chart.isFolder()
+	if loaded == nil || willDownload {
 		return nil
 	}
-	for _, wanted := range loaded.Metadata.Dependencies {
-		if !slices.ContainsFunc(loaded.Dependencies(), func(held *helmchart.Chart) bool {
-			return held.Name() == wanted.Name
-		}) {
-			return fmt.Errorf(
-				`dependency %q of chart %q is missing in its folder charts; run "helm dependency build", or pass --dependency-update`,
-				wanted.Name,
-				r.Chart,
-			)
+
+	for _, dependency := range loaded.Metadata.Dependencies {
+		isDependency := func(subchart *helmchart.Chart) bool { return subchart.Name() == dependency.Name }
+		if !slices.ContainsFunc(loaded.Dependencies(), isDependency) {
+			return fmt.Errorf("dependency %q of chart %q is missing in its folder charts; "+
+				`run "helm dependency build", or pass --dependency-update`, dependency.Name, r.Chart)
 		}
 	}
 	return nil
 }
 
-// charts returns what opens the source of a chart. A commit seldom has the dependencies of a chart
-// folder, so it gets those that were downloaded into the work tree, if their versions fit.
-func (r *HelmRun) charts(of helmChart) gitops.Charts {
-	charts := gitops.Charts{Limits: chart.DefaultLimits()}
-	if of.source.Files == nil {
-		charts.Pull = func(_ context.Context, q chart.Query) (*chart.Chart, error) {
-			if q.Version == gitops.AnyVersion && r.Version != "" && !r.isPath(r.Chart) {
+// chartSources tells the checker where to find one revision's chart, or the dependencies of a chart folder.
+func (r *HelmRun) chartSources(own helmChart) gitops.Charts {
+	sources := gitops.Charts{Limits: chart.DefaultLimits()}
+	if !own.isFolder() {
+		sources.Pull = func(_ context.Context, query chart.Query) (*chart.Chart, error) {
+			// A check may ask for the newest version of a chart that --version pins.
+			if query.Version == gitops.AnyVersion && r.Version != "" && !r.isPath(r.Chart) {
 				return r.Helm.Chart(r.Chart, "")
 			}
-			return of.opened, nil
+			return own.opened, nil
 		}
-		return charts
-	}
-	if of.opened != r.next.chart.opened {
-		charts.Catalogue, _ = chart.OpenCatalogue(r.w.DirFS(filepath.Join(r.Chart, "charts")), charts.Limits)
-	}
-	if r.w.Puller != nil {
-		charts.Pull = r.w.Puller.Find
+		return sources
 	}
 
-	return charts
+	// Dependencies are seldom committed, so the former chart may use the downloads in the work tree, if their
+	// versions fit. A download that cannot be read is simply not found.
+	isFormerChart := own.opened != r.next.chart.opened
+	if isFormerChart {
+		downloads := r.workspace.DirFS(filepath.Join(r.Chart, "charts"))
+		sources.Catalogue, _ = chart.OpenCatalogue(downloads, sources.Limits)
+	}
+	if r.workspace.Puller != nil {
+		sources.Pull = r.workspace.Puller.Find
+	}
+	return sources
 }

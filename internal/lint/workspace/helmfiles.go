@@ -18,15 +18,18 @@ import (
 
 func isURL(argument string) bool { return strings.Contains(argument, "://") }
 
-// shownAs returns an argument that names a file as the output shows it. A URL loses its credentials and its query.
-func shownAs(argument string) string {
+// displayName returns the name under which the output shows a file argument of Helm, such as a value of --values.
+// A URL is shown without its credentials and its query, which may be secret.
+func displayName(argument string) string {
 	if argument == "-" {
 		return repo.StandardInput
 	}
-	argument = withoutDecryption(argument)
+
+	argument = withoutSecretsScheme(argument)
 	if !isURL(argument) {
 		return argument
 	}
+
 	address, err := url.Parse(argument)
 	if err != nil {
 		return "URL"
@@ -34,64 +37,69 @@ func shownAs(argument string) string {
 	return path.Join(address.Host, address.Path)
 }
 
-// nameOf returns the name that the file of an argument has in a snapshot.
-func (r *HelmRun) nameOf(argument string) string {
-	name, _ := r.location.Inside(shownAs(argument))
+// snapshotName returns the name of a file argument in the repo.Snapshot of the release. Every argument has one, even
+// a file outside the repository.
+func (r *HelmRun) snapshotName(argument string) string {
+	name, _ := r.location.Inside(displayName(argument))
 	return name
 }
 
-// inRepository returns the name of a path in the repository, and false for any other argument.
-func (r *HelmRun) inRepository(argument string) (string, bool) {
-	name, inside := repo.Location{Root: r.location.Root, WorkingDir: r.location.WorkingDir}.Inside(argument)
-	return name, inside && argument != "-" && !isURL(argument)
+// inRepository converts an argument into a path from the repository's root. inside is false for a file elsewhere, a
+// URL and standard input.
+func (r *HelmRun) inRepository(argument string) (name string, inside bool) {
+	repository := repo.Location{Root: r.location.Root, WorkingDir: r.location.WorkingDir}
+	name, inside = repository.Inside(argument)
+
+	isFile := argument != "-" && !isURL(argument)
+	return name, inside && isFile
 }
 
 // read returns the content of a file, of a URL, or of standard input for "-".
 func (r *HelmRun) read(argument string) ([]byte, error) {
-	if text, known := r.texts[argument]; known {
+	if text, known := r.fileContents[argument]; known {
 		return text, nil
 	}
 
-	text, err := r.readOnce(argument)
-	if failed, ok := errors.AsType[*fs.PathError](err); ok {
-		err = failed.Err // Its path is only the last element.
+	text, err := r.readUncached(argument)
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
+		err = pathErr.Err // The error has only the base name of the file.
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", shownAs(argument), err)
+		return nil, fmt.Errorf("read %s: %w", displayName(argument), err)
 	}
 	if len(text) > values.TextLimit {
-		return nil, fmt.Errorf("%s %w", shownAs(argument), &values.SizeError{})
+		return nil, fmt.Errorf("%s %w", displayName(argument), &values.SizeError{})
 	}
 
-	r.texts[argument] = text
+	r.fileContents[argument] = text
 	return text, nil
 }
 
 //nolint:wrapcheck // read names the file
-func (r *HelmRun) readOnce(argument string) ([]byte, error) {
+func (r *HelmRun) readUncached(argument string) ([]byte, error) {
 	if isURL(argument) {
 		return r.Helm.File(argument)
 	}
 
-	from := r.w.Stdin
+	source := r.workspace.Stdin
 	if argument != "-" {
-		full := r.w.absolute(argument)
-		file, err := r.w.DirFS(filepath.Dir(full)).Open(filepath.Base(full))
+		full := r.workspace.absolute(argument)
+		file, err := r.workspace.DirFS(filepath.Dir(full)).Open(filepath.Base(full))
 		if err != nil {
 			return nil, err
 		}
 		defer func() { _ = file.Close() }()
-		from = file
+		source = file
 	}
 
-	return io.ReadAll(io.LimitReader(from, values.TextLimit+1))
+	return io.ReadAll(io.LimitReader(source, values.TextLimit+1))
 }
 
-// inMemory returns a file system with some files. Of two with one name, the later one counts.
+// inMemory returns a file system that holds the files. If two have the same name, the later file wins.
 func inMemory(files []chart.File) fs.FS {
-	out := fstest.MapFS{}
+	contents := fstest.MapFS{}
 	for _, file := range files {
-		out[file.Name] = &fstest.MapFile{Data: file.Data}
+		contents[file.Name] = &fstest.MapFile{Data: file.Data}
 	}
-	return &out // File systems are keys of caches, which a map cannot be.
+	return &contents // Caches use a file system as a key, and only a pointer to a map can be one.
 }

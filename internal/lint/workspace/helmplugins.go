@@ -8,43 +8,49 @@ import (
 	"strings"
 )
 
-// isOfPlugin reports whether a plugin of Helm reads a file. It may decrypt the file, so the content is secret.
-func isOfPlugin(argument string) bool {
+// isReadByPlugin reports whether a Helm plugin provides a file, as for secrets://values.yaml.
+// The plugin may decrypt the file, so its content is treated as secret.
+func isReadByPlugin(argument string) bool {
 	scheme, _, isAddress := strings.Cut(argument, "://")
 	return isAddress && scheme != "http" && scheme != "https"
 }
 
-// encryptedFile matches the addresses at which helm-secrets decrypts a local file. A key or a
-// backend may precede the path.
+// encryptedFile captures the local path in an address of the plugin helm-secrets. A key or a backend may precede the
+// path, as in secrets+age-import://key.txt?values.yaml.
 var encryptedFile = regexp.MustCompile(`^secrets(?:\+\w+-import[\w-]*)?://(?:[^:]*[?!])?([^:?!]+)$`)
 
-// withoutDecryption returns the path of an encrypted file, and any other argument as it is.
-func withoutDecryption(argument string) string { return encryptedFile.ReplaceAllString(argument, "$1") }
+// withoutSecretsScheme turns secrets://values.yaml into values.yaml. Any other argument is returned unchanged.
+func withoutSecretsScheme(argument string) string {
+	return encryptedFile.ReplaceAllString(argument, "$1")
+}
 
-// readAt returns the file of an argument as a revision has it. A plugin decrypts only the file in the work tree.
+// readAt reads a file argument from a Git revision. name is the file's path in the repository.
 func (r *HelmRun) readAt(revision fs.FS, name, argument string) ([]byte, error) {
+	base := r.workspace.Base
 	committed, err := fs.ReadFile(revision, name)
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", r.w.Base, err)
+		return nil, fmt.Errorf("read %s: %w", base, err)
 	}
-	if !isOfPlugin(argument) {
+	if !isReadByPlugin(argument) {
 		return committed, nil
 	}
-	current, err := r.read(withoutDecryption(argument))
+
+	// The plugin can decrypt only the file in the work tree, so that file must be unchanged.
+	current, err := r.read(withoutSecretsScheme(argument))
 	if err != nil || !bytes.Equal(committed, current) {
-		return nil, fmt.Errorf("%s is encrypted and differs from %s; use --base-values", shownAs(argument), r.w.Base)
+		return nil, fmt.Errorf("%s is encrypted and differs from %s; use --base-values", displayName(argument), base)
 	}
 	return r.read(argument)
 }
 
-// hideDecrypted marks the output of "helm get values" as secret if the upgrade decrypts a file,
-// whose former values are in it.
+// hideDecrypted marks --base-values as secret if the upgrade has an encrypted file. The output of "helm get values"
+// contains that file's former values in plain text. Only the keys that the upgrade sets openly stay visible.
 func (r *HelmRun) hideDecrypted(running *helmInputs) {
 	public, hasSecrets := r.next.PublicPaths()
 	if !hasSecrets {
 		return
 	}
-	r.next.SecretFiles = append(r.next.SecretFiles, r.nameOf(r.BaseValues))
+	r.next.SecretFiles = append(r.next.SecretFiles, r.snapshotName(r.BaseValues))
 	running.SecretFiles = r.next.SecretFiles
 	running.Public = public
 }

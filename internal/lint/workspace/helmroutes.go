@@ -9,39 +9,46 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// noteMissingRoutes replaces the minor warnings about GitLab's routes with one note.
-// A route that the running release has keeps its warning. For an install, running is nil.
+// noteMissingRoutes replaces the minor NoRoute warnings of a GitLab release with one note. The helm commands see only
+// the release, so the user may well have these routes elsewhere.
+//
+// A route that the upgrade removes keeps its warning. For an installation, running is nil.
 func noteMissingRoutes(result *lint.Result, running []*lint.Entry) {
-	isNote := func(f lint.Finding) bool {
-		if f.Code != finding.NoRoute || !f.Minor || f.Severity != finding.Warning {
+	becomesNote := func(reported lint.Finding) bool {
+		if !isMinorNoRoute(reported) || reported.Severity != finding.Warning {
 			return false
 		}
-
-		return running == nil || hasSameMissingRoute(running, f)
+		return running == nil || hasSameMissingRoute(running, reported)
 	}
-	reportsHostname := func(f lint.Finding) bool { return gitlabchart.RouteOf(f.Fault) == "http" && !isNote(f) }
+	warnsOfHostname := func(reported lint.Finding) bool {
+		return gitlabchart.RouteOf(reported.Fault) == "http" && !becomesNote(reported)
+	}
 
 	var routes []string
-	for _, e := range result.Entries {
-		if slices.ContainsFunc(e.Findings, reportsHostname) {
-			// The hostname needs a route first, and that choice decides the rest.
-			e.Hide(lint.Replaced, func(_ int, f lint.Finding) bool {
-				return f.Code == finding.NoRoute && f.Minor && !reportsHostname(f)
+	for _, entry := range result.Entries {
+		// If GitLab's hostname has no route, the user fixes that first, and the fix decides about the other routes.
+		if slices.ContainsFunc(entry.Findings, warnsOfHostname) {
+			entry.Hide(lint.Replaced, func(_ int, reported lint.Finding) bool {
+				return isMinorNoRoute(reported) && !warnsOfHostname(reported)
 			})
 		}
 
-		for _, f := range e.Findings {
-			if isNote(f) {
-				routes = append(routes, gitlabchart.RouteOf(f.Fault))
+		for _, reported := range entry.Findings {
+			if becomesNote(reported) {
+				routes = append(routes, gitlabchart.RouteOf(reported.Fault))
 			}
 		}
-		e.Hide(lint.Minor, func(_ int, f lint.Finding) bool { return isNote(f) })
+		entry.Hide(lint.Minor, func(_ int, reported lint.Finding) bool { return becomesNote(reported) })
 	}
 
 	if len(routes) > 0 {
 		note := "the release has no route for " + strings.Join(routes, ", ") + "; routes outside it are not checked"
 		result.Notes = append(result.Notes, note)
 	}
+}
+
+func isMinorNoRoute(reported lint.Finding) bool {
+	return reported.Code == finding.NoRoute && reported.Minor
 }
 
 func hasSameMissingRoute(entries []*lint.Entry, missing lint.Finding) bool {

@@ -20,20 +20,23 @@ import (
 // maxHistory is how many commits before the base are tried.
 const maxHistory = 20
 
-// shortCommit is how many digits of a commit a message shows.
-const shortCommit = 8
+// shortCommitLength is how many digits of a commit a message shows.
+const shortCommitLength = 8
 
-// history reads the first parents of the base.
+// history gives the comparison access to the commits before the base. They matter if the base itself was never
+// deployed, for example because it does not build. The zero value has no commits.
 type history struct {
-	w *Workspace
-	// base is nil for a directory.
+	workspace *Workspace
+	// base is nil if the base is a directory.
 	base     Revision
 	location repo.Location
 	paths    []string
-	opened   []Revision
+	// opened lists the commits that close has to close.
+	opened []Revision
 }
 
-// revisions ends at the first commit that cannot be read whole, as in a shallow clone.
+// revisions yields the first parents of the base with their short hashes, newest first. It ends at the first commit
+// that cannot be read completely, as in a shallow clone.
 func (h *history) revisions(ctx context.Context) iter.Seq2[string, compare.Revision] {
 	return func(yield func(string, compare.Revision) bool) {
 		if h.base == nil || len(h.base.Gaps()) > 0 || usesFilter(h.base) {
@@ -48,18 +51,21 @@ func (h *history) revisions(ctx context.Context) iter.Seq2[string, compare.Revis
 	}
 }
 
-// load returns a commit with its short name, or false if it cannot be read whole.
-func (h *history) load(ctx context.Context, commit string) (string, compare.Revision, bool) {
-	files, err := h.w.MergeBase(ctx, h.location.Root, commit, h.w.openRoot(h.location.Root))
+// load loads one commit. complete is false if the commit, or any of its files, is not available.
+func (h *history) load(ctx context.Context, commit string) (shortHash string, loaded compare.Revision, complete bool) {
+	// The commit is an ancestor of HEAD, so it is its own merge base.
+	files, err := h.workspace.MergeBase(ctx, h.location.Root, commit, h.workspace.openRoot(h.location.Root))
 	if err != nil {
 		return "", compare.Revision{}, false
 	}
 	h.opened = append(h.opened, files)
-	revision, err := h.w.loadBase(ctx, files, h.location, h.paths)
-	return files.ID()[:shortCommit], revision, err == nil && len(files.Gaps()) == 0
+
+	loaded, err = h.workspace.loadBase(ctx, files, h.location, h.paths)
+	complete = err == nil && len(files.Gaps()) == 0
+	return files.ID()[:shortCommitLength], loaded, complete
 }
 
-// charts asks Git only about the folders that it is called with, and loads a commit only on request.
+// charts returns a cached lookup of unbumpedEdits, so that Git is asked only about the charts that a check needs.
 func (h *history) charts(ctx context.Context) compare.ChartHistory {
 	var found memo.Map[string, []compare.Commit]
 	return func(folder string) []compare.Commit {
@@ -67,31 +73,33 @@ func (h *history) charts(ctx context.Context) compare.ChartHistory {
 	}
 }
 
+// unbumpedEdits returns the commits before the edits of a chart folder that kept the chart's version, newest first.
+// Flux may not have deployed such edits, so the cluster may still run one of these commits.
 func (h *history) unbumpedEdits(ctx context.Context, folder string) []compare.Commit {
 	if h.base == nil {
 		return nil
 	}
 
 	const chartFile = "Chart.yaml"
-	current, _ := fs.ReadFile(h.base, path.Join(folder, chartFile)) // The base has loaded the chart.
-	var out []compare.Commit
-	for commit, text := range h.base.BeforeEdits(ctx, folder, chartFile) {
-		if len(out) == maxHistory || chartVersion(text) != chartVersion(current) {
+	baseMetadata, _ := fs.ReadFile(h.base, path.Join(folder, chartFile)) // The base has already loaded this chart.
+	baseVersion := chartVersion(baseMetadata)
+
+	var commits []compare.Commit
+	for hash, metadata := range h.base.BeforeEdits(ctx, folder, chartFile) {
+		if len(commits) == maxHistory || chartVersion(metadata) != baseVersion {
 			break
 		}
-		out = append(out, compare.Commit{
-			Name: commit[:shortCommit],
-			Load: sync.OnceValues(func() (compare.Revision, bool) {
-				_, revision, ok := h.load(ctx, commit)
-				return revision, ok
-			}),
-		})
-	}
 
-	return out
+		load := func() (compare.Revision, bool) {
+			_, revision, complete := h.load(ctx, hash)
+			return revision, complete
+		}
+		commits = append(commits, compare.Commit{Name: hash[:shortCommitLength], Load: sync.OnceValues(load)})
+	}
+	return commits
 }
 
-// chartVersion is empty for a Chart.yaml that cannot be read.
+// chartVersion returns the version in a Chart.yaml, or "" if the file is invalid.
 func chartVersion(text []byte) string {
 	metadata, _ := values.Decode(text)
 	if metadata["version"] == nil {
@@ -107,15 +115,22 @@ func (h *history) close() (err error) {
 	return err
 }
 
+// filterAttribute matches a line of .gitattributes such as "secrets/** filter=git-crypt".
 var filterAttribute = regexp.MustCompile(`\sfilter=\S`)
 
-// usesFilter reports whether a Git filter such as git-crypt is set up. A commit may then fail here,
-// and still have been deployed.
+// usesFilter reports whether the repository has a Git filter other than LFS. A commit's raw files may then fail to
+// build here, although that commit was deployed.
 func usesFilter(files fs.FS) (found bool) {
+	// Revision.Close reports the files that cannot be read.
 	_ = fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
-		if path.Base(name) == ".gitattributes" {
-			text, _ := fs.ReadFile(files, name) // Close reports a file that cannot be read.
-			found = found || filterAttribute.MatchString(strings.ReplaceAll(string(text), "filter=lfs", ""))
+		if path.Base(name) != ".gitattributes" {
+			return nil
+		}
+
+		attributes, _ := fs.ReadFile(files, name)
+		withoutLFS := strings.ReplaceAll(string(attributes), "filter=lfs", "")
+		if filterAttribute.MatchString(withoutLFS) {
+			found = true
 		}
 		return nil
 	})

@@ -12,8 +12,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// withEitherKustomize runs a check, and repeats it if Kustomize 5.7 builds an overlay that 5.8
-// refuses and the files allow both.
+// withEitherKustomize runs a check with Kustomize 5.8, and falls back on 5.7.
+//
+// Some overlays with Helm charts build only with 5.7. If the repository does not show which version its Argo CD has,
+// such a failure is not certain. The check is then repeated with 5.7, and a note says so.
 func withEitherKustomize(
 	ctx context.Context,
 	snapshot *repo.Snapshot,
@@ -24,56 +26,71 @@ func withEitherKustomize(
 	if err != nil {
 		return nil, err
 	}
-	older, roots, err := fleet.WithKustomize57(ctx, snapshot, options, fleet.RefusedOverlays(result.Entries))
-	if err != nil || len(roots) == 0 {
-		return result, err
+
+	refused := fleet.RefusedOverlays(result.Entries)
+	rebuiltSnapshot, rebuiltOverlays, err := fleet.WithKustomize57(ctx, snapshot, options, refused)
+	if err != nil {
+		return nil, err
 	}
-	result, err = check(older)
-	if err == nil {
-		noteKustomize57(result, roots)
+	if len(rebuiltOverlays) == 0 {
+		return result, nil
 	}
-	return result, err
+
+	result, err = check(rebuiltSnapshot)
+	if err != nil {
+		return nil, err
+	}
+	noteKustomize57(result, rebuiltOverlays)
+	return result, nil
 }
 
-// compareWithEitherKustomize is withEitherKustomize for a change. Where it can, it builds an
-// overlay of both revisions with one version.
+// compareWithEitherKustomize is withEitherKustomize for two revisions. An overlay that 5.8 refuses in either revision
+// is tried with 5.7 in both, so that the version of Kustomize does not show up as a change.
 func compareWithEitherKustomize(
 	ctx context.Context,
 	base, head compare.Revision,
 	earlier *history,
 ) (*compare.Comparison, error) {
-	run := func() (*compare.Comparison, error) {
-		base.Snapshot.SetNextRevision(head.Snapshot)
-		base.Snapshot.ShareSecrets(head.Snapshot)
-		return changechecks.Run(ctx, base, head, earlier.revisions(ctx), earlier.charts(ctx))
-	}
-	comparison, err := run()
+	comparison, err := compareRevisions(ctx, base, head, earlier)
 	if err != nil {
 		return nil, err
 	}
 
 	refused := fleet.RefusedOverlays(slices.Concat(comparison.Base.Entries, comparison.Head.Entries))
-	var before, after []string
-	base.Snapshot, before, err = fleet.WithKustomize57(ctx, base.Snapshot, base.Options, refused)
+
+	var rebuiltInBase, rebuiltInHead []string
+	base.Snapshot, rebuiltInBase, err = fleet.WithKustomize57(ctx, base.Snapshot, base.Options, refused)
 	if err != nil {
 		return nil, err
 	}
-
-	head.Snapshot, after, err = fleet.WithKustomize57(ctx, head.Snapshot, head.Options, refused)
-	if err != nil || len(before)+len(after) == 0 {
-		return comparison, err
+	head.Snapshot, rebuiltInHead, err = fleet.WithKustomize57(ctx, head.Snapshot, head.Options, refused)
+	if err != nil {
+		return nil, err
+	}
+	if len(rebuiltInBase) == 0 && len(rebuiltInHead) == 0 {
+		return comparison, nil
 	}
 
-	comparison, err = run()
-	if err == nil && len(after) > 0 {
-		noteKustomize57(comparison.Result, after)
+	comparison, err = compareRevisions(ctx, base, head, earlier)
+	if err != nil {
+		return nil, err
 	}
-
-	return comparison, err
+	if len(rebuiltInHead) > 0 {
+		noteKustomize57(comparison.Result, rebuiltInHead)
+	}
+	return comparison, nil
 }
 
-func noteKustomize57(result *lint.Result, roots []string) {
-	const listed = 3
-	result.Notes = append(result.Notes, "built with Kustomize 5.7, since 5.8 (Argo CD 3.3 and later) refuses it: "+
-		finding.List(roots, listed)+"; set argocd.version in .portcullis.yaml to choose")
+func compareRevisions(ctx context.Context, base, head compare.Revision, earlier *history) (*compare.Comparison, error) {
+	base.Snapshot.SetNextRevision(head.Snapshot)
+	base.Snapshot.ShareSecrets(head.Snapshot)
+	return changechecks.Run(ctx, base, head, earlier.revisions(ctx), earlier.charts(ctx))
+}
+
+func noteKustomize57(result *lint.Result, overlays []string) {
+	const maxListed = 3
+
+	note := "built with Kustomize 5.7, since 5.8 (Argo CD 3.3 and later) refuses it: " +
+		finding.List(overlays, maxListed) + "; set argocd.version in .portcullis.yaml to choose"
+	result.Notes = append(result.Notes, note)
 }

@@ -20,43 +20,60 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// load reads the paths from the work tree. Without a base it leaves out the copies of Argo CD's
-// roots, unless the user or one of some names takes a copy for a cluster. A comparison knows its
-// copies from the base, and must sort both revisions into the same clusters.
+// load reads the paths from the work tree. clusters are the names that the user has asked for, if any.
+//
+// A root is an Application that nothing else applies. A file that only repeats another root, such as a backup, would
+// count as a second cluster. If there is such a copy, the paths are loaded again without it.
 func (w *Workspace) load(ctx context.Context, paths []string, clusters ...string) (*repo.Snapshot, error) {
 	snapshot, err := w.loadAll(ctx, paths)
-	if err != nil || w.Base != "" || slices.Contains(paths, "-") { // Standard input can be read only once.
-		return snapshot, err
+	if err != nil {
+		return nil, err
 	}
 
-	copies := slices.DeleteFunc(snapshot.RepeatedRoots(), func(root repo.RootFile) bool {
-		isNamed := slices.Contains(w.loaded, root.Name) || lint.IsAtOrBelow(root.Name, w.focus...)
-		givesName := root.Cluster != "" &&
-			strings.Contains(root.Name, root.Cluster) // Any other cluster stays without the copy.
-		return isNamed ||
-			(givesName && (slices.Contains(clusters, root.Cluster) || w.config.NamesCluster(root.Cluster)))
-	})
+	// A comparison finds the copies for both revisions together, and standard input cannot be read again.
+	if w.Base != "" || slices.Contains(paths, "-") {
+		return snapshot, nil
+	}
+
+	isWanted := func(root repo.RootFile) bool { return w.isWantedRoot(root, clusters) }
+	copies := slices.DeleteFunc(snapshot.RepeatedRoots(), isWanted)
 	if len(copies) == 0 {
 		return snapshot, nil
 	}
+
 	if w.focus == nil {
-		w.Logf(
-			"skipped %q: it is a copy of another root; if a cluster gets it, list it under clusters (%d in all)",
-			snapshot.DisplayPath(copies[0].Name),
-			len(copies),
-		)
+		w.Logf("skipped %q: it is a copy of another root; if a cluster gets it, list it under clusters (%d in all)",
+			snapshot.DisplayPath(copies[0].Name), len(copies))
+	}
+	return w.reloadWithout(ctx, paths, copies)
+}
+
+// isWantedRoot reports whether the user has named a root's file, or the cluster that is named after that file.
+func (w *Workspace) isWantedRoot(root repo.RootFile, clusters []string) bool {
+	if slices.Contains(w.loaded, root.Name) || lint.IsAtOrBelow(root.Name, w.focus...) {
+		return true
 	}
 
-	logf := w.Logf
+	// A cluster with any other name also exists without this file.
+	namesItsCluster := root.Cluster != "" && strings.Contains(root.Name, root.Cluster)
+	if !namesItsCluster {
+		return false
+	}
+	return slices.Contains(clusters, root.Cluster) || w.config.NamesCluster(root.Cluster)
+}
+
+// reloadWithout loads the paths a second time, without the copies and without repeating the log.
+func (w *Workspace) reloadWithout(ctx context.Context, paths []string, copies []repo.RootFile) (*repo.Snapshot, error) {
+	originalLogf := w.Logf
 	defer func() {
-		w.Logf = logf
+		w.Logf = originalLogf
 		w.copiedRoots = nil
 	}()
-	w.Logf = func(string, ...any) {}
+
+	w.Logf = discardLog
 	for _, root := range copies {
 		w.copiedRoots = append(w.copiedRoots, root.Files...)
 	}
-
 	return w.loadAll(ctx, paths)
 }
 
@@ -67,34 +84,31 @@ func (w *Workspace) loadAll(ctx context.Context, paths []string) (*repo.Snapshot
 
 	options := w.repoOptions(ctx, paths)
 	options.Outside = w.DirFS
-	if w.focus == nil { // What is skipped elsewhere does not concern named files.
+	options.Ignored = w.ignoredByGit(options.Location)
+	if w.focus == nil { // With a focus, the log would be about files that the user has not named.
 		options.Logf = w.Logf
 	}
 
-	options.Ignored = w.ignoredByGit(options.Location)
 	snapshot, err := repo.Load(ctx, w.openRoot(options.Root), paths, options)
-	for _, p := range paths {
-		name, ok := options.Inside(p)
-		if err == nil && ok && build.IsChart(snapshot.Files, name) && !gitops.InstallsCharts(snapshot.Files, name) {
-			w.Logf("skipped %q: it is a chart, which is checked with the releases that install it", p)
-		}
-	}
-
 	if err != nil {
 		return nil, err
 	}
 
+	for _, argument := range paths {
+		name, inside := options.Inside(argument)
+		if inside && build.IsChart(snapshot.Files, name) && !gitops.InstallsCharts(snapshot.Files, name) {
+			w.Logf("skipped %q: it is a chart, which is checked with the releases that install it", argument)
+		}
+	}
 	return w.followRendered(ctx, snapshot)
 }
 
+// followRendered completes a snapshot with the parts that need Helm: the Applications that charts render, and the
+// helmCharts of overlays.
 func (w *Workspace) followRendered(ctx context.Context, snapshot *repo.Snapshot) (*repo.Snapshot, error) {
-	options := lint.Options{
-		Checkers: w.Checkers(ctx),
-		Cluster:  w.targets(snapshot),
-		NoRender: w.NoRender,
-		Roots:    w.config.Roots(w.loaded),
-		Cache:    w.cache,
-	}
+	options := w.renderOptions(ctx, snapshot)
+	options.Cache = w.cache
+
 	snapshot, err := fleet.FollowRendered(ctx, snapshot, options)
 	if err != nil {
 		return nil, err
@@ -102,36 +116,43 @@ func (w *Workspace) followRendered(ctx context.Context, snapshot *repo.Snapshot)
 	return fleet.InflateCharts(ctx, snapshot, options)
 }
 
-// keepFormerRoots loads the new revision again if it no longer shows where a root of the base reads.
+// keepFormerRoots reloads the head with the base's roots, if the head no longer shows which paths those roots read.
 func (w *Workspace) keepFormerRoots(ctx context.Context, head *compare.Revision, base compare.Revision) error {
-	snapshot, err := head.Snapshot.WithRootsOf(ctx, base.Snapshot)
-	if snapshot == nil {
+	reloaded, err := head.Snapshot.WithRootsOf(ctx, base.Snapshot)
+	if reloaded == nil {
+		return err // Without an error, no reload is needed.
+	}
+
+	head.Snapshot, err = w.followRendered(ctx, reloaded)
+	if err != nil {
 		return err
 	}
-	if head.Snapshot, err = w.followRendered(ctx, snapshot); err == nil {
-		head.Options, err = w.lintOptions(ctx, head.Snapshot)
-	}
+	head.Options, err = w.lintOptions(ctx, head.Snapshot)
 	return err
 }
 
-// ignoredByGit returns the files and folders that no commit will have, except those that the command line names.
-func (w *Workspace) ignoredByGit(at repo.Location) []string {
-	if _, err := fs.Stat(w.DirFS(at.Root), ".git"); err != nil || w.Ignored == nil {
+// ignoredByGit returns the files and folders that Git ignores, and that no cluster will therefore get.
+// A path that the user has named is checked anyway.
+func (w *Workspace) ignoredByGit(location repo.Location) []string {
+	if !w.isGitCheckout(location.Root) || w.Ignored == nil {
 		return nil
 	}
-	return slices.DeleteFunc(w.Ignored(at.Root), func(ignored string) bool {
-		return slices.ContainsFunc(slices.Concat(w.loaded, w.focus), func(named string) bool {
-			return lint.IsAtOrBelow(named, ignored)
-		})
-	})
+
+	named := slices.Concat(w.loaded, w.focus)
+	containsNamedPath := func(ignored string) bool {
+		return slices.ContainsFunc(named, func(name string) bool { return lint.IsAtOrBelow(name, ignored) })
+	}
+	return slices.DeleteFunc(w.Ignored(location.Root), containsNamedPath)
 }
 
+// locate finds the repository that contains the paths.
 func (w *Workspace) locate(paths []string) repo.Location {
 	location := repo.Find(paths, w.WorkingDir, w.DirFS)
 	location.Root = cmp.Or(w.rootDir, location.Root)
 	return location
 }
 
+// repoOptions returns the options for loading the paths, and records their names in w.loaded.
 func (w *Workspace) repoOptions(ctx context.Context, paths []string) repo.Options {
 	location := w.locate(paths)
 	w.loaded = nil
@@ -146,7 +167,7 @@ func (w *Workspace) repoOptions(ctx context.Context, paths []string) repo.Option
 	excluded := func(name string) bool { return configured(name) || slices.Contains(copies, name) }
 	return repo.Options{
 		Location:     location,
-		Repositories: w.repositories(location),
+		Repositories: w.newRepositoryResolver(location),
 		Stdin:        w.Stdin,
 		Fetch:        w.fetcher(ctx),
 		Clusters:     w.config.Builds(w.loaded),
@@ -156,12 +177,12 @@ func (w *Workspace) repoOptions(ctx context.Context, paths []string) repo.Option
 	}
 }
 
-// Read returns the documents of paths as they are written.
+// Read returns the documents in the paths as they are written, without building or rendering anything.
 func (w *Workspace) Read(paths []string) ([]*repo.Document, error) {
 	return repo.Read(paths, repo.Options{Stdin: w.Stdin, Outside: w.DirFS, Logf: w.Logf})
 }
 
-// openRoot opens a directory that no link leads out of.
+// openRoot opens a directory so that no link leads out of it. If that is not possible, it falls back on DirFS.
 func (w *Workspace) openRoot(dir string) fs.FS {
 	if w.Root != nil {
 		if files, err := w.Root(dir); err == nil {
@@ -171,42 +192,64 @@ func (w *Workspace) openRoot(dir string) fs.FS {
 	return w.DirFS(dir)
 }
 
-// repositories returns what finds the files behind a Git URL.
-func (w *Workspace) repositories(location repo.Location) *remote.Resolver {
-	out := &remote.Resolver{Own: w.describe(location.Root, nil), Git: w.Git}
-	out.Own.Change = w.change
-	// A pipeline checks out a commit, and names the branch that it is on or is merged into.
-	for _, name := range []string{"GITHUB_BASE_REF", "GITHUB_REF_NAME", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "CI_COMMIT_BRANCH", "CI_DEFAULT_BRANCH", "PORTCULLIS_BRANCH"} {
-		if branch, set := w.Lookup(name); set {
-			out.Own.Branches = append(out.Own.Branches, queuedFor(branch))
-			isOwnBranch := name == "GITHUB_REF_NAME" || name == "CI_COMMIT_BRANCH"
-			if !isOwnBranch && branch != "" {
-				out.Own.Targets = append(out.Own.Targets, branch)
-			}
-		}
-	}
-
-	if w.baseBranch != "" {
-		out.Own.Branches = append(out.Own.Branches, w.baseBranch)
-	}
-	if w.baseBranch != "" && w.Base != "HEAD" {
-		out.Own.Targets = append(out.Own.Targets, w.baseBranch)
-	}
+// newRepositoryResolver returns the resolver that maps the Git URL of a source to files: to the work tree, to a
+// configured checkout, or to a clone.
+func (w *Workspace) newRepositoryResolver(location repo.Location) *remote.Resolver {
+	resolver := &remote.Resolver{Own: w.describeCheckout(location.Root, nil), Git: w.Git}
+	resolver.Own.Change = w.change
+	w.addBranches(&resolver.Own)
 
 	for _, url := range slices.Sorted(maps.Keys(w.checkouts)) {
-		if dir := filepath.Clean(w.checkouts[url]); dir == location.Root {
-			out.Own.URLs = append(out.Own.URLs, url)
-		} else {
-			other := w.describe(dir, w.openRoot(dir))
-			other.URLs = []string{url}
-			out.Others = append(out.Others, other)
+		dir := filepath.Clean(w.checkouts[url])
+		if dir == location.Root {
+			resolver.Own.URLs = append(resolver.Own.URLs, url)
+			continue
+		}
+
+		other := w.describeCheckout(dir, w.openRoot(dir))
+		other.URLs = []string{url}
+		resolver.Others = append(resolver.Others, other)
+	}
+	return resolver
+}
+
+// addBranches adds the branches that the work tree stands for. A pipeline checks out a bare commit, so only its
+// variables name the commit's branch, and the target that it is merged into.
+func (w *Workspace) addBranches(own *remote.Checkout) {
+	variables := []struct {
+		name     string
+		isTarget bool
+	}{
+		{name: "GITHUB_BASE_REF", isTarget: true},
+		{name: "GITHUB_REF_NAME"},
+		{name: "CI_MERGE_REQUEST_TARGET_BRANCH_NAME", isTarget: true},
+		{name: "CI_COMMIT_BRANCH"},
+		{name: "CI_DEFAULT_BRANCH", isTarget: true},
+		{name: "PORTCULLIS_BRANCH", isTarget: true},
+	}
+	for _, variable := range variables {
+		branch, isSet := w.Lookup(variable.name)
+		if !isSet {
+			continue
+		}
+
+		own.Branches = append(own.Branches, mergeQueueTarget(branch))
+		if variable.isTarget && branch != "" {
+			own.Targets = append(own.Targets, branch)
 		}
 	}
 
-	return out
+	if w.baseBranch == "" {
+		return
+	}
+	own.Branches = append(own.Branches, w.baseBranch)
+	if w.Base != "HEAD" {
+		own.Targets = append(own.Targets, w.baseBranch)
+	}
 }
 
-func (w *Workspace) describe(dir string, files fs.FS) remote.Checkout {
+// describeCheckout reads a checkout's remotes and branches from its files. For the reftable format, it has to ask Git.
+func (w *Workspace) describeCheckout(dir string, files fs.FS) remote.Checkout {
 	checkout := remote.Describe(dir, files, w.DirFS)
 	if checkout.Reftable && w.Branches != nil {
 		checkout.Branches = w.Branches(dir)
@@ -214,14 +257,16 @@ func (w *Workspace) describe(dir string, files fs.FS) remote.Checkout {
 	return checkout
 }
 
-// queuedFor returns the target of a temporary branch of GitHub's merge queue, and any other branch as it is.
-func queuedFor(branch string) string {
+// mergeQueueTarget turns a temporary branch of GitHub's merge queue, such as gh-readonly-queue/main/pr-7-abc, into its
+// target. Any other branch is returned unchanged.
+func mergeQueueTarget(branch string) string {
 	if queued, found := strings.CutPrefix(branch, "gh-readonly-queue/"); found {
 		return path.Dir(queued)
 	}
 	return branch
 }
 
+// unreadable returns the error for a document that could not be parsed.
 func unreadable(d *repo.Document) error {
 	return fmt.Errorf("%s:%d: %s", d.Problem.File, d.Problem.Position.Line, d.Problem.Text())
 }

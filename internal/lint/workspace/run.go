@@ -18,10 +18,10 @@ import (
 // Validate checks the paths. With a Base it returns only the findings that are new.
 func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result, error) {
 	if w.Base != "" {
-		return w.lintChange(ctx, paths)
+		return w.validateChange(ctx, paths)
 	}
-
 	defer w.cache.Save()
+
 	snapshot, focus, err := w.loadWithUsers(ctx, paths)
 	if err != nil {
 		return nil, err
@@ -31,55 +31,54 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	if err != nil {
 		return nil, err
 	}
+	options.Overview = w.isOverview()
 	if w.Progress != nil {
 		options.Progress = func() { w.Progress(len(snapshot.Documents)) }
 	}
 
-	options.Overview = w.isOverview()
 	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
 		return fleet.New(snapshot, options).CheckPart(ctx, w.Shard, focus)
 	})
-	if err == nil {
-		w.repeatable = result.IsDeterministic()
-		doubtInferred(result, !w.isOverview())
-		w.applyConfig(result, snapshot, true)
+	if err != nil {
+		return nil, err
 	}
 
-	return result, err
+	w.repeatable = result.IsDeterministic()
+	lowerInferredErrors(result, !w.isOverview())
+	w.applyConfigToFullCheck(result, snapshot)
+	return result, nil
 }
 
-// isOverview reports whether the whole repository was loaded, rather than named paths.
+// isOverview reports whether the user has asked about the whole repository, and not about particular paths.
 func (w *Workspace) isOverview() bool { return w.focus == nil && slices.Contains(w.loaded, ".") }
 
-// Releases checks the paths and keeps the chart, the values and the objects of each release.
-// Namespace, unless it is empty, is that of the GitLab resources which name none.
+// Releases checks the paths, and keeps the chart, the values and the objects of each release in the result.
+// A non-empty namespace is the default for GitLab resources without metadata.namespace.
 func (w *Workspace) Releases(ctx context.Context, paths []string, namespace string) (*lint.Result, error) {
 	snapshot, err := w.load(ctx, paths)
 	if err != nil {
 		return nil, err
 	}
 
-	options := lint.Options{
-		Checkers: w.Checkers(ctx),
-		Cluster:  w.targets(snapshot),
-		NoRender: w.NoRender,
-		Keep:     true,
-		Roots:    w.config.Roots(w.loaded),
-	}
+	options := w.renderOptions(ctx, snapshot)
+	options.Keep = true
+
 	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
 		if namespace != "" {
 			snapshot.SetNamespace(namespace)
 		}
 		return fleet.Run(ctx, snapshot, options)
 	})
-	if err == nil {
-		w.applyConfig(result, snapshot, false)
+	if err != nil {
+		return nil, err
 	}
 
-	return result, err
+	w.applyConfig(result, snapshot)
+	return result, nil
 }
 
-// Kind checks the resources of one GitLab kind in the paths, and the documents that cannot be read.
+// Kind checks only the resources of one GitLab kind, for the plan commands. Documents that cannot be parsed are
+// reported too, because they may be of that kind.
 func (w *Workspace) Kind(
 	ctx context.Context,
 	paths []string,
@@ -91,70 +90,98 @@ func (w *Workspace) Kind(
 		return nil, nil, err
 	}
 
-	documents := []*repo.Document{}
-	for _, d := range snapshot.Documents {
-		ofGitLab := d.GetAPIVersion() == "" || repo.GroupOf(d.GetAPIVersion()) == repo.GroupApps
-		if d.Problem != nil || (d.GetKind() == kind && ofGitLab) {
-			documents = append(documents, d)
+	selected := []*repo.Document{} // Nil would select all documents.
+	for _, document := range snapshot.Documents {
+		if document.Problem != nil || isGitLabResource(document, kind) {
+			selected = append(selected, document)
 		}
 	}
 
-	result, err := fleet.Run(ctx, snapshot, lint.Options{Checkers: checkers, Cluster: w.Target, Documents: documents})
-	if err == nil && len(result.Entries) == 0 {
-		err = fmt.Errorf("no %s found in %s", kind, strings.Join(paths, ", "))
+	result, err := fleet.Run(ctx, snapshot, lint.Options{Checkers: checkers, Cluster: w.Target, Documents: selected})
+	if err != nil {
+		return nil, nil, err
 	}
-
-	return snapshot, result, err
+	if len(result.Entries) == 0 {
+		return nil, nil, fmt.Errorf("no %s found in %s", kind, strings.Join(paths, ", "))
+	}
+	return snapshot, result, nil
 }
 
-// Checkers returns those of this build. They keep parsed charts, so all runs of a command share them.
+// isGitLabResource also accepts a resource without an apiVersion, so that this mistake is reported.
+func isGitLabResource(document *repo.Document, kind string) bool {
+	if document.GetKind() != kind {
+		return false
+	}
+
+	apiVersion := document.GetAPIVersion()
+	return apiVersion == "" || repo.GroupOf(apiVersion) == repo.GroupApps
+}
+
+// Checkers returns the checkers of all kinds that this program supports. They cache parsed charts, so they are
+// created once for each command.
 func (w *Workspace) Checkers(ctx context.Context) lint.Checkers {
-	if w.wired == nil {
+	if w.checkers == nil {
 		releases := w.gitopsChecker(ctx)
 		releases.Cache = w.releases
-		w.wired = append(w.operators(w), policyChecker(), releases)
+		w.checkers = append(w.operators(w), policyChecker(), releases)
 	}
-	return w.wired
+	return w.checkers
 }
 
-// lintOptions returns what validate checks a snapshot with.
-func (w *Workspace) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
-	options := lint.Options{
+// renderOptions returns the options that are needed to render the releases of a snapshot.
+func (w *Workspace) renderOptions(ctx context.Context, snapshot *repo.Snapshot) lint.Options {
+	return lint.Options{
 		Checkers: w.Checkers(ctx),
 		Cluster:  w.targets(snapshot),
 		NoRender: w.NoRender,
 		Roots:    w.config.Roots(w.loaded),
 	}
-	options.Checks = checks.All()
-	options.Cache = w.cache
-	if err := w.addCRDs(&options); err != nil {
-		return options, err
-	}
-	err := w.addPolicies(snapshot, &options)
-	return options, err
 }
 
-// targets adds to Target what the manifests of a snapshot install.
+// lintOptions returns the options for a full check, which adds the cluster-wide checks, the CRDs and the policies.
+func (w *Workspace) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
+	options := w.renderOptions(ctx, snapshot)
+	options.Checks = checks.All()
+	options.Cache = w.cache
+
+	if err := w.addCRDs(&options); err != nil {
+		return lint.Options{}, err
+	}
+	if err := w.addPolicies(snapshot, &options); err != nil {
+		return lint.Options{}, err
+	}
+	return options, nil
+}
+
+// targets is like Target, but also knows the APIs and the version of Flux that the snapshot's manifests install.
 func (w *Workspace) targets(snapshot *repo.Snapshot) func(cluster string) lint.Target {
 	return fleet.WithInstalledAPIs(snapshot, fleet.WithFlux(snapshot, w.Target))
 }
 
-// Target returns what is known about the API server of a cluster. Flags win over the configuration.
+// Target describes a cluster by the flags and the configuration: its Kubernetes version, its APIs and its version of
+// Flux. Flags take precedence.
 func (w *Workspace) Target(cluster string) lint.Target {
-	kubeVersion, apiVersions := cmp.Or(w.config, &config.Config{}).Target(cluster)
+	configuration := w.config
+	if configuration == nil {
+		configuration = &config.Config{}
+	}
+
+	declaredVersion, apiVersions := configuration.Target(cluster)
 	if w.KubeVersionSet {
-		kubeVersion = w.KubeVersion
+		declaredVersion = w.KubeVersion
 	}
 	if len(w.APIVersions) > 0 {
 		apiVersions = w.APIVersions
 	}
 
-	version := cmp.Or(kubeVersion, w.KubeVersion)
+	// Most clusters have the same version and APIs, and can share this part.
+	version := cmp.Or(declaredVersion, w.KubeVersion)
 	target := memo.Shared(w.cache, "target", memo.Sum(version, apiVersions), func() (lint.Target, bool) {
 		return lint.NewTarget(version, apiVersions), true
 	})
-	target.KubeVersionAssumed = kubeVersion == ""
-	target.Flux = cmp.Or(w.config, &config.Config{}).Flux(cluster)
-	target.Providers = cmp.Or(w.config, &config.Config{}).ProvidersOf(cluster)
+
+	target.KubeVersionAssumed = declaredVersion == ""
+	target.Flux = configuration.Flux(cluster)
+	target.Providers = configuration.ProvidersOf(cluster)
 	return target
 }

@@ -7,20 +7,22 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// shareRoots lets all revisions read a manifest of the work tree once. The base takes its unchanged files from there.
+// shareRoots makes a comparison read each manifest of the work tree only once. The base takes its unchanged files from
+// the work tree, so both revisions would read most of them.
 func (w *Workspace) shareRoots() {
-	open := w.Root
-	opened := &memo.Results[string, fs.FS]{}
-	if open == nil {
+	openRoot := w.Root
+	if openRoot == nil {
 		return
 	}
+
+	opened := &memo.Results[string, fs.FS]{}
 	w.Root = func(dir string) (fs.FS, error) {
 		return opened.Get(dir, func() (fs.FS, error) {
-			files, err := open(dir)
+			files, err := openRoot(dir)
 			return repo.ReadOnce(files), err
 		})
 	}
 }
 
-// Computed counts the results of a kind, such as repo.Parses, that the runs so far had to compute.
+// Computed counts the cache misses of one kind of work, such as repo.Parses. Tests use it to show that work is shared.
 func (w *Workspace) Computed(kind string) int { return w.cache.Computed(kind) }

@@ -7,40 +7,41 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// Subject is what validate and diff check: some paths, or a HelmRun.
+// Subject is the input of the commands validate and diff: either paths in a repository, or a HelmRun.
 type Subject interface {
 	// HasBase reports whether there is an earlier state to compare with.
 	HasBase() bool
-	// Validate returns the findings, and with a base only those that are new.
+	// Validate returns the findings. With a base, it returns only the new findings.
 	Validate(ctx context.Context) (*lint.Result, error)
-	// Review needs a base, and also describes the change.
+	// Review is like Validate, but also returns the differences in the objects. It needs a base.
 	Review(ctx context.Context) (*lint.Result, *compare.Diff, error)
-	// WithoutBase returns the findings, old and new.
+	// WithoutBase returns all findings, old and new.
 	WithoutBase(ctx context.Context) (*lint.Result, error)
 }
 
 // Paths returns files and folders as a Subject.
-func (w *Workspace) Paths(names []string) Subject { return namedPaths{w, names} }
+func (w *Workspace) Paths(names []string) Subject { return namedPaths{workspace: w, names: names} }
 
+// namedPaths is the Subject for the paths of a command line.
 type namedPaths struct {
-	w     *Workspace
-	names []string
+	workspace *Workspace
+	names     []string
 }
 
-func (p namedPaths) HasBase() bool { return p.w.Base != "" }
+func (p namedPaths) HasBase() bool { return p.workspace.Base != "" }
 
 func (p namedPaths) Validate(ctx context.Context) (*lint.Result, error) {
-	result, err := p.w.Validate(ctx, p.names)
+	result, err := p.workspace.Validate(ctx, p.names)
 	p.noteIfNothingChecked(result)
 	return result, err
 }
 
 func (p namedPaths) Review(ctx context.Context) (*lint.Result, *compare.Diff, error) {
-	result, found, err := p.w.Review(ctx, p.names)
+	result, diff, err := p.workspace.Review(ctx, p.names)
 	p.noteIfNothingChecked(result)
-	return result, found, err
+	return result, diff, err
 }
 
 func (p namedPaths) WithoutBase(ctx context.Context) (*lint.Result, error) {
-	return p.w.WithoutBase(ctx, p.names)
+	return p.workspace.WithoutBase(ctx, p.names)
 }

@@ -1,6 +1,5 @@
-// Package workspace prepares runs of package lint for paths on a machine. It finds the repository,
-// its configuration, the charts, policies and CRDs and the base revision, and reads all of them
-// through a System.
+// Package workspace connects the checker to the user's machine. For the paths of a command line, it finds the
+// repository, its configuration, the charts, policies and CRDs, and the base revision, and then runs the checks.
 package workspace
 
 import (
@@ -23,79 +22,106 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// System is what a Workspace touches outside itself. DirFS, Lookup and Logf are required.
+// System gives a Workspace its access to files, Git and the network. DirFS, Lookup and Logf are required.
 type System struct {
 	Stdin      io.Reader
 	WorkingDir string
-	// DirFS opens a directory, and Root one that no link leads out of.
-	DirFS  func(dir string) fs.FS
-	Root   func(dir string) (fs.FS, error)
+	// DirFS opens a directory.
+	DirFS func(dir string) fs.FS
+	// Root opens a directory so that no link leads out of it.
+	Root func(dir string) (fs.FS, error)
+	// Lookup reads an environment variable.
 	Lookup func(name string) (string, bool)
+
+	// Puller downloads charts and remote files.
 	Puller replay.Puller
-	Git    remote.Git
-	// Publisher has the charts of GitLabCores. It may be nil, and is read through Workspace.GitLabCharts.
+	// Publisher provides the charts of GitLabCores. Read it through Workspace.GitLabCharts.
 	Publisher chart.Publisher
-	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work.
+
+	// Git reads pinned revisions and other repositories.
+	Git remote.Git
+	// MergeBase opens the merge base of a revision and HEAD. dir is the checkout, and work is its work tree.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (Revision, error)
-	// Branches asks Git for the current and the default branch of the checkout at dir. It may be nil.
+	// Branches returns the current and the default branch of the checkout at dir.
 	Branches func(dir string) []string
-	// Ignored asks Git what it ignores in the checkout at dir. It may be nil.
+	// Ignored returns the paths that Git ignores in the checkout at dir.
 	Ignored func(dir string) []string
-	// Store keeps results for later runs. It may be nil.
+
+	// Store keeps results for later runs.
 	Store memo.Store
-	Logf  func(format string, args ...any)
-	// Progress is called concurrently, with the number of all documents, for each one that Validate has checked.
+	// Logf prints a warning or a note.
+	Logf func(format string, args ...any)
+	// Progress is called after Validate has checked a document, with the number of all documents. Calls are concurrent.
 	Progress func(total int)
 }
 
-// Options are the settings of the flags with the same names.
+// Options holds the command-line flags of the same names.
 type Options struct {
-	ConfigFile, Charts, Base string
-	// KubeVersion wins over the configuration if KubeVersionSet, and is the fallback otherwise.
-	KubeVersion                    string
-	KubeVersionSet, NoRender, Pull bool
-	AllWarnings                    bool
-	APIVersions, Policies, CRDs    []string
-	Shard                          fleet.Shard
+	ConfigFile string
+	Charts     string
+	Base       string
+	Policies   []string
+	CRDs       []string
+
+	// KubeVersion is the value of --kube-version, or that flag's default.
+	KubeVersion string
+	// KubeVersionSet is true if the user has passed the flag, which then takes precedence over the configuration.
+	KubeVersionSet bool
+	APIVersions    []string
+
+	NoRender    bool
+	Pull        bool
+	AllWarnings bool
+	Shard       fleet.Shard
 }
 
-// Workspace holds what the runs of one command share.
+// Workspace holds the state of one command, which may check several revisions of a repository.
 type Workspace struct {
 	System
 	Options
-	// Catalogue opens the charts of Options.Charts, once.
+	// Catalogue opens the directory of charts on its first call.
 	Catalogue func() (*chart.Catalogue, error)
 
+	// operators creates the checkers of the GitLab and Harbor kinds.
 	operators func(*Workspace) lint.Checkers
-	wired     lint.Checkers
-	config    *config.Config
-	// rootDir replaces the root of the repository when the base is a directory.
-	rootDir string
-	// baseBranch is the branch that Options.Base names. The change is merged into it, so the work tree stands for it.
-	baseBranch string
-	// change has the files of both revisions while they are compared.
-	change *remote.Change
-	// copiedRoots are the files that are not loaded, because they only repeat other roots.
-	copiedRoots []string
-	// checkouts maps Git URLs to absolute directories. The checked repository itself stands for a fork or a mirror.
+	// checkers caches the result of Checkers.
+	checkers lint.Checkers
+	// config is the content of .portcullis.yaml. It is nil until configure has run.
+	config *config.Config
+	// checkouts maps Git URLs to directories. The URL of a fork or a mirror may map to the checked repository itself.
 	checkouts map[string]string
-	// loaded are the names in the repository that are read, and focus those whose users are checked; nil for all.
-	loaded, focus []string
-	// crds and known are made once, since standard input can be read only once.
-	crds  []*unstructured.Unstructured
-	known *lint.KnownCRDs
-	// cache is below builds and releases. Both revisions of a comparison share all three.
-	cache    *memo.Cache
-	builds   *build.Cache
+	// crds are the CRDs of --crds. They are kept, because standard input can be read only once.
+	crds []*unstructured.Unstructured
+	// knownCRDs combines crds with the bundled CRDs.
+	knownCRDs *lint.KnownCRDs
+
+	// rootDir overrides the detected root of the repository, as when the base is a directory.
+	rootDir string
+	// loaded lists the paths that are read, relative to the root.
+	loaded []string
+	// focus lists the paths that the user has named, if more had to be loaded to find their users. Otherwise it is nil.
+	focus []string
+	// copiedRoots are the files that are not loaded, because they only repeat another root Application.
+	copiedRoots []string
+	// baseBranch is the branch that Base names. The work tree stands for this branch after the merge.
+	baseBranch string
+	// change holds the files of both revisions during a comparison.
+	change *remote.Change
+
+	// cache memoizes work for all revisions.
+	cache *memo.Cache
+	// builds keeps the results of Kustomize in cache.
+	builds *build.Cache
+	// releases keeps the checked releases in cache. It is nil if there is neither a Store nor a base.
 	releases *gitops.Cache
-	// repeatable says that another run with the same inputs gives the same result.
+	// repeatable is true if another run with the same inputs gives the same result.
 	repeatable bool
-	// unrecorded says that the run has read something that a replay would not notice.
+	// unrecorded is set when the run reads an input whose change Replay would not notice.
 	unrecorded *atomic.Bool
 }
 
-// New returns a workspace that has read nothing yet. Operators returns the checkers of further
-// kinds, for it or for its base revision.
+// New returns a workspace that has read nothing yet. operators creates the checkers of the GitLab and Harbor kinds.
+// It is a function because a base revision with its own charts needs its own checkers.
 func New(system System, options Options, operators func(*Workspace) lint.Checkers) *Workspace {
 	w := &Workspace{System: system, Options: options, operators: operators, unrecorded: &atomic.Bool{}}
 	w.cache = memo.New(system.Store, system.WorkingDir)
@@ -107,10 +133,12 @@ func New(system System, options Options, operators func(*Workspace) lint.Checker
 	return w
 }
 
-// Variable reads an environment variable; one that is empty counts as not set.
-func (w *Workspace) Variable(name, otherwise string) string {
+// Variable reads an environment variable, and returns the fallback if it is unset or empty.
+func (w *Workspace) Variable(name, fallback string) string {
 	if value, _ := w.Lookup(name); value != "" {
 		return value
 	}
-	return otherwise
+	return fallback
 }
+
+func discardLog(string, ...any) {}
