@@ -8,48 +8,52 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// DefaultAndConvert is Default followed by the server's round trip through its internal version, which for example moves the
-// stringData of a Secret into its data.
-func DefaultAndConvert(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
-	gvk := u.GroupVersionKind()
+// DefaultAndConvert returns a built-in object as an admission policy receives it. In addition to Default, it converts
+// the object to the API server's internal version and back, which moves a Secret's stringData into data, for example.
+// For a custom resource, or an object that does not decode, it returns obj and false.
+func DefaultAndConvert(obj *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
+	gvk := obj.GroupVersionKind()
 	if gvk.Kind == "CustomResourceDefinition" {
-		return defaultCRD(u)
+		return defaultCRD(obj)
 	}
 
-	typed, malformed := decode(u)
-	if typed == nil || !onlyUnknown(malformed) || !legacyscheme.Scheme.Recognizes(gvk) {
-		return Default(u)
+	typed, malformed := decode(obj)
+	if typed == nil || hasTypeMismatch(malformed) || !legacyscheme.Scheme.Recognizes(gvk) {
+		return Default(obj)
 	}
 
-	stored, err := legacyscheme.Scheme.ConvertToVersion(typed, runtime.InternalGroupVersioner)
-	if err == nil {
-		typed, err = legacyscheme.Scheme.ConvertToVersion(stored, gvk.GroupVersion())
-	}
+	// If a conversion fails, the defaults alone come closest to the API server's result.
+	internal, err := legacyscheme.Scheme.ConvertToVersion(typed, runtime.InternalGroupVersioner)
 	if err != nil {
-		return Default(u)
+		return Default(obj)
 	}
-
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(typed)
+	converted, err := legacyscheme.Scheme.ConvertToVersion(internal, gvk.GroupVersion())
 	if err != nil {
-		return u, false
+		return Default(obj)
 	}
 
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(converted)
+	if err != nil {
+		return obj, false
+	}
 	return &unstructured.Unstructured{Object: content}, true
 }
 
-// defaultCRD is Default without decoding the schemas, which get no defaults and can have megabytes.
+// defaultCRD applies the defaults to a CRD without decoding its schemas, which get no defaults and can be megabytes
+// in size.
 func defaultCRD(crd *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
-	defaulted, known := Default(WithoutSchemas(crd))
-	written := values.MapsAt(crd.Object, "spec", "versions")
-	versions := values.MapsAt(defaulted.Object, "spec", "versions")
-	if !known || len(written) != len(versions) {
+	defaulted, ok := Default(WithoutSchemas(crd))
+	originalVersions := values.MapsAt(crd.Object, "spec", "versions")
+	defaultedVersions := values.MapsAt(defaulted.Object, "spec", "versions")
+	if !ok || len(originalVersions) != len(defaultedVersions) {
 		return Default(crd)
 	}
 
-	for i, version := range written {
+	// Restore the fields that WithoutSchemas took out.
+	for i, original := range originalVersions {
 		for _, field := range []string{"schema", "selectableFields"} {
-			if version[field] != nil {
-				versions[i][field] = version[field]
+			if original[field] != nil {
+				defaultedVersions[i][field] = original[field]
 			}
 		}
 	}

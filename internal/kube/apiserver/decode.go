@@ -16,187 +16,239 @@ import (
 	kjson "sigs.k8s.io/json"
 )
 
-// Malformed is a field that the API server cannot decode.
+// Malformed is a field that the API server cannot decode, because the field is unknown or has the wrong type.
 type Malformed struct {
-	// Path holds map keys and list indexes.
+	// Path leads to the field through map keys and list indexes.
 	Path []string
-	// Expected describes the type, such as "a list". It is empty for a field that the kind does not have.
+	// Expected describes the field's type, such as "a list". It is empty for an unknown field.
 	Expected string
-	// TakesText and TakesInteger say that the field accepts some strings, such as quantities, or some whole numbers.
-	TakesText, TakesInteger bool
-	// Known are the fields that exist beside an unknown one.
+	// TakesText is true if the field accepts strings of a certain format, such as quantities.
+	TakesText bool
+	// TakesInteger is true if the field accepts whole numbers within some range.
+	TakesInteger bool
+	// Known lists the valid field names at the position of an unknown field.
 	Known []string
 }
 
-func onlyUnknown(fields []Malformed) bool {
-	return !slices.ContainsFunc(fields, func(m Malformed) bool { return m.Expected != "" })
-}
-
-// decode returns the defaulted Go value of a built-in object, without its malformed fields. It is nil for other kinds.
-func decode(u *unstructured.Unstructured) (runtime.Object, []Malformed) {
-	scheme := schemeOf(u.GroupVersionKind())
+// decode converts a built-in object to its Go type and applies the defaults. Malformed fields are left out and
+// returned, so that the rest can still be validated. The object is nil if the kind is not built in.
+func decode(obj *unstructured.Unstructured) (runtime.Object, []Malformed) {
+	gvk := obj.GroupVersionKind()
+	scheme := schemeOf(gvk)
 	if scheme == nil {
 		return nil, nil
 	}
-	typed, err := scheme.New(u.GroupVersionKind())
+	typed, err := scheme.New(gvk)
 	if err != nil {
 		return nil, nil
 	}
-	malformed := decodeInto(u.Object, typed)
+
+	malformed := decodeInto(obj.Object, typed)
 	scheme.Default(typed)
 	return typed, malformed
 }
 
-// DecodeMetadata decodes the metadata of an object of any kind, without its malformed fields.
-func DecodeMetadata(u *unstructured.Unstructured) (metav1.ObjectMeta, []Malformed) {
+// DecodeMetadata decodes the metadata of an object of any kind. Malformed fields are left out and returned.
+func DecodeMetadata(obj *unstructured.Unstructured) (metav1.ObjectMeta, []Malformed) {
 	var partial metav1.PartialObjectMetadata
-	malformed := decodeInto(map[string]any{"metadata": u.Object["metadata"]}, &partial)
+	malformed := decodeInto(map[string]any{"metadata": obj.Object["metadata"]}, &partial)
 	return partial.ObjectMeta, malformed
 }
 
-// decodeInto uses the server's decoder. That stops at the first error and names no list index, so a
-// failure is searched for field by field.
-func decodeInto(content map[string]any, target runtime.Object) []Malformed {
-	if !hasHugeExponent(content) && unmarshal(content, target) {
-		return nil
-	}
-	var w typeWalk
-	valid := w.prune(content, reflect.TypeOf(target), nil)
-	reflect.ValueOf(target).Elem().SetZero()
-	unmarshal(valid, target)
-	return w.malformed
+// hasTypeMismatch reports whether any of the fields has the wrong type, as opposed to being unknown.
+func hasTypeMismatch(fields []Malformed) bool {
+	return slices.ContainsFunc(fields, func(field Malformed) bool { return field.Expected != "" })
 }
 
-func unmarshal(value, target any) bool {
+// decodeInto fills target with the valid fields of content, and returns the other fields.
+func decodeInto(content map[string]any, target runtime.Object) []Malformed {
+	if !hasHugeExponent(content) && tryUnmarshal(content, target) {
+		return nil
+	}
+
+	// The API server's decoder stops at the first error and names no list index, so check each field separately.
+	var pruner fieldPruner
+	validContent := pruner.prune(content, reflect.TypeOf(target), nil)
+
+	// The failed attempt may have filled a part of the target.
+	reflect.ValueOf(target).Elem().SetZero()
+	tryUnmarshal(validContent, target) // The pruner has checked every remaining field.
+	return pruner.malformed
+}
+
+// tryUnmarshal decodes a value with the API server's strict decoder, and reports whether that succeeded.
+func tryUnmarshal(value, target any) bool {
 	data, err := json.Marshal(value)
 	if err != nil {
 		return false
 	}
-	unknown, err := kjson.UnmarshalStrict(data, target, kjson.DisallowUnknownFields)
-	return err == nil && len(unknown) == 0
+	unknownFields, err := kjson.UnmarshalStrict(data, target, kjson.DisallowUnknownFields)
+	return err == nil && len(unknownFields) == 0
 }
 
-// hasHugeExponent finds a string such as 1e999999999. As a quantity it would take minutes and gigabytes to round.
+// decodesAs reports whether a value is valid for a Go type.
+func decodesAs(value any, goType reflect.Type) bool {
+	return tryUnmarshal(value, reflect.New(goType).Interface())
+}
+
+// hasHugeExponent reports whether a value contains a string such as "1e999999999". Decoding that string as a
+// quantity would take minutes and gigabytes.
 func hasHugeExponent(value any) bool {
-	switch v := value.(type) {
+	switch value := value.(type) {
 	case map[string]any:
-		for _, child := range v {
+		for _, child := range value {
 			if hasHugeExponent(child) {
 				return true
 			}
 		}
 	case []any:
-		return slices.ContainsFunc(v, hasHugeExponent)
+		return slices.ContainsFunc(value, hasHugeExponent)
 	case string:
-		rest := strings.TrimLeft(strings.TrimSpace(v), "+-.0123456789")
-		return len(rest) > len("e-999") && (rest[0] == 'e' || rest[0] == 'E') &&
-			strings.Trim(rest[1:], "+-0123456789") == ""
+		suffix := strings.TrimLeft(strings.TrimSpace(value), "+-.0123456789")
+		if len(suffix) <= len("e-999") {
+			return false
+		}
+		startsExponent := suffix[0] == 'e' || suffix[0] == 'E'
+		return startsExponent && strings.Trim(suffix[1:], "+-0123456789") == ""
 	}
 
 	return false
 }
 
-type typeWalk struct{ malformed []Malformed }
+// fieldPruner walks a manifest together with its Go type, and collects the fields that do not decode.
+type fieldPruner struct {
+	malformed []Malformed
+}
 
-// prune returns a copy of a value without the parts that do not decode into a type, and records those.
-func (w *typeWalk) prune(value any, t reflect.Type, path []string) any {
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
+// prune returns a copy of a value without its malformed fields, or nil if the value itself is malformed.
+func (p *fieldPruner) prune(value any, goType reflect.Type, path []string) any {
+	for goType.Kind() == reflect.Pointer {
+		goType = goType.Elem()
 	}
 
-	table, isMap := value.(map[string]any)
-	list, isList := value.([]any)
-	switch {
-	case reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()):
-	case isMap && (t.Kind() == reflect.Struct || t.Kind() == reflect.Map):
-		return w.pruneMap(table, t, path)
-	case isList && t.Kind() == reflect.Slice && t.Elem().Kind() != reflect.Uint8:
-		out := make([]any, len(list))
-		for i, item := range list {
-			out[i] = w.prune(item, t.Elem(), append(slices.Clip(path), strconv.Itoa(i)))
+	hasOwnDecoder := reflect.PointerTo(goType).Implements(reflect.TypeFor[json.Unmarshaler]())
+	if hasOwnDecoder {
+		return p.pruneLeaf(value, goType, path)
+	}
+
+	switch value := value.(type) {
+	case map[string]any:
+		if goType.Kind() == reflect.Struct || goType.Kind() == reflect.Map {
+			return p.pruneMap(value, goType, path)
 		}
-		return out
+	case []any:
+		// A []byte is a single base64 value.
+		if goType.Kind() == reflect.Slice && goType.Elem().Kind() != reflect.Uint8 {
+			return p.pruneList(value, goType.Elem(), path)
+		}
 	}
+	return p.pruneLeaf(value, goType, path)
+}
 
-	if (t == reflect.TypeFor[resource.Quantity]() && hasHugeExponent(value)) ||
-		!unmarshal(value, reflect.New(t).Interface()) {
-		w.malformed = append(w.malformed, mismatch(path, t, value))
+// pruneLeaf accepts or rejects a value as a whole.
+func (p *fieldPruner) pruneLeaf(value any, goType reflect.Type, path []string) any {
+	isHugeQuantity := goType == reflect.TypeFor[resource.Quantity]() && hasHugeExponent(value)
+	if isHugeQuantity || !decodesAs(value, goType) {
+		p.malformed = append(p.malformed, newTypeMismatch(path, goType, value))
 		return nil
 	}
-
 	return value
 }
 
-func (w *typeWalk) pruneMap(table map[string]any, t reflect.Type, path []string) map[string]any {
-	out := make(map[string]any, len(table))
-	fields := fieldsOf(t)
-	for _, key := range slices.Sorted(maps.Keys(table)) {
-		below := fields[key]
-		at := append(slices.Clip(path), key)
-		if t.Kind() == reflect.Map {
-			below = t.Elem()
+func (p *fieldPruner) pruneList(items []any, itemType reflect.Type, path []string) []any {
+	pruned := make([]any, len(items))
+	for i, item := range items {
+		pruned[i] = p.prune(item, itemType, childPath(path, strconv.Itoa(i)))
+	}
+	return pruned
+}
+
+func (p *fieldPruner) pruneMap(content map[string]any, goType reflect.Type, path []string) map[string]any {
+	fieldTypes := jsonFieldTypes(goType)
+
+	pruned := make(map[string]any, len(content))
+	for _, key := range slices.Sorted(maps.Keys(content)) {
+		fieldPath := childPath(path, key)
+		fieldType := fieldTypes[key]
+		if goType.Kind() == reflect.Map {
+			fieldType = goType.Elem()
 		}
-		if below == nil {
-			w.malformed = append(w.malformed, Malformed{Path: at, Known: slices.Sorted(maps.Keys(fields))})
-		} else if kept := w.prune(table[key], below, at); kept != nil || table[key] == nil {
-			out[key] = kept
+		if fieldType == nil {
+			knownNames := slices.Sorted(maps.Keys(fieldTypes))
+			p.malformed = append(p.malformed, Malformed{Path: fieldPath, Known: knownNames})
+			continue
+		}
+
+		validPart := p.prune(content[key], fieldType, fieldPath)
+		isExplicitNull := content[key] == nil
+		if validPart != nil || isExplicitNull {
+			pruned[key] = validPart
 		}
 	}
 
-	return out
+	return pruned
 }
 
-// fieldsOf returns the types of the fields of a struct by their JSON names.
-func fieldsOf(t reflect.Type) map[string]reflect.Type {
-	if t.Kind() != reflect.Struct {
+// childPath returns a copy of a path with one more key.
+func childPath(path []string, key string) []string {
+	return append(slices.Clip(path), key)
+}
+
+// jsonFieldTypes returns the types of a struct's fields by their JSON names, including inlined fields.
+func jsonFieldTypes(goType reflect.Type) map[string]reflect.Type {
+	if goType.Kind() != reflect.Struct {
 		return nil
 	}
-	out := make(map[string]reflect.Type, t.NumField())
-	for f := range t.Fields() {
-		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
-			out[name] = f.Type
-		} else if f.Anonymous {
-			maps.Copy(out, fieldsOf(f.Type))
+
+	types := make(map[string]reflect.Type, goType.NumField())
+	for field := range goType.Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		if name != "" {
+			types[name] = field.Type
+		} else if field.Anonymous {
+			maps.Copy(types, jsonFieldTypes(field.Type))
 		}
 	}
-	return out
+	return types
 }
 
-// mismatch says what a field of some type takes in place of its value.
-func mismatch(path []string, t reflect.Type, value any) Malformed {
-	texts := []reflect.Type{
+// newTypeMismatch describes a field whose value does not decode into the field's Go type.
+func newTypeMismatch(path []string, goType reflect.Type, value any) Malformed {
+	formattedTextTypes := []reflect.Type{
 		reflect.TypeFor[resource.Quantity](),
 		reflect.TypeFor[metav1.Time](),
 		reflect.TypeFor[metav1.MicroTime](),
 		reflect.TypeFor[[]byte](),
 	}
-	noIntegers := []reflect.Kind{
-		reflect.String,
-		reflect.Bool,
-		reflect.Slice,
-		reflect.Struct,
-		reflect.Map,
-		reflect.Float64,
+	nonIntegerKinds := []reflect.Kind{
+		reflect.String, reflect.Bool, reflect.Slice, reflect.Struct, reflect.Map, reflect.Float64,
 	}
+	isIntegerType := !slices.Contains(nonIntegerKinds, goType.Kind())
+
 	return Malformed{
 		Path:         path,
-		Expected:     describe(t, value),
-		TakesText:    slices.Contains(texts, t),
-		TakesInteger: t == reflect.TypeFor[intstr.IntOrString]() || !slices.Contains(noIntegers, t.Kind()),
+		Expected:     describeExpectedType(goType, value),
+		TakesText:    slices.Contains(formattedTextTypes, goType),
+		TakesInteger: isIntegerType || goType == reflect.TypeFor[intstr.IntOrString](),
 	}
 }
 
-func describe(t reflect.Type, value any) string {
-	_, isInteger := value.(int64)
-	switch kind := t.Kind(); {
-	case t == reflect.TypeFor[resource.Quantity]():
+// describeExpectedType returns the words that follow "must be" in the message about a rejected value.
+func describeExpectedType(goType reflect.Type, rejected any) string {
+	switch goType {
+	case reflect.TypeFor[resource.Quantity]():
 		return "a quantity such as 250m, 512Mi or 2G"
-	case t == reflect.TypeFor[intstr.IntOrString]():
+	case reflect.TypeFor[intstr.IntOrString]():
 		return "an integer or a string"
-	case t == reflect.TypeFor[metav1.Time](), t == reflect.TypeFor[metav1.MicroTime]():
+	case reflect.TypeFor[metav1.Time](), reflect.TypeFor[metav1.MicroTime]():
 		return "an RFC 3339 time"
-	case t == reflect.TypeFor[[]byte]():
+	case reflect.TypeFor[[]byte]():
 		return "base64"
+	}
+
+	kind := goType.Kind()
+	_, isInteger := rejected.(int64)
+	switch {
 	case kind == reflect.String:
 		return "a string"
 	case kind == reflect.Bool:
@@ -207,9 +259,9 @@ func describe(t reflect.Type, value any) string {
 		return "a map"
 	case kind == reflect.Float64:
 		return "a number"
-	case isInteger:
+	case isInteger: // An integer field rejects an integer only if it is out of range.
 		return "a 32-bit integer"
+	default:
+		return "an integer"
 	}
-
-	return "an integer"
 }

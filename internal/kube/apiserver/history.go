@@ -9,228 +9,259 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// The tables of this file say how Kubernetes 1.30 to 1.36 differ from the linked version. Numbers are minor versions.
-// test/envtest/objects compares them with real servers.
+// The tables in this file record how Kubernetes 1.30 to 1.36 differ from the version that is linked into this
+// program, so that ValidateOlder can answer for an older cluster. Versions are minor versions: 33 means 1.33.
+// The tests in test/envtest/objects compare the tables with real API servers.
 
-// fieldHistory says from when a field is declared, and from when the default feature gates keep it. Zero is always.
+// fieldHistory records which versions of Kubernetes support a field. The zero value means all versions.
 type fieldHistory struct {
-	declared, kept int
-	// removed is the version that no longer declares it. Such fields never left their alpha stage.
+	// declared is the first version whose API has the field.
+	declared int
+	// enabled is the first version whose default feature gates keep the field. Earlier versions drop it.
+	// It can stay zero if the linked version drops the field too.
+	enabled int
+	// removed is the first version whose API no longer has the field. Such fields never left their alpha stage.
 	removed int
-	// harmless is the value that means the same as no value, if there is one.
-	harmless any
+	// noOpValue is a value that means the same as an absent field, so that dropping it does no harm. It may be nil.
+	noOpValue any
 }
 
-// fieldHistories has the fields by Go type and JSON name. One that the linked version drops too needs no kept version.
+// fieldHistories returns the fields that some versions do not support, keyed by "GoType.jsonName".
 func fieldHistories() map[string]fieldHistory {
 	return map[string]fieldHistory{
-		"CSIDriverSpec.nodeAllocatableUpdatePeriodSeconds":    {declared: 33, kept: 35},
-		"CSIDriverSpec.preventPodSchedulingIfMissing":         {declared: 36, kept: 37, harmless: false},
+		"CSIDriverSpec.nodeAllocatableUpdatePeriodSeconds":    {declared: 33, enabled: 35},
+		"CSIDriverSpec.preventPodSchedulingIfMissing":         {declared: 36, enabled: 37, noOpValue: false},
 		"CSIDriverSpec.serviceAccountTokenInSecrets":          {declared: 35},
 		"ClusterTrustBundleProjection.user":                   {declared: 37},
 		"ConfigMapVolumeSource.defaultUser":                   {declared: 37},
-		"Container.resizePolicy":                              {kept: 33},
-		"Container.restartPolicyRules":                        {declared: 34, kept: 35},
-		"CustomResourceDefinitionVersion.selectableFields":    {kept: 31},
+		"Container.resizePolicy":                              {enabled: 33},
+		"Container.restartPolicyRules":                        {declared: 34, enabled: 35},
+		"CustomResourceDefinitionVersion.selectableFields":    {enabled: 31},
 		"DownwardAPIVolumeFile.user":                          {declared: 37},
 		"DownwardAPIVolumeSource.defaultUser":                 {declared: 37},
 		"EmptyDirVolumeSource.mode":                           {declared: 37},
-		"EndpointHints.forNodes":                              {declared: 33, kept: 34},
-		"EnvVarSource.fileKeyRef":                             {declared: 34, kept: 35},
-		"EphemeralContainer.restartPolicyRules":               {declared: 34, kept: 35},
+		"EndpointHints.forNodes":                              {declared: 33, enabled: 34},
+		"EnvVarSource.fileKeyRef":                             {declared: 34, enabled: 35},
+		"EphemeralContainer.restartPolicyRules":               {declared: 34, enabled: 35},
 		"GRPCAction.mode":                                     {declared: 37},
-		"HPAScalingRules.tolerance":                           {declared: 33, kept: 35},
+		"HPAScalingRules.tolerance":                           {declared: 33, enabled: 35},
 		"HTTPGetAction.protocol":                              {declared: 37},
-		"JobSpec.managedBy":                                   {kept: 32},
+		"JobSpec.managedBy":                                   {enabled: 32},
 		"JobSpec.scheduling":                                  {declared: 37},
-		"JobSpec.successPolicy":                               {kept: 31},
+		"JobSpec.successPolicy":                               {enabled: 31},
 		"KeyToPath.user":                                      {declared: 37},
 		"LeaseSpec.preferredHolder":                           {declared: 31},
 		"LeaseSpec.strategy":                                  {declared: 31},
 		"Lifecycle.stopSignal":                                {declared: 33},
-		"PersistentVolumeClaimSpec.volumeAttributesClassName": {kept: 34},
-		"PersistentVolumeSpec.volumeAttributesClassName":      {kept: 34},
-		"PodAffinityTerm.matchLabelKeys":                      {kept: 31},
-		"PodAffinityTerm.mismatchLabelKeys":                   {kept: 31},
+		"PersistentVolumeClaimSpec.volumeAttributesClassName": {enabled: 34},
+		"PersistentVolumeSpec.volumeAttributesClassName":      {enabled: 34},
+		"PodAffinityTerm.matchLabelKeys":                      {enabled: 31},
+		"PodAffinityTerm.mismatchLabelKeys":                   {enabled: 31},
 		"PodCertificateProjection.user":                       {declared: 37},
 		"PodCertificateProjection.userAnnotations":            {declared: 35},
 		"PodResourceClaim.resourceClaimName":                  {declared: 31},
 		"PodResourceClaim.resourceClaimTemplateName":          {declared: 31},
 		"PodResourceClaim.source":                             {removed: 31},
-		"PodSecurityContext.seLinuxChangePolicy":              {declared: 32, kept: 33},
-		"PodSecurityContext.supplementalGroupsPolicy":         {declared: 31, kept: 33, harmless: "Merge"},
+		"PodSecurityContext.seLinuxChangePolicy":              {declared: 32, enabled: 33},
+		"PodSecurityContext.supplementalGroupsPolicy":         {declared: 31, enabled: 33, noOpValue: "Merge"},
 		"PodSpec.evictionResponders":                          {declared: 37},
-		"PodSpec.hostUsers":                                   {kept: 33, harmless: true},
-		"PodSpec.hostnameOverride":                            {declared: 34, kept: 35},
-		"PodSpec.resourceClaims":                              {kept: 34},
-		"PodSpec.resources":                                   {declared: 32, kept: 34},
+		"PodSpec.hostUsers":                                   {enabled: 33, noOpValue: true},
+		"PodSpec.hostnameOverride":                            {declared: 34, enabled: 35},
+		"PodSpec.resourceClaims":                              {enabled: 34},
+		"PodSpec.resources":                                   {declared: 32, enabled: 34},
 		"PodSpec.schedulingGroup":                             {declared: 36},
 		"PodSpec.workloadRef":                                 {declared: 35, removed: 36},
 		"ProjectedVolumeSource.defaultUser":                   {declared: 37},
 		"ResourceClaim.request":                               {declared: 31},
-		"ResourceRequirements.claims":                         {kept: 34},
-		"RollingUpdateStatefulSetStrategy.maxUnavailable":     {kept: 37, harmless: int64(1)},
+		"ResourceRequirements.claims":                         {enabled: 34},
+		"RollingUpdateStatefulSetStrategy.maxUnavailable":     {enabled: 37, noOpValue: int64(1)},
 		"SecretVolumeSource.defaultUser":                      {declared: 37},
-		"SecurityContext.procMount":                           {kept: 33, harmless: "Default"},
+		"SecurityContext.procMount":                           {enabled: 33, noOpValue: "Default"},
 		"ServiceAccountTokenProjection.user":                  {declared: 37},
-		"ServiceSpec.trafficDistribution":                     {kept: 31},
-		"Volume.image":                                        {declared: 31, kept: 35},
+		"ServiceSpec.trafficDistribution":                     {enabled: 31},
+		"Volume.image":                                        {declared: 31, enabled: 35},
 		"VolumeMount.bindMountOptions":                        {declared: 37},
-		"VolumeMount.recursiveReadOnly":                       {kept: 31, harmless: "Disabled"},
-		"VolumeProjection.clusterTrustBundle":                 {kept: 37},
-		"VolumeProjection.podCertificate":                     {declared: 34, kept: 37},
+		"VolumeMount.recursiveReadOnly":                       {enabled: 31, noOpValue: "Disabled"},
+		"VolumeProjection.clusterTrustBundle":                 {enabled: 37},
+		"VolumeProjection.podCertificate":                     {declared: 34, enabled: 37},
 	}
 }
 
-// relaxedRule is one that only versions before until have.
+// historyOf looks up a field's history, and handles the one case that depends on the field's value.
+func (w *olderVersionWalker) historyOf(fieldID string, value any, path []string) fieldHistory {
+	// Kubernetes 1.34 drops the container restart policies that earlier versions refuse.
+	if fieldID == "Container.restartPolicy" && w.minor == 34 {
+		policy := ruleInput{value: fmt.Sprint(value), path: path}
+		if isNonSidecarRestartPolicy(policy) {
+			return fieldHistory{enabled: 35}
+		}
+	}
+	return w.histories[fieldID]
+}
+
+// relaxedRule is a validation rule that older versions enforce and the linked version does not.
 type relaxedRule struct {
-	until   int
-	reach   Reach
+	// relaxedIn is the first version without the rule.
+	relaxedIn int
+	// reach says which clusters of an older version enforce the rule. The default is all of them.
+	reach Reach
+	// refuses reports whether a value violates the rule.
 	refuses func(ruleInput) bool
-	detail  string
+	// detail is the error text, to which " before Kubernetes 1.N" is appended.
+	detail string
 }
 
-// ruleInput is a scalar, or an item of a list, with the map that has its field.
+// ruleInput is the field that a relaxedRule checks.
 type ruleInput struct {
-	value  string
+	// value is the field's value as text. For a list, it is one item.
+	value string
+	// parent is the map that contains the field.
 	parent map[string]any
-	path   []string
+	// path leads from the object's root to the value.
+	path []string
 }
 
-// relaxedRules has the rules by Go type and JSON name. That of an object's name stands under the kind.
+// relaxedRules returns the rules keyed by "GoType.jsonName". A rule for metadata.name is keyed by the object's kind.
 func relaxedRules() map[string]relaxedRule {
-	not := func(validate func(string) []string) func(ruleInput) bool {
-		return func(in ruleInput) bool { return in.value != "" && len(validate(in.value)) > 0 }
+	envVarName := relaxedRule{
+		relaxedIn: 32,
+		refuses:   failsValidation(validation.IsEnvVarName),
+		detail:    "must consist of letters, digits, '_', '-' and '.', and must not start with a digit",
 	}
-	oneOf := func(refused ...string) func(ruleInput) bool {
-		return func(in ruleInput) bool { return slices.Contains(refused, in.value) }
+	serviceName := relaxedRule{
+		relaxedIn: 36,
+		refuses:   failsValidation(validation.IsDNS1035Label),
+		detail:    "must be a DNS label that starts with a letter",
 	}
-	notDomain := func(in ruleInput) bool {
-		return len(validation.IsDNS1123Subdomain(strings.TrimSuffix(in.value, "."))) > 0
-	}
-	variable := relaxedRule{
-		until:   32,
-		refuses: not(validation.IsEnvVarName),
-		detail:  "must consist of letters, digits, '_', '-' and '.', and must not start with a digit",
-	}
-	service := relaxedRule{
-		until:   36,
-		refuses: not(validation.IsDNS1035Label),
-		detail:  "must be a DNS label that starts with a letter",
-	}
-	quotaScope := relaxedRule{until: 33, refuses: oneOf("VolumeAttributesClass"), detail: "is not a scope"}
+	quotaScope := relaxedRule{relaxedIn: 33, refuses: isOneOf("VolumeAttributesClass"), detail: "is not a scope"}
+
 	return map[string]relaxedRule{
-		"Container.restartPolicy": {
-			until:   34,
-			refuses: notSidecar,
-			detail:  "may only be Always, and only in an init container",
-		},
-		"EnvFromSource.prefix":       variable,
-		"EnvVar.name":                variable,
-		"IngressServiceBackend.name": service,
-		"PodDNSConfig.searches": {
-			until:   33,
-			refuses: notDomain,
-			detail:  "must be a DNS subdomain without '_'",
-		},
-		"PodSecurityContext.seLinuxChangePolicy": {
-			until:   37,
-			refuses: oneOf("MountOption"),
-			detail:  "must be Recursive",
-		},
+		"EnvFromSource.prefix":       envVarName,
+		"EnvVar.name":                envVarName,
+		"IngressServiceBackend.name": serviceName,
+		"Service":                    serviceName,
+
 		"ResourceQuotaSpec.scopes":                    quotaScope,
 		"ScopedResourceSelectorRequirement.scopeName": quotaScope,
+
+		"Container.restartPolicy": {
+			relaxedIn: 34,
+			refuses:   isNonSidecarRestartPolicy,
+			detail:    "may only be Always, and only in an init container",
+		},
+		"PodDNSConfig.searches": {
+			relaxedIn: 33,
+			refuses:   isInvalidSearchDomain,
+			detail:    "must be a DNS subdomain without '_'",
+		},
+		"PodSecurityContext.seLinuxChangePolicy": {
+			relaxedIn: 37,
+			refuses:   isOneOf("MountOption"),
+			detail:    "must be Recursive",
+		},
 		"ServiceSpec.type": {
-			until:   33,
-			refuses: exposesKubelet,
-			detail:  "may not expose port 10250, which the kubelet uses,",
+			relaxedIn: 33,
+			refuses:   exposesKubeletPort,
+			detail:    "may not expose port 10250, which the kubelet uses,",
 		},
 		"TopologySpreadConstraint.matchLabelKeys": {
-			until:   34,
-			refuses: isSelected,
-			detail:  "may not also be a key of labelSelector",
+			relaxedIn: 34,
+			refuses:   isKeyOfLabelSelector,
+			detail:    "may not also be a key of labelSelector",
 		},
-		"Service": service,
 		"ServiceSpec.trafficDistribution": {
-			until:   34,
-			refuses: oneOf("PreferSameZone", "PreferSameNode"),
-			detail:  "must be PreferClose",
+			relaxedIn: 34,
+			refuses:   isOneOf("PreferSameZone", "PreferSameNode"),
+			detail:    "must be PreferClose",
 		},
-		"SleepAction.seconds": {until: 33, refuses: oneOf("0"), detail: "must be greater than 0"},
-		// Clusters do enable the gate HPAScaleToZero, which was alpha from 1.16 on.
+		"SleepAction.seconds": {relaxedIn: 33, refuses: isOneOf("0"), detail: "must be greater than 0"},
+		// Some clusters enable the feature gate HPAScaleToZero, which was alpha from 1.16 on.
 		"HorizontalPodAutoscalerSpec.minReplicas": {
-			until:   37,
-			reach:   ByConfiguration,
-			refuses: oneOf("0"),
-			detail:  "must be at least 1",
+			relaxedIn: 37,
+			reach:     ByConfiguration,
+			refuses:   isOneOf("0"),
+			detail:    "must be at least 1",
 		},
 	}
 }
 
-func notSidecar(in ruleInput) bool {
-	return in.value != "Always" || !slices.Contains(in.path, "initContainers")
+// failsValidation returns a predicate for the non-empty values that a Kubernetes name validator rejects.
+func failsValidation(validate func(string) []string) func(ruleInput) bool {
+	return func(input ruleInput) bool { return input.value != "" && len(validate(input.value)) > 0 }
 }
 
-// historyOf returns the history of a field with a value. Kubernetes 1.34 drops the restart policies
-// that earlier versions refuse.
-func (w *olderWalk) historyOf(name string, value any, path []string) fieldHistory {
-	if name == "Container.restartPolicy" && w.minor == 34 && notSidecar(ruleInput{
-		value: fmt.Sprint(value),
-		path:  path,
-	}) {
-		return fieldHistory{kept: 35}
-	}
-	return w.histories[name]
+func isOneOf(refused ...string) func(ruleInput) bool {
+	return func(input ruleInput) bool { return slices.Contains(refused, input.value) }
 }
 
-func exposesKubelet(in ruleInput) bool {
-	return in.value == "LoadBalancer" && hasItem(in.parent["ports"], "port", "10250")
+func isInvalidSearchDomain(input ruleInput) bool {
+	domain := strings.TrimSuffix(input.value, ".")
+	return len(validation.IsDNS1123Subdomain(domain)) > 0
 }
 
-func isSelected(in ruleInput) bool {
-	selector, _ := in.parent["labelSelector"].(map[string]any)
+func isNonSidecarRestartPolicy(input ruleInput) bool {
+	return input.value != "Always" || !slices.Contains(input.path, "initContainers")
+}
+
+func exposesKubeletPort(input ruleInput) bool {
+	const kubeletPort = "10250"
+	return input.value == "LoadBalancer" && hasItemWith(input.parent["ports"], "port", kubeletPort)
+}
+
+func isKeyOfLabelSelector(input ruleInput) bool {
+	selector, _ := input.parent["labelSelector"].(map[string]any)
 	labels, _ := selector["matchLabels"].(map[string]any)
-	return labels[in.value] != nil || hasItem(selector["matchExpressions"], "key", in.value)
+	return labels[input.value] != nil || hasItemWith(selector["matchExpressions"], "key", input.value)
 }
 
-// hasItem reports whether a list has a map with a value.
-func hasItem(list any, key, value string) bool {
+// hasItemWith reports whether a list contains a map in which the key has the given value.
+func hasItemWith(list any, key, value string) bool {
 	items, _ := list.([]any)
 	return slices.ContainsFunc(items, func(item any) bool {
-		table, _ := item.(map[string]any)
-		return fmt.Sprint(table[key]) == value
+		fields, _ := item.(map[string]any)
+		return fmt.Sprint(fields[key]) == value
 	})
 }
 
-// leftToPods reports whether a version stores a StatefulSet without this rule, and enforces it only
-// on its pods and claims.
-func leftToPods(kind string, e *field.Error, minor int) bool {
-	ofPod := strings.HasPrefix(e.Field, "spec.template.spec.") && e.Field != "spec.template.spec.restartPolicy"
-	return kind == "StatefulSet" && minor < 34 && (ofPod || strings.HasPrefix(e.Field, "spec.volumeClaimTemplates"))
+// isEnforcedOnlyOnPods reports whether a version stores an object despite an error. Before 1.34, most errors in a
+// StatefulSet's templates appear only when its controller creates the pods and claims.
+func isEnforcedOnlyOnPods(kind string, err *field.Error, minor int) bool {
+	const validatesTemplatesSince = 34
+	if kind != "StatefulSet" || minor >= validatesTemplatesSince {
+		return false
+	}
+
+	if strings.HasPrefix(err.Field, "spec.template.spec.") {
+		return err.Field != "spec.template.spec.restartPolicy"
+	}
+	return strings.HasPrefix(err.Field, "spec.volumeClaimTemplates")
 }
 
-// addedIn returns the version from which on a rule of the linked version is enforced, and zero if
-// the tables do not say.
-func addedIn(e *field.Error) int {
-	const oldest = 30
-	for _, rule := range []struct {
-		field, detail string
-		since         int
+// enforcedSince returns the first version that reports an error of the linked version, or zero if that is unknown.
+func enforcedSince(err *field.Error) int {
+	const oldestRecorded = 30
+
+	// A rule is recognized by substrings of the error's field and detail.
+	rules := []struct {
+		field  string
+		detail string
+		since  int
 	}{
-		{"securityContext", "CAP_SYS_ADMIN", oldest},
-		{"spec.dataSource", "RFC 1123", oldest},
-		{"spec.timeZone", "time", oldest},
-		{"ipBlock", "must be a valid CIDR", oldest},
-		{"projected.sources", "more than 1 volume type per source", oldest},
-		{"spec.serviceName", "", 33},
-		{"nodeAffinity.required", "a valid label must be", 33},
-		{"scaleTargetRef.apiVersion", "", 34},
-		{"describedObject.apiVersion", "", 34},
-	} {
-		if strings.Contains(e.Field, rule.field) && strings.Contains(e.Detail, rule.detail) {
+		{field: "securityContext", detail: "CAP_SYS_ADMIN", since: oldestRecorded},
+		{field: "spec.dataSource", detail: "RFC 1123", since: oldestRecorded},
+		{field: "spec.timeZone", detail: "time", since: oldestRecorded},
+		{field: "ipBlock", detail: "must be a valid CIDR", since: oldestRecorded},
+		{field: "projected.sources", detail: "more than 1 volume type per source", since: oldestRecorded},
+		{field: "spec.serviceName", since: 33},
+		{field: "nodeAffinity.required", detail: "a valid label must be", since: 33},
+		{field: "scaleTargetRef.apiVersion", since: 34},
+		{field: "describedObject.apiVersion", since: 34},
+	}
+
+	for _, rule := range rules {
+		if strings.Contains(err.Field, rule.field) && strings.Contains(err.Detail, rule.detail) {
 			return rule.since
 		}
 	}
-
 	return 0
 }

@@ -72,7 +72,11 @@ import (
 	"k8s.io/kubernetes/pkg/registry/storage/volumeattributesclass"
 )
 
-// extensionScheme holds the two groups that are served beside Kubernetes' main scheme.
+// This file maps each built-in kind to Kubernetes' own code for it: a scheme for decoding and defaulting, and a
+// strategy for validation. The blank imports above register the API groups in legacyscheme.Scheme.
+
+// extensionScheme returns the scheme of CustomResourceDefinition and APIService, which are built in but are not
+// part of Kubernetes' main scheme.
 //
 //nolint:gochecknoglobals // Immutable once built, like the schemes of Kubernetes that it complements.
 var extensionScheme = sync.OnceValue(func() *runtime.Scheme {
@@ -82,36 +86,38 @@ var extensionScheme = sync.OnceValue(func() *runtime.Scheme {
 	return scheme
 })
 
-// schemeOf returns the scheme that has the Go type of a kind, or nil. The client's scheme has types but no defaults.
+// schemeOf returns the scheme that has the Go type of a kind, or nil if the kind is not built in.
 func schemeOf(gvk schema.GroupVersionKind) *runtime.Scheme {
 	switch {
 	case gvk.Version == runtime.APIVersionInternal:
 		return nil
 	case legacyscheme.Scheme.Recognizes(gvk):
 		return legacyscheme.Scheme
-	case extensionScheme().Recognizes(gvk): // Helm adds CRDs to the client's scheme, without what validation needs.
+	case extensionScheme().Recognizes(gvk):
 		return extensionScheme()
 	case clientscheme.Scheme.Recognizes(gvk):
+		// The client's scheme has types but no defaults. It must come last, because Helm registers CRDs in it too.
 		return clientscheme.Scheme
 	}
 	return nil
 }
 
-// strategy is what the API server runs on a create and on an update of one kind.
+// strategy is the code with which the API server prepares and validates a create or an update of one kind.
 type strategy interface {
 	rest.RESTCreateStrategy
 	rest.RESTUpdateStrategy
 }
 
-// strategyOf returns nil for the kinds that charts do not render, such as Node. Those are only decoded.
+// strategyOf returns the API server's strategy for a kind. It returns nil for the kinds that charts do not render,
+// such as Node. Objects of these kinds are decoded but not validated.
 //
-//nolint:funlen // A table.
+//nolint:funlen // The switch is a lookup table with one case per kind.
 func strategyOf(kind schema.GroupKind) strategy {
 	switch kind.String() {
 	case "ConfigMap":
 		return configmap.Strategy
 	case "Endpoints":
-		return validatedBy(corevalidation.ValidateEndpointsCreate, corevalidation.ValidateEndpointsUpdate)
+		return newFuncStrategy(corevalidation.ValidateEndpointsCreate, corevalidation.ValidateEndpointsUpdate)
 	case "LimitRange":
 		return limitrange.Strategy
 	case "Namespace":
@@ -133,19 +139,21 @@ func strategyOf(kind schema.GroupKind) strategy {
 	case "Service":
 		return service.Strategy
 	case "ServiceAccount":
-		return validatedBy(corevalidation.ValidateServiceAccount, corevalidation.ValidateServiceAccountUpdate)
+		return newFuncStrategy(corevalidation.ValidateServiceAccount, corevalidation.ValidateServiceAccountUpdate)
+
 	case "MutatingAdmissionPolicy.admissionregistration.k8s.io":
-		return mutatingadmissionpolicy.NewStrategy(nil, noResolver{})
+		return mutatingadmissionpolicy.NewStrategy(nil, noopResolver{})
 	case "MutatingAdmissionPolicyBinding.admissionregistration.k8s.io":
-		return mutatingadmissionpolicybinding.NewStrategy(nil, nil, noResolver{})
+		return mutatingadmissionpolicybinding.NewStrategy(nil, nil, noopResolver{})
 	case "MutatingWebhookConfiguration.admissionregistration.k8s.io":
 		return mutatingwebhookconfiguration.Strategy
 	case "ValidatingAdmissionPolicy.admissionregistration.k8s.io":
-		return validatingadmissionpolicy.NewStrategy(nil, noResolver{})
+		return validatingadmissionpolicy.NewStrategy(nil, noopResolver{})
 	case "ValidatingAdmissionPolicyBinding.admissionregistration.k8s.io":
-		return validatingadmissionpolicybinding.NewStrategy(nil, nil, noResolver{})
+		return validatingadmissionpolicybinding.NewStrategy(nil, nil, noopResolver{})
 	case "ValidatingWebhookConfiguration.admissionregistration.k8s.io":
 		return validatingwebhookconfiguration.Strategy
+
 	case "DaemonSet.apps":
 		return daemonset.Strategy
 	case "Deployment.apps":
@@ -160,10 +168,11 @@ func strategyOf(kind schema.GroupKind) strategy {
 		return cronjob.Strategy
 	case "Job.batch":
 		return job.Strategy
+
 	case "Lease.coordination.k8s.io":
 		return lease.Strategy
 	case "EndpointSlice.discovery.k8s.io":
-		return validatedBy(
+		return newFuncStrategy(
 			discoveryvalidation.ValidateEndpointSliceCreate,
 			discoveryvalidation.ValidateEndpointSliceUpdate,
 		)
@@ -171,16 +180,19 @@ func strategyOf(kind schema.GroupKind) strategy {
 		return flowschema.Strategy
 	case "PriorityLevelConfiguration.flowcontrol.apiserver.k8s.io":
 		return prioritylevelconfiguration.Strategy
+
 	case "Ingress.networking.k8s.io":
 		return ingress.Strategy
 	case "IngressClass.networking.k8s.io":
 		return ingressclass.Strategy
 	case "NetworkPolicy.networking.k8s.io":
 		return networkpolicy.Strategy
+
 	case "RuntimeClass.node.k8s.io":
 		return runtimeclass.Strategy
 	case "PodDisruptionBudget.policy":
 		return poddisruptionbudget.Strategy
+
 	case "ClusterRole.rbac.authorization.k8s.io":
 		return clusterrole.Strategy
 	case "ClusterRoleBinding.rbac.authorization.k8s.io":
@@ -189,14 +201,17 @@ func strategyOf(kind schema.GroupKind) strategy {
 		return role.Strategy
 	case "RoleBinding.rbac.authorization.k8s.io":
 		return rolebinding.Strategy
+
 	case "PriorityClass.scheduling.k8s.io":
 		return priorityclass.Strategy
+
 	case "CSIDriver.storage.k8s.io":
 		return csidriver.Strategy
 	case "StorageClass.storage.k8s.io":
 		return storageclass.Strategy
 	case "VolumeAttributesClass.storage.k8s.io":
 		return volumeattributesclass.Strategy
+
 	case "CustomResourceDefinition.apiextensions.k8s.io":
 		return customresourcedefinition.NewStrategy(extensionScheme())
 	case "APIService.apiregistration.k8s.io":
@@ -206,25 +221,36 @@ func strategyOf(kind schema.GroupKind) strategy {
 	return nil
 }
 
-// noResolver satisfies the strategies of admission policies, which resolve kinds only to authorize the caller.
-type noResolver struct{}
+// noopResolver is passed to the strategies of admission policies. They resolve kinds only to authorize the caller,
+// and there is no caller here.
+type noopResolver struct{}
 
-// Resolve returns no resource.
-func (noResolver) Resolve(schema.GroupVersionKind) (schema.GroupVersionResource, error) {
+// Resolve returns an empty resource for every kind.
+func (noopResolver) Resolve(schema.GroupVersionKind) (schema.GroupVersionResource, error) {
 	return schema.GroupVersionResource{}, nil
 }
 
-// validatedBy makes a strategy for a namespaced kind whose own one would link Kubernetes' controllers. The methods that
-// do not depend on the kind are those of Lease.
-func validatedBy[T runtime.Object](create func(T) field.ErrorList, update func(T, T) field.ErrorList) strategy {
-	return funcStrategy[T]{lease.Strategy, lease.Strategy, create, update}
-}
-
+// funcStrategy is a strategy for a namespaced kind that only calls two validation functions. It is used where
+// importing the real strategy would link Kubernetes' controllers into this program.
 type funcStrategy[T runtime.Object] struct {
 	strategy
 	rest.DeclarativeValidationStrategy
-	create func(T) field.ErrorList
-	update func(T, T) field.ErrorList
+
+	validateCreate func(obj T) field.ErrorList
+	validateUpdate func(obj, old T) field.ErrorList
+}
+
+func newFuncStrategy[T runtime.Object](
+	validateCreate func(obj T) field.ErrorList,
+	validateUpdate func(obj, old T) field.ErrorList,
+) strategy {
+	return funcStrategy[T]{
+		// The methods that do not depend on the kind are borrowed from the strategy of Lease.
+		strategy:                      lease.Strategy,
+		DeclarativeValidationStrategy: lease.Strategy,
+		validateCreate:                validateCreate,
+		validateUpdate:                validateUpdate,
+	}
 }
 
 func (funcStrategy[T]) PrepareForCreate(context.Context, runtime.Object) {}
@@ -232,9 +258,9 @@ func (funcStrategy[T]) PrepareForCreate(context.Context, runtime.Object) {}
 func (funcStrategy[T]) PrepareForUpdate(context.Context, runtime.Object, runtime.Object) {}
 
 func (s funcStrategy[T]) Validate(_ context.Context, obj runtime.Object) field.ErrorList {
-	return s.create(obj.(T))
+	return s.validateCreate(obj.(T))
 }
 
 func (s funcStrategy[T]) ValidateUpdate(_ context.Context, obj, old runtime.Object) field.ErrorList {
-	return s.update(obj.(T), old.(T))
+	return s.validateUpdate(obj.(T), old.(T))
 }

@@ -8,37 +8,43 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 )
 
-// Lifecycle holds the minor versions of Kubernetes 1.x in which an API version of a kind changes
-// its state. Zero is never.
+// Lifecycle records when Kubernetes introduces, deprecates and removes an API version of a kind.
+// The numbers are minor versions, so 25 means Kubernetes 1.25. Zero means that no such version is recorded.
 type Lifecycle struct {
-	Introduced, Deprecated, Removed int
+	Introduced int
+	Deprecated int
+	Removed    int
 }
 
-// LifecycleOf returns what Kubernetes' API types say about themselves, and false for a kind that was never built in.
+// LifecycleOf returns the lifecycle that the Go type of a kind declares through its generated APILifecycle methods.
+// It returns false for a kind that was never built in.
 func LifecycleOf(gvk schema.GroupVersionKind) (Lifecycle, bool) {
 	scheme := schemeOf(gvk)
 	if scheme == nil {
-		life := deletedType(gvk)
-		return life, life.Removed > 0
+		lifecycle := lifecycleOfDeletedType(gvk)
+		return lifecycle, lifecycle.Removed > 0
 	}
 
-	var life Lifecycle
 	typed, err := scheme.New(gvk)
-	if t, ok := typed.(interface{ APILifecycleIntroduced() (int, int) }); ok {
-		_, life.Introduced = t.APILifecycleIntroduced()
-	}
-	if t, ok := typed.(interface{ APILifecycleDeprecated() (int, int) }); ok {
-		_, life.Deprecated = t.APILifecycleDeprecated()
-	}
-	if t, ok := typed.(interface{ APILifecycleRemoved() (int, int) }); ok {
-		_, life.Removed = t.APILifecycleRemoved()
+	if err != nil {
+		return Lifecycle{}, false
 	}
 
-	return life, err == nil
+	var lifecycle Lifecycle
+	if api, ok := typed.(interface{ APILifecycleIntroduced() (major, minor int) }); ok {
+		_, lifecycle.Introduced = api.APILifecycleIntroduced()
+	}
+	if api, ok := typed.(interface{ APILifecycleDeprecated() (major, minor int) }); ok {
+		_, lifecycle.Deprecated = api.APILifecycleDeprecated()
+	}
+	if api, ok := typed.(interface{ APILifecycleRemoved() (major, minor int) }); ok {
+		_, lifecycle.Removed = api.APILifecycleRemoved()
+	}
+	return lifecycle, true
 }
 
-// deletedType covers the APIs whose Go types are gone from the library.
-func deletedType(gvk schema.GroupVersionKind) Lifecycle {
+// lifecycleOfDeletedType covers the old APIs whose Go types no longer exist in k8s.io/api.
+func lifecycleOfDeletedType(gvk schema.GroupVersionKind) Lifecycle {
 	switch gvk.GroupVersion().String() + "/" + gvk.Kind {
 	case "extensions/v1beta1/PodSecurityPolicy":
 		return Lifecycle{Deprecated: 11, Removed: 16}
@@ -54,33 +60,44 @@ func deletedType(gvk schema.GroupVersionKind) Lifecycle {
 	return Lifecycle{}
 }
 
-// IsReservedGroup reports whether no CRD can add a kind to a group: the name of a CRD's group has a dot.
+// IsReservedGroup reports whether a group is built in and has no dot in its name, such as "apps".
+// No CRD can add a kind to such a group, because the group of a CRD must contain a dot.
 func IsReservedGroup(group string) bool {
 	return !strings.Contains(group, ".") && clientscheme.Scheme.IsGroupRegistered(group)
 }
 
-// FindStableKind returns the stable built-in kind with the name of the given one, ignoring case and preferring its group.
-func FindStableKind(kind schema.GroupKind) (schema.GroupVersionKind, bool) {
-	var found schema.GroupVersionKind
-	for _, version := range slices.Concat(clientscheme.Scheme.PrioritizedVersionsAllGroups(), extensionScheme().PrioritizedVersionsAllGroups()) {
-		if !stable(version.Version) {
+// FindStableKind finds the stable built-in API to suggest for an outdated or mistyped kind, such as apps/v1
+// Deployment for "deployment". It ignores case, and prefers the newest version in the requested group.
+func FindStableKind(requested schema.GroupKind) (schema.GroupVersionKind, bool) {
+	groupVersions := slices.Concat(
+		clientscheme.Scheme.PrioritizedVersionsAllGroups(),
+		extensionScheme().PrioritizedVersionsAllGroups(),
+	)
+
+	var best schema.GroupVersionKind
+	for _, candidate := range groupVersions {
+		if !isStableVersion(candidate.Version) {
 			continue
 		}
-		types := clientscheme.Scheme.KnownTypes(version)
+		types := clientscheme.Scheme.KnownTypes(candidate)
 		if len(types) == 0 {
-			types = extensionScheme().KnownTypes(version)
+			types = extensionScheme().KnownTypes(candidate)
 		}
-		for name := range types {
-			if strings.EqualFold(name, kind.Kind) &&
-				(found.Empty() || (version.Group == kind.Group && version.Version >= found.Version)) {
-				found = version.WithKind(name)
+
+		for kind := range types {
+			if !strings.EqualFold(kind, requested.Kind) {
+				continue
+			}
+			isPreferred := candidate.Group == requested.Group && candidate.Version >= best.Version
+			if best.Empty() || isPreferred {
+				best = candidate.WithKind(kind)
 			}
 		}
 	}
 
-	return found, !found.Empty()
+	return best, !best.Empty()
 }
 
-func stable(version string) bool {
+func isStableVersion(version string) bool {
 	return !strings.Contains(version, "alpha") && !strings.Contains(version, "beta")
 }

@@ -6,16 +6,21 @@ import (
 	"k8s.io/pod-security-admission/api"
 )
 
-// podSecurityLabels returns what Pod Security admission, which is on by default, refuses in the labels of a Namespace.
-func podSecurityLabels(obj runtime.Object) []Violation {
+// podSecurityLabelViolations checks the pod-security.kubernetes.io labels of a Namespace. The Pod Security admission
+// plugin, which is on by default, refuses a Namespace with an invalid level or version in these labels.
+// The result is nil for other kinds.
+func podSecurityLabelViolations(obj runtime.Object) []Violation {
 	namespace, ok := obj.(*core.Namespace)
 	if !ok {
 		return nil
 	}
+
+	// Only the parse errors matter here, so no default policy is needed.
 	_, errs := api.PolicyToEvaluate(namespace.Labels, api.Policy{})
-	out := make([]Violation, len(errs))
+
+	violations := make([]Violation, len(errs))
 	for i, err := range errs {
-		out[i] = Violation{Err: err}
+		violations[i] = Violation{Err: err}
 	}
-	return out
+	return violations
 }

@@ -12,66 +12,78 @@ import (
 
 // PodSecurityViolation is one check of the Pod Security Standards that the pods of an object fail.
 type PodSecurityViolation struct {
-	// Level is the enforced level with its version, such as restricted:latest.
+	// Level is the enforced level with its version, such as "restricted:latest".
 	Level string
-	// Path leads to the pod spec.
+	// Path leads to the pod spec within the object.
 	Path []string
-	// Reason names the check, and Detail the containers and fields.
-	Reason, Detail string
+	// Reason names the failed check, such as "host namespaces".
+	Reason string
+	// Detail names the containers and fields that fail the check.
+	Detail string
 }
 
-// PodSecurity evaluates a Pod or a workload against the level that the labels of its Namespace
-// enforce, as Kubernetes 1.minor does.
-func PodSecurity(u *unstructured.Unstructured, namespaceLabels map[string]string, minor int) []PodSecurityViolation {
-	open := api.LevelVersion{Level: api.LevelPrivileged, Version: api.LatestVersion()}
-	levels, errs := api.PolicyToEvaluate(namespaceLabels, api.Policy{Enforce: open, Audit: open, Warn: open})
-	if len(errs) > 0 || levels.Enforce.Level == api.LevelPrivileged || u.GetKind() == "CustomResourceDefinition" {
+// PodSecurity evaluates a Pod or a workload against the level that the labels of its Namespace enforce, using the
+// checks of Kubernetes 1.minor. It returns nil for invalid labels or a malformed object, which Validate reports.
+func PodSecurity(obj *unstructured.Unstructured, namespaceLabels map[string]string, minor int) []PodSecurityViolation {
+	privileged := api.LevelVersion{Level: api.LevelPrivileged, Version: api.LatestVersion()}
+	defaultLevels := api.Policy{Enforce: privileged, Audit: privileged, Warn: privileged}
+	levels, errs := api.PolicyToEvaluate(namespaceLabels, defaultLevels)
+	if len(errs) > 0 || levels.Enforce.Level == api.LevelPrivileged {
 		return nil
 	}
 
-	typed, malformed := decode(u)
-	template, path := podTemplate(typed)
-	if template == nil || !onlyUnknown(malformed) {
+	// A CRD has no pods, and is slow to decode.
+	if obj.GetKind() == "CustomResourceDefinition" {
+		return nil
+	}
+	typed, malformed := decode(obj)
+	template, specPath := podTemplateOf(typed)
+	if template == nil || hasTypeMismatch(malformed) {
 		return nil
 	}
 
-	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), new(api.MajorMinorVersion(1, minor)))
+	clusterVersion := api.MajorMinorVersion(1, minor)
+	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), &clusterVersion)
 	if err != nil {
-		return nil
+		return nil // This happens only if Kubernetes' own default checks are invalid.
 	}
 
-	var out []PodSecurityViolation
+	var violations []PodSecurityViolation
 	for _, result := range evaluator.EvaluatePod(levels.Enforce, &template.ObjectMeta, &template.Spec) {
-		if !result.Allowed {
-			out = append(
-				out,
-				PodSecurityViolation{levels.Enforce.String(), path, result.ForbiddenReason, result.ForbiddenDetail},
-			)
+		if result.Allowed {
+			continue
 		}
+		violations = append(violations, PodSecurityViolation{
+			Level:  levels.Enforce.String(),
+			Path:   specPath,
+			Reason: result.ForbiddenReason,
+			Detail: result.ForbiddenDetail,
+		})
 	}
-
-	return out
+	return violations
 }
 
-func podTemplate(typed runtime.Object) (*corev1.PodTemplateSpec, []string) {
-	path := []string{"spec", "template", "spec"}
-	switch o := typed.(type) {
+// podTemplateOf returns the pod template of an object and the path to its pod spec, or nil for a kind without pods.
+func podTemplateOf(obj runtime.Object) (*corev1.PodTemplateSpec, []string) {
+	specPath := []string{"spec", "template", "spec"}
+
+	switch obj := obj.(type) {
 	case *corev1.Pod:
-		return &corev1.PodTemplateSpec{ObjectMeta: o.ObjectMeta, Spec: o.Spec}, []string{"spec"}
+		return &corev1.PodTemplateSpec{ObjectMeta: obj.ObjectMeta, Spec: obj.Spec}, []string{"spec"}
 	case *corev1.ReplicationController:
-		return o.Spec.Template, path
+		return obj.Spec.Template, specPath
 	case *appsv1.Deployment:
-		return &o.Spec.Template, path
+		return &obj.Spec.Template, specPath
 	case *appsv1.StatefulSet:
-		return &o.Spec.Template, path
+		return &obj.Spec.Template, specPath
 	case *appsv1.DaemonSet:
-		return &o.Spec.Template, path
+		return &obj.Spec.Template, specPath
 	case *appsv1.ReplicaSet:
-		return &o.Spec.Template, path
+		return &obj.Spec.Template, specPath
 	case *batchv1.Job:
-		return &o.Spec.Template, path
+		return &obj.Spec.Template, specPath
 	case *batchv1.CronJob:
-		return &o.Spec.JobTemplate.Spec.Template, append([]string{"spec", "jobTemplate"}, path...)
+		return &obj.Spec.JobTemplate.Spec.Template, append([]string{"spec", "jobTemplate"}, specPath...)
 	}
 
 	return nil, nil

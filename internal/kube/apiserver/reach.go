@@ -18,32 +18,63 @@ import (
 	"k8s.io/kubernetes/pkg/apis/policy"
 )
 
-// Reach says which clusters enforce a rule.
+// Reach says which clusters enforce a validation rule. This program links one version of Kubernetes with its default
+// feature gates, and the user's cluster may differ. Callers use the Reach to choose between an error and a warning.
 type Reach int
 
 const (
-	// Everywhere is a rule of every cluster.
+	// Everywhere means that every cluster enforces the rule.
 	Everywhere Reach = iota
-	// ByVersion is a rule of the linked Kubernetes version that older ones may lack.
+	// ByVersion means that the linked version of Kubernetes enforces the rule, but older versions may not.
 	ByVersion
-	// ByConfiguration is a rule that a feature gate or a flag of the API server changes.
+	// ByConfiguration means that a feature gate or a flag of the API server changes the rule.
 	ByConfiguration
-	// OnlyInPods is a rule that an older version enforces on the pods and claims of a workload, but
-	// not on the workload.
+	// OnlyInPods means that an older version accepts the workload, but refuses its pods or claims.
 	OnlyInPods
 )
 
-// tolerated returns the errors of a create that a stored object may keep. Kubernetes makes that
-// exception for each rule that it added later or ties to a feature gate, so an update of the object
-// to itself tells those rules apart without a list of them.
-func tolerated(ctx context.Context, s strategy, obj runtime.Object) field.ErrorList {
-	switch o := obj.(type) {
+// classifyErrors assigns a Reach to each error of a create. The tolerated errors come from errorsToleratedOnUpdate.
+func classifyErrors(errs, tolerated field.ErrorList) []Violation {
+	violations := make([]Violation, len(errs))
+	for i, err := range errs {
+		violations[i] = Violation{Err: err, Reach: reachOf(err, tolerated)}
+	}
+	return violations
+}
+
+func reachOf(err *field.Error, tolerated field.ErrorList) Reach {
+	isTolerated := slices.ContainsFunc(tolerated, func(other *field.Error) bool { return isSameRule(other, err) })
+
+	switch {
+	case isStrictIPError(err.Detail):
+		return ByVersion
+	case mentionsFeatureGate(err.Detail):
+		return ByConfiguration
+	case isTolerated && err.Type != field.ErrorTypeInvalid:
+		// A forbidden or unsupported value, such as the toleration operator Gt, suggests a feature gate.
+		return ByConfiguration
+	case isTolerated:
+		return ByVersion
+	case err.Field == "spec.serviceName":
+		// The update of a StatefulSet skips too many rules to reveal that this rule was added later.
+		return ByVersion
+	default:
+		return Everywhere
+	}
+}
+
+// errorsToleratedOnUpdate returns the errors that prevent the creation of an object, but that a stored object may keep.
+//
+// Kubernetes makes this exception for each rule that it added later or ties to a feature gate. Validating an update
+// of the object to itself therefore identifies these rules, without a list that we would have to maintain.
+func errorsToleratedOnUpdate(ctx context.Context, kindStrategy strategy, obj runtime.Object) field.ErrorList {
+	switch typed := obj.(type) {
 	case *core.Pod:
-		return toleratedInPod(&core.PodTemplateSpec{ObjectMeta: o.ObjectMeta, Spec: o.Spec}, nil)
+		return errorsToleratedInPod(&core.PodTemplateSpec{ObjectMeta: typed.ObjectMeta, Spec: typed.Spec}, nil)
 	case *apps.StatefulSet:
-		return toleratedInPod(&o.Spec.Template, field.NewPath("spec", "template"))
+		return errorsToleratedInPod(&typed.Spec.Template, field.NewPath("spec", "template"))
 	case *batch.Job:
-		return toleratedInPod(&o.Spec.Template, field.NewPath("spec", "template"))
+		return errorsToleratedInPod(&typed.Spec.Template, field.NewPath("spec", "template"))
 	case *apps.Deployment,
 		*apps.DaemonSet,
 		*apps.ReplicaSet,
@@ -56,63 +87,55 @@ func tolerated(ctx context.Context, s strategy, obj runtime.Object) field.ErrorL
 		*networking.NetworkPolicy,
 		*policy.PodDisruptionBudget,
 		*apiextensions.CustomResourceDefinition:
-		// These kinds validate their whole spec again on an update. Names are validated only once.
-		created := obj.DeepCopyObject()
-		s.PrepareForCreate(ctx, created)
-		return slices.DeleteFunc(subtract(s.Validate(ctx, created), s.ValidateUpdate(ctx, obj, obj.DeepCopyObject())),
-			func(e *field.Error) bool { return strings.HasPrefix(e.Field, "metadata") })
+		return errorsToleratedInSpec(ctx, kindStrategy, obj)
 	}
 
 	return nil
 }
 
-func toleratedInPod(template *core.PodTemplateSpec, at *field.Path) field.ErrorList {
+// errorsToleratedInSpec compares a create with an update for a kind that validates its whole spec on both.
+func errorsToleratedInSpec(ctx context.Context, kindStrategy strategy, obj runtime.Object) field.ErrorList {
+	created := obj.DeepCopyObject()
+	kindStrategy.PrepareForCreate(ctx, created)
+	createErrs := kindStrategy.Validate(ctx, created)
+	updateErrs := kindStrategy.ValidateUpdate(ctx, obj, obj.DeepCopyObject())
+	tolerated := subtractByField(createErrs, updateErrs)
+
+	// Names are validated only on create, so their errors would always look tolerated.
+	return slices.DeleteFunc(tolerated, func(err *field.Error) bool { return strings.HasPrefix(err.Field, "metadata") })
+}
+
+// errorsToleratedInPod compares a create with an update for a pod template alone.
+func errorsToleratedInPod(template *core.PodTemplateSpec, path *field.Path) field.ErrorList {
 	created := template.DeepCopy()
 	podutil.DropDisabledTemplateFields(created, nil)
-	return subtract(
-		corevalidation.ValidatePodTemplateSpec(created, at, podutil.GetValidationOptionsFromPodTemplate(created, nil)),
-		corevalidation.ValidatePodTemplateSpec(
-			template,
-			at,
-			podutil.GetValidationOptionsFromPodTemplate(template, template),
-		),
-	)
+	createOptions := podutil.GetValidationOptionsFromPodTemplate(created, nil)
+	createErrs := corevalidation.ValidatePodTemplateSpec(created, path, createOptions)
+
+	updateOptions := podutil.GetValidationOptionsFromPodTemplate(template, template)
+	updateErrs := corevalidation.ValidatePodTemplateSpec(template, path, updateOptions)
+
+	return subtractByField(createErrs, updateErrs)
 }
 
-func subtract(errs, others field.ErrorList) field.ErrorList {
-	fields := make(map[string]bool, len(others))
-	for _, e := range others {
-		fields[e.Field] = true
+// subtractByField removes from errs each error whose field also has an error in others.
+func subtractByField(errs, others field.ErrorList) field.ErrorList {
+	otherFields := make(map[string]bool, len(others))
+	for _, err := range others {
+		otherFields[err.Field] = true
 	}
-	return slices.DeleteFunc(errs, func(e *field.Error) bool { return fields[e.Field] })
+	return slices.DeleteFunc(errs, func(err *field.Error) bool { return otherFields[err.Field] })
 }
 
-func withReach(errs, tolerated field.ErrorList) []Violation {
-	out := make([]Violation, len(errs))
-	for i, e := range errs {
-		out[i].Err = e
-		switch kept := slices.ContainsFunc(tolerated, func(t *field.Error) bool { return sameRule(t, e) }); {
-		case isStrictAddress(e.Detail):
-			out[i].Reach = ByVersion
-		case gated(e.Detail), kept && e.Type != field.ErrorTypeInvalid:
-			out[i].Reach = ByConfiguration
-		case kept, e.Field == "spec.serviceName": // The update of a StatefulSet skips too much to ask it.
-			out[i].Reach = ByVersion
-		}
-	}
-	return out
+func mentionsFeatureGate(detail string) bool {
+	return strings.Contains(detail, "feature gate") ||
+		strings.Contains(detail, "feature-gate") ||
+		strings.Contains(detail, "featuregate")
 }
 
-// gated reports whether an error names a feature gate.
-func gated(detail string) bool {
-	return slices.ContainsFunc([]string{"feature gate", "feature-gate", "featuregate"}, func(mark string) bool {
-		return strings.Contains(detail, mark)
-	})
-}
-
-// isStrictAddress reports whether an error comes from StrictIPCIDRValidation, which is on by default from 1.36.
-func isStrictAddress(detail string) bool {
-	return slices.ContainsFunc([]string{"leading 0s", "IPv4-mapped", "bits set beyond"}, func(mark string) bool {
-		return strings.Contains(detail, mark)
-	})
+// isStrictIPError reports whether an error comes from StrictIPCIDRValidation, which is on by default from 1.36.
+func isStrictIPError(detail string) bool {
+	return strings.Contains(detail, "leading 0s") ||
+		strings.Contains(detail, "IPv4-mapped") ||
+		strings.Contains(detail, "bits set beyond")
 }
