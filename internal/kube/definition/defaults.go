@@ -2,17 +2,18 @@ package definition
 
 import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-// Default returns a copy of a custom resource as admission sees it: with the defaults of its CRD,
-// and without unknown fields. For a version that is not served, or a CRD that does not compile, it
-// returns u and false.
-func (c *CRD) Default(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
-	version, served := c.Version(u.GroupVersionKind().Version)
+// Default returns a copy of a custom resource as admission sees it: with the defaults of its CRD, and without unknown
+// fields. If the resource's version is not served or does not compile, it returns the resource itself and false.
+func (c *CRD) Default(resource *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
+	version, served := c.Version(resource.GroupVersionKind().Version)
 	if !served {
-		return u, false
+		return resource, false
 	}
-	set, err := version.Compiled()
+
+	compiled, err := version.Compiled()
 	if err != nil {
-		return u, false
+		return resource, false // Validating the resource reports this error.
 	}
-	return set.Stored(u)
+
+	return compiled.Stored(resource)
 }

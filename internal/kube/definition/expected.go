@@ -10,47 +10,64 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// Allowed returns the values of the enum at a field of a kind, as a person writes them.
+// This file records in a finding which type or values a CRD expects, so that callers need not parse the message.
+
+// Allowed returns the enum values of a field, such as "spec.privateKey.algorithm" of a Certificate.
+// The result is empty if the kind is unknown or the field has no enum.
 func (s *Set) Allowed(gvk schema.GroupVersionKind, path string) []string {
-	if k := s.kinds[gvk]; k != nil {
-		return enumOf(schemaAt(k.structural, path))
+	compiledKind := s.kinds[gvk]
+	if compiledKind == nil {
+		return nil
 	}
-	return nil
+	return enumOf(schemaAt(compiledKind.structural, path))
 }
 
-// expectation returns the kind of rule that an error is about.
-func (t *teller) expectation(e *field.Error, name string) finding.Expectation {
-	switch {
-	case e.Type == field.ErrorTypeTypeInvalid:
+// expectation classifies a validation error as a wrong type or a wrong choice from an enum.
+// It returns "" for any other error.
+func (t *teller) expectation(err *field.Error, path string) finding.Expectation {
+	if err.Type == field.ErrorTypeTypeInvalid {
 		return finding.OfType
-	case e.Type == field.ErrorTypeNotSupported && len(enumOf(schemaAt(t.kind.structural, name))) != 1:
-		return finding.OneOf
 	}
-	return ""
+	if err.Type != field.ErrorTypeNotSupported {
+		return ""
+	}
+
+	// An enum with a single value offers no choice.
+	allowed := enumOf(schemaAt(t.kind.structural, path))
+	if len(allowed) == 1 {
+		return ""
+	}
+	return finding.OneOf
 }
 
-// quoting appends what was found to the message of a fault, and keeps the message without it as the Rule.
-func quoting(f finding.Fault, quote string) finding.Fault {
-	if quote != "" {
+// quoting appends the offending value, such as " (found 9)", to a fault's message.
+// The original message is kept as the fault's Rule, which thus does not depend on the value.
+func quoting(f finding.Fault, foundSuffix string) finding.Fault {
+	if foundSuffix != "" {
 		f.Rule = f.Message
-		f.Message += quote
+		f.Message += foundSuffix
 	}
 	return f
 }
 
-// typeFault is the fault of a value that has another type than the wanted one.
-func typeFault(name, want string, value any) finding.Fault {
-	f := fault(finding.FieldInvalid, name, notA(want, value), value)
-	f.Expected = finding.OfType
-	return f
+// typeFault returns the fault for a value of the wrong type, such as "must be a string, not a list".
+func typeFault(path, expectedType string, value any) finding.Fault {
+	message := notA(expectedType, value)
+	wrongType := fault(finding.FieldInvalid, path, message, value)
+	wrongType.Expected = finding.OfType
+	return wrongType
 }
 
-// outOfFormat is the fault of a number that its format cannot hold.
-func (p fieldValue) outOfFormat(name, format string) finding.Fault {
-	if v, _ := p.value.(float64); strings.HasPrefix(format, "integer") && v != math.Trunc(v) {
-		f := p.fault(finding.FieldInvalid, name, notA("integer", p.value))
-		f.Expected = finding.OfType
-		return f
+// outOfFormat returns the fault for a number that does not fit its field's format, such as int32. Kubernetes gives
+// the same error for a number that is too large and for a fraction in an integer field, so they are told apart here.
+func (p fieldValue) outOfFormat(path, format string) finding.Fault {
+	number, _ := p.value.(float64)
+	hasFraction := number != math.Trunc(number)
+	if hasFraction && strings.HasPrefix(format, "integer") {
+		wrongType := p.fault(finding.FieldInvalid, path, notA("integer", p.value))
+		wrongType.Expected = finding.OfType
+		return wrongType
 	}
-	return p.fault(finding.FieldInvalid, name, tooLarge(format))
+
+	return p.fault(finding.FieldInvalid, path, tooLarge(format))
 }

@@ -8,93 +8,116 @@ import (
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 )
 
-// maxPartial is how often a part of the rules of a kind is compiled, before all of them are.
-const maxPartial = 2
+const (
+	// maxPartialCompilations is how often a subset of a kind's rules is compiled. If objects still bring new fields
+	// after that, all rules are compiled once and for all.
+	maxPartialCompilations = 2
 
-// partialRules has the CEL rules of the fields that objects have had so far. The API server
-// evaluates no rule of an absent field, and a CRD such as EnvoyProxy has hundreds of those.
+	// anyChild is the path step for every item of a list or entry of a map, as in ".spec.list.*".
+	anyChild = ".*"
+)
+
+// partialRules saves time by compiling only the CEL rules of the fields that objects use. The result of validation
+// is the same, because the rules of absent fields are never evaluated. A CRD such as EnvoyProxy has hundreds of them.
 type partialRules struct {
-	mu        sync.Mutex
-	fields    map[string]bool
+	// mu guards the fields below.
+	mu sync.Mutex
+	// usedFields holds the paths of the fields that have rules and have occurred in an object.
+	usedFields map[string]bool
+	// validator has at least the rules of usedFields. A nil validator accepts everything.
 	validator *cel.Validator
-	compiled  int
+	// compilations counts how often the validator was built.
+	compilations int
 }
 
-// rulesFor returns a validator with at least the rules that apply to an object, which has its defaults.
+// rulesFor returns a validator with at least the rules that apply to an object. The object must already be defaulted,
+// since a default can add a field that has rules.
 func (k *kind) rulesFor(content map[string]any) *cel.Validator {
-	p := k.partial
-	if p == nil {
+	partial := k.partial
+	if partial == nil {
 		return k.rules()
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.compiled > maxPartial {
-		return p.validator
+	partial.mu.Lock()
+	defer partial.mu.Unlock()
+
+	hasAllRules := partial.compilations > maxPartialCompilations
+	if hasAllRules {
+		return partial.validator
 	}
 
-	known := len(p.fields)
-	p.addFields(k.structural, content, "")
-	if len(p.fields) == known {
-		return p.validator
+	previousCount := len(partial.usedFields)
+	partial.recordUsedFields(k.structural, content, "")
+	if len(partial.usedFields) == previousCount {
+		return partial.validator
 	}
 
-	p.compiled++
-	if p.compiled > maxPartial {
-		p.validator = k.rules()
+	partial.compilations++
+	if partial.compilations > maxPartialCompilations {
+		partial.validator = k.rules()
 	} else {
-		p.validator = cel.NewValidator(p.withoutOtherRules(*k.structural, ""), true, celconfig.PerCallLimit)
+		const isResourceRoot = true
+		schema := partial.withoutUnusedRules(*k.structural, "")
+		partial.validator = cel.NewValidator(schema, isResourceRoot, celconfig.PerCallLimit)
 	}
-
-	return p.validator
+	return partial.validator
 }
 
-// addFields notes the fields of a value that have rules. Those below allOf count for the field that has it.
-func (p *partialRules) addFields(s *structuralschema.Structural, value any, field string) {
-	if s == nil {
+// recordUsedFields walks a value together with its schema, and adds each field that has rules to usedFields.
+func (p *partialRules) recordUsedFields(schema *structuralschema.Structural, value any, path string) {
+	if schema == nil {
 		return
 	}
-	if len(s.XValidations) > 0 || (s.ValueValidation != nil && len(s.ValueValidation.AllOf) > 0) {
-		p.fields[field] = true
+
+	// The branches of an allOf can contain rules too.
+	hasAllOf := schema.ValueValidation != nil && len(schema.ValueValidation.AllOf) > 0
+	if len(schema.XValidations) > 0 || hasAllOf {
+		p.usedFields[path] = true
 	}
 
 	switch value := value.(type) {
 	case []any:
 		for _, item := range value {
-			p.addFields(s.Items, item, field+".*")
+			p.recordUsedFields(schema.Items, item, path+anyChild)
 		}
 	case map[string]any:
-		for key, below := range value {
-			if property, declared := s.Properties[key]; declared {
-				p.addFields(&property, below, field+"."+key)
+		for key, child := range value {
+			if property, declared := schema.Properties[key]; declared {
+				p.recordUsedFields(&property, child, path+"."+key)
 			}
-			if s.AdditionalProperties != nil {
-				p.addFields(s.AdditionalProperties.Structural, below, field+".*")
+			if schema.AdditionalProperties != nil {
+				p.recordUsedFields(schema.AdditionalProperties.Structural, child, path+anyChild)
 			}
 		}
 	}
 }
 
-// withoutOtherRules returns a copy of a schema that has all types, and the rules of the noted fields.
-func (p *partialRules) withoutOtherRules(s structuralschema.Structural, field string) *structuralschema.Structural {
-	if !p.fields[field] {
-		s.XValidations = nil
-	}
-	if s.Items != nil {
-		s.Items = p.withoutOtherRules(*s.Items, field+".*")
-	}
-	if more := s.AdditionalProperties; more != nil && more.Structural != nil {
-		s.AdditionalProperties = &structuralschema.StructuralOrBool{
-			Bool:       more.Bool,
-			Structural: p.withoutOtherRules(*more.Structural, field+".*"),
-		}
-	}
-	if properties := s.Properties; len(properties) > 0 {
-		s.Properties = make(map[string]structuralschema.Structural, len(properties))
-		for key, property := range properties {
-			s.Properties[key] = *p.withoutOtherRules(property, field+"."+key)
-		}
+// withoutUnusedRules returns a copy of a schema in which only usedFields keep their rules.
+// All fields keep their types, because a rule such as "has(self.child)" can refer to an absent field.
+func (p *partialRules) withoutUnusedRules(
+	schema structuralschema.Structural,
+	path string,
+) *structuralschema.Structural {
+	if !p.usedFields[path] {
+		schema.XValidations = nil
 	}
 
-	return &s
+	if schema.Items != nil {
+		schema.Items = p.withoutUnusedRules(*schema.Items, path+anyChild)
+	}
+	if additional := schema.AdditionalProperties; additional != nil && additional.Structural != nil {
+		schema.AdditionalProperties = &structuralschema.StructuralOrBool{
+			Bool:       additional.Bool,
+			Structural: p.withoutUnusedRules(*additional.Structural, path+anyChild),
+		}
+	}
+	if len(schema.Properties) > 0 {
+		properties := make(map[string]structuralschema.Structural, len(schema.Properties))
+		for key, property := range schema.Properties {
+			properties[key] = *p.withoutUnusedRules(property, path+"."+key)
+		}
+		schema.Properties = properties
+	}
+
+	return &schema
 }

@@ -2,16 +2,19 @@ package definition
 
 import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-// Stored returns a copy of a resource as the API server would store it: with its defaults, and without unknown fields.
-// For a resource that Check refuses as unreadable or unknown, it returns u and false.
-func (s *Set) Stored(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
-	k := s.kindOf(u)
-	if k == nil {
-		return u, false
+// Stored returns a copy of a custom resource as the API server would store it: with the defaults of its CRD, and
+// without unknown fields. If the set has no CRD for the resource, or the resource cannot be represented as JSON,
+// it returns the resource itself and false.
+func (s *Set) Stored(resource *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
+	compiledKind := s.kindOf(resource)
+	if compiledKind == nil {
+		return resource, false
 	}
-	p, err := k.prepare(u)
+
+	defaulted, err := compiledKind.prepare(resource)
 	if err != nil {
-		return u, false
+		return resource, false // Check reports this error as a finding.
 	}
-	return &unstructured.Unstructured{Object: p.content}, true
+
+	return &unstructured.Unstructured{Object: defaulted.content}, true
 }

@@ -2,13 +2,19 @@ package definition
 
 import "strings"
 
-// Explain shortens the detail of a validation error of Kubernetes, as the findings of this package do.
+// Explain shortens the detail of a Kubernetes validation error, so that findings about built-in objects are worded
+// like this package's findings about custom resources.
 func Explain(detail string) string {
-	if before, _, ok := strings.Cut(detail, " (e.g. "); ok && strings.Contains(detail, "regex used for validation") {
-		detail = before
+	// Errors about names end in a long hint: " (e.g. 'my-name', ... regex used for validation is '...')".
+	rule, _, hasExample := strings.Cut(detail, " (e.g. ")
+	if hasExample && strings.Contains(detail, "regex used for validation") {
+		return plainDetail(rule)
 	}
 	return plainDetail(detail)
 }
 
-// Suggest returns the known field that an unknown one is a misspelling of, or "".
-func Suggest(name string, known []string) string { return nearest(name, known) }
+// Suggest corrects a misspelled field name, such as "comand" to "command".
+// It returns "" if none of the known names is close enough.
+func Suggest(misspelled string, knownNames []string) string {
+	return nearest(misspelled, knownNames)
+}
