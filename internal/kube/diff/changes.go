@@ -10,86 +10,114 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// What becomes of an object in an upgrade.
+// The values of Change.Change, which say how a chart upgrade affects an object.
 const (
 	Added   = "added"
 	Changed = "changed"
 	Removed = "removed"
-	// Kept says that the chart no longer has the object, and that it stays in the cluster.
+	// Kept means that the chart no longer renders the object, but the object stays in the cluster.
 	Kept = "kept"
 )
 
-// Change is the difference of one object as --output json prints it. It holds no value of the object.
+// Change summarizes how a chart upgrade affects one object, in the form that --output json prints.
+// It names the changed fields but holds none of their values, which may be secret.
 type Change struct {
+	// Change is Added, Changed, Removed or Kept.
 	Change     string `json:"change"`
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
 	Name       string `json:"name"`
-	// ByAdministrator marks RBAC and definitions, which the Operator does not apply.
+	// ByAdministrator marks RBAC objects and CRDs, which the operator does not apply.
 	ByAdministrator bool `json:"byAdministrator,omitempty"`
-	// Fields are those that differ, in the notation of jq.
+	// Fields lists the fields that differ in the notation of jq, such as "spec.containers[].image".
 	Fields []string `json:"fields,omitempty"`
 }
 
-// Objects returns what is added, changed and removed. A removed object for which stays is true counts as kept.
-func Objects(before, after []*unstructured.Unstructured, stays func(*unstructured.Unstructured) bool) []Change {
-	var out []Change
-	add := func(change string, u *unstructured.Unstructured, fields []string) {
-		out = append(out, Change{
-			Change:     change,
-			APIVersion: u.GetAPIVersion(),
-			Kind:       u.GetKind(),
-			Name:       u.GetName(),
-			Fields:     fields,
-		})
-	}
-	for _, u := range after {
-		if i := indexOf(before, u); i < 0 {
-			add(Added, u, nil)
-		} else if fields := changedFields(before[i], u); len(fields) > 0 {
-			add(Changed, u, fields)
-		}
-	}
-
-	for _, u := range before {
-		switch {
-		case indexOf(after, u) >= 0:
-		case stays(u):
-			add(Kept, u, nil)
-		default:
-			add(Removed, u, nil)
-		}
-	}
-
-	return out
-}
-
-func indexOf(objects []*unstructured.Unstructured, like *unstructured.Unstructured) int {
-	ref := object.RefOf(like)
-	return slices.IndexFunc(objects, func(u *unstructured.Unstructured) bool { return object.RefOf(u).Same(ref) })
-}
-
-// changedFields returns the shapes of the fields that differ. Labels and annotations count as one
-// field each. Of a Secret only the keys count, since charts generate its values again with each
-// render.
-func changedFields(before, after *unstructured.Unstructured) []string {
-	found := map[string]bool{}
-	for _, f := range Fields(before.Object, after.Object) {
-		if f.Reordered ||
-			(f.Before != nil && f.After != nil && after.GetKind() == "Secret" && (f.Path[0] == "data" || f.Path[0] == "stringData")) {
+// Objects compares two renders of a chart, and returns a Change for each object that differs.
+// An object that is no longer rendered counts as Kept if isKept returns true for it, and otherwise as Removed.
+func Objects(before, after []*unstructured.Unstructured, isKept func(*unstructured.Unstructured) bool) []Change {
+	var changes []Change
+	for _, obj := range after {
+		old := findSameObject(before, obj)
+		if old == nil {
+			changes = append(changes, newChange(Added, obj, nil))
 			continue
 		}
-		for _, metadata := range []string{"metadata.labels", "metadata.annotations"} {
-			if prefix, _, ok := strings.Cut(f.Shape, metadata); ok {
-				f.Shape = prefix + metadata
-			}
+		if fields := changedFields(old, obj); len(fields) > 0 {
+			changes = append(changes, newChange(Changed, obj, fields))
 		}
-		found[f.Shape] = true
 	}
-	return slices.Sorted(maps.Keys(found))
+
+	for _, old := range before {
+		if findSameObject(after, old) != nil {
+			continue
+		}
+		if isKept(old) {
+			changes = append(changes, newChange(Kept, old, nil))
+		} else {
+			changes = append(changes, newChange(Removed, old, nil))
+		}
+	}
+
+	return changes
 }
 
-// IsMetadata reports whether a field holds labels or annotations, which mostly name the version.
+// IsMetadata reports whether an item of Change.Fields stands for labels or annotations.
+// In an upgrade, these mostly change only because they name the version.
 func IsMetadata(field string) bool {
 	return strings.HasSuffix(field, "metadata.labels") || strings.HasSuffix(field, "metadata.annotations")
+}
+
+func newChange(changeType string, obj *unstructured.Unstructured, fields []string) Change {
+	return Change{
+		Change:     changeType,
+		APIVersion: obj.GetAPIVersion(),
+		Kind:       obj.GetKind(),
+		Name:       obj.GetName(),
+		Fields:     fields,
+	}
+}
+
+// findSameObject returns the candidate that stands for the same object in the cluster as obj, or nil.
+func findSameObject(
+	candidates []*unstructured.Unstructured,
+	obj *unstructured.Unstructured,
+) *unstructured.Unstructured {
+	ref := object.RefOf(obj)
+	for _, candidate := range candidates {
+		if object.RefOf(candidate).Same(ref) {
+			return candidate
+		}
+	}
+	return nil
+}
+
+// changedFields returns the sorted list for Change.Fields.
+func changedFields(before, after *unstructured.Unstructured) []string {
+	changed := map[string]bool{}
+	for _, field := range Fields(before.Object, after.Object) {
+		// Charts generate the values of a Secret again in each render, so only added and removed keys count.
+		if field.Reordered || isChangedSecretValue(after, field) {
+			continue
+		}
+		changed[collapseMetadata(field.Shape)] = true
+	}
+	return slices.Sorted(maps.Keys(changed))
+}
+
+func isChangedSecretValue(obj *unstructured.Unstructured, field Field) bool {
+	if field.Before == nil || field.After == nil || obj.GetKind() != "Secret" {
+		return false
+	}
+	return field.Path[0] == "data" || field.Path[0] == "stringData"
+}
+
+// collapseMetadata drops the key of a label or annotation: "metadata.labels.chart" becomes "metadata.labels".
+func collapseMetadata(field string) string {
+	for _, section := range []string{"metadata.labels", "metadata.annotations"} {
+		if prefix, _, found := strings.Cut(field, section); found {
+			field = prefix + section
+		}
+	}
+	return field
 }

@@ -14,45 +14,61 @@ import (
 
 // Field is one difference between two states of an object.
 type Field struct {
-	// Name identifies the field in any state: spec.containers[name=web].image.
+	// Name identifies the field in both states, such as "spec.containers[name=web].image".
 	Name string
-	// Shape is Name without the keys of list items: spec.containers[].image.
+	// Shape is Name without the keys of list items, such as "spec.containers[].image".
 	Shape string
-	// Path and OldPath lead to the field in the new and the old state, with list indexes.
-	Path, OldPath values.Path
-	// Before and After are nil where the field is absent.
-	Before, After any
-	// Reordered marks a list whose items changed places. Before and After then list their keys.
+	// Path leads to the field in the new state, through map keys and list indexes.
+	Path values.Path
+	// OldPath leads to the field in the old state. It differs from Path if a list item has moved.
+	OldPath values.Path
+	// Before is the old value, or nil if the field was added.
+	Before any
+	// After is the new value, or nil if the field was removed.
+	After any
+	// Reordered marks a list whose items changed places. Before and After then hold the keys of the items.
 	Reordered bool
 	// Secret makes a Masker hide both values. The caller sets it.
 	Secret bool
 
-	// roots say what stands beside the field, such as the name of an environment variable.
-	roots *states
+	// roots holds the whole objects. A Masker needs them to recognize a secret by its context, such as the name of
+	// an environment variable.
+	roots *objectStates
 }
 
-type states struct{ before, after map[string]any }
+type objectStates struct {
+	before map[string]any
+	after  map[string]any
+}
 
-// Fields returns the deepest fields that differ, in a stable order. List items are matched by their merge keys.
+// Fields returns the deepest fields that differ between two states of an object, in a stable order.
+// List items are matched by their merge keys, so an inserted item does not make the following items differ.
 func Fields(before, after map[string]any) []Field {
-	return Field{Before: before, After: after, roots: &states{before, after}}.collect(nil)
+	root := Field{Before: before, After: after, roots: &objectStates{before: before, after: after}}
+	return root.appendDiffs(nil)
 }
 
-// IsWithin reports whether a field name is another one or lies below it.
+// IsWithin reports whether a field name equals parent or lies below it. For example, "a.b" and "a[name=b]" are
+// within "a", but "ab" is not. An empty parent stands for the whole object.
 func IsWithin(name, parent string) bool {
-	rest, ok := strings.CutPrefix(name, parent)
-	return ok && (parent == "" || rest == "" || rest[0] == '.' || rest[0] == '[')
+	rest, hasPrefix := strings.CutPrefix(name, parent)
+	if !hasPrefix {
+		return false
+	}
+	return parent == "" || rest == "" || rest[0] == '.' || rest[0] == '['
 }
 
 // Overlap reports whether one of two field names lies within the other.
-func Overlap(a, b string) bool { return IsWithin(a, b) || IsWithin(b, a) }
+func Overlap(a, b string) bool {
+	return IsWithin(a, b) || IsWithin(b, a)
+}
 
-// Touches reports whether any of the fields overlaps a name.
+// Touches reports whether any of the fields is the named field, or lies above or below it.
 func Touches(fields []Field, name string) bool {
 	return slices.ContainsFunc(fields, func(f Field) bool { return Overlap(f.Name, name) })
 }
 
-// Key returns the last step of the path.
+// Key returns the last element of the field's path, or "" for the whole object.
 func (f Field) Key() string {
 	if len(f.Path) == 0 {
 		return ""
@@ -60,125 +76,149 @@ func (f Field) Key() string {
 	return f.Path[len(f.Path)-1]
 }
 
-func (f Field) collect(out []Field) []Field {
+// appendDiffs appends the differences inside the field, or the field itself if its values cannot be broken down.
+func (f Field) appendDiffs(diffs []Field) []Field {
 	if isEqual(f.Before, f.After) {
-		return out
+		return diffs
 	}
 
-	// An empty map can mean something (emptyDir: {}), so only these equal an absent one.
-	optional := slices.Contains(
-		[]string{"metadata", "labels", "annotations", "data", "stringData", "resources", "nodeSelector"},
-		f.Key(),
-	)
-	if before, after, ok := both[map[string]any](f, optional); ok {
-		keys := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
-		slices.Sort(keys)
-		for _, key := range slices.Compact(keys) {
-			if isEqual(before[key], after[key]) {
-				continue
-			}
-			step := values.Path{key}
-			out = Field{
-				Name:    step.Under(f.Name),
-				Shape:   step.Under(f.Shape),
-				Path:    slices.Concat(f.Path, step),
-				OldPath: slices.Concat(f.OldPath, step),
-				Before:  before[key],
-				After:   after[key],
-				roots:   f.roots,
-			}.collect(out)
+	oldMap, wasMap := asMap(f.Key(), f.Before)
+	newMap, isMap := asMap(f.Key(), f.After)
+	if wasMap && isMap {
+		return f.appendMapDiffs(diffs, oldMap, newMap)
+	}
+
+	oldList, wasList := asList(f.Before)
+	newList, isList := asList(f.After)
+	if wasList && isList {
+		return f.appendListDiffs(diffs, oldList, newList)
+	}
+
+	return append(diffs, f)
+}
+
+// asMap returns a field's value as a map. An empty map can have a meaning, as in "emptyDir: {}", so an absent value
+// counts as an empty map only for some well-known fields.
+func asMap(fieldName string, value any) (map[string]any, bool) {
+	if value == nil {
+		optionalMaps := []string{"metadata", "labels", "annotations", "data", "stringData", "resources", "nodeSelector"}
+		return nil, slices.Contains(optionalMaps, fieldName)
+	}
+	content, isMap := value.(map[string]any)
+	return content, isMap
+}
+
+// asList returns a value as a list. An absent value counts as an empty list.
+func asList(value any) ([]any, bool) {
+	items, isList := value.([]any)
+	return items, isList || value == nil
+}
+
+func (f Field) appendMapDiffs(diffs []Field, before, after map[string]any) []Field {
+	keys := slices.Collect(maps.Keys(before))
+	keys = slices.AppendSeq(keys, maps.Keys(after))
+	slices.Sort(keys)
+
+	for _, key := range slices.Compact(keys) {
+		if isEqual(before[key], after[key]) {
+			continue
 		}
 
-		return out
+		step := values.Path{key}
+		child := Field{
+			Name:    step.Under(f.Name),
+			Shape:   step.Under(f.Shape),
+			Path:    slices.Concat(f.Path, step),
+			OldPath: slices.Concat(f.OldPath, step),
+			Before:  before[key],
+			After:   after[key],
+			roots:   f.roots,
+		}
+		diffs = child.appendDiffs(diffs)
 	}
-	if before, after, ok := both[[]any](f, true); ok {
-		return f.collectItems(out, before, after)
-	}
-
-	return append(out, f)
+	return diffs
 }
 
-// isEqual is reflect.DeepEqual, which is several times slower on decoded YAML.
-func isEqual(a, b any) bool {
-	switch first := a.(type) {
-	case nil, string, bool, int64, float64:
-		return a == b
-	case []any:
-		second, isList := b.([]any)
-		return isList && slices.EqualFunc(first, second, isEqual)
-	case map[string]any:
-		second, isMap := b.(map[string]any)
-		isShared := isMap && reflect.ValueOf(first).UnsafePointer() == reflect.ValueOf(second).UnsafePointer()
-		return isShared || (isMap && maps.EqualFunc(first, second, isEqual))
-	}
-	return reflect.DeepEqual(a, b)
-}
-
-func both[T any](f Field, optional bool) (before, after T, ok bool) {
-	before, had := f.Before.(T)
-	after, has := f.After.(T)
-	return before, after, (had || (optional && f.Before == nil)) && (has || (optional && f.After == nil))
-}
-
-func (f Field) collectItems(out []Field, before, after []any) []Field {
+// appendListDiffs appends the removed items, then the added and changed items, and finally a change of order.
+// If the items cannot be matched, the whole list is one difference.
+func (f Field) appendListDiffs(diffs []Field, before, after []any) []Field {
 	oldKeys, newKeys, ok := matchItems(f.Key(), before, after)
 	if !ok {
-		return append(out, f)
+		return append(diffs, f)
 	}
+	oldIndexes := indexByValue(oldKeys)
+	newIndexes := indexByValue(newKeys)
 
-	oldIndex := indexes(oldKeys)
-	newIndex := indexes(newKeys)
+	// The order is compared only for the items that both lists have.
 	var oldOrder, newOrder []any
-	for i, key := range oldKeys {
-		if _, stays := newIndex[key]; stays {
-			oldOrder = append(oldOrder, key)
-		} else {
-			out = append(out, f.itemField(key, i, i, before[i], nil))
+	for oldIndex, key := range oldKeys {
+		if _, remains := newIndexes[key]; !remains {
+			removed := f.itemField(key, oldIndex, oldIndex, before[oldIndex], nil)
+			diffs = append(diffs, removed)
+			continue
 		}
+		oldOrder = append(oldOrder, key)
 	}
 
-	for j, key := range newKeys {
-		if i, stays := oldIndex[key]; stays {
-			newOrder, out = append(newOrder, key), f.itemField(key, i, j, before[i], after[j]).collect(out)
-		} else {
-			out = append(out, f.itemField(key, j, j, nil, after[j]))
+	for newIndex, key := range newKeys {
+		oldIndex, existed := oldIndexes[key]
+		if !existed {
+			added := f.itemField(key, newIndex, newIndex, nil, after[newIndex])
+			diffs = append(diffs, added)
+			continue
 		}
+		newOrder = append(newOrder, key)
+		item := f.itemField(key, oldIndex, newIndex, before[oldIndex], after[newIndex])
+		diffs = item.appendDiffs(diffs)
 	}
 
 	if !slices.Equal(oldOrder, newOrder) {
 		f.Before = oldOrder
 		f.After = newOrder
 		f.Reordered = true
-		out = append(out, f)
+		diffs = append(diffs, f)
 	}
-
-	return out
+	return diffs
 }
 
-func (f Field) itemField(key string, i, j int, before, after any) Field {
+// itemField returns the Field for one item of the list f.
+func (f Field) itemField(key string, oldIndex, newIndex int, before, after any) Field {
 	return Field{
 		Name:    f.Name + "[" + key + "]",
 		Shape:   f.Shape + "[]",
+		Path:    append(slices.Clip(f.Path), strconv.Itoa(newIndex)),
+		OldPath: append(slices.Clip(f.OldPath), strconv.Itoa(oldIndex)),
 		Before:  before,
 		After:   after,
 		roots:   f.roots,
-		OldPath: append(slices.Clip(f.OldPath), strconv.Itoa(i)),
-		Path:    append(slices.Clip(f.Path), strconv.Itoa(j)),
 	}
 }
 
-func indexes(keys []string) map[string]int {
-	out := make(map[string]int, len(keys))
-	for i, key := range keys {
-		out[key] = i
+// matchItems gives the items of two lists keys such as "name=web", so that corresponding items have the same key.
+// It returns false if the items cannot be matched.
+func matchItems(listName string, before, after []any) (oldKeys, newKeys []string, ok bool) {
+	for _, mergeKey := range mergeKeyCandidates(listName) {
+		oldKeys = itemKeys(before, mergeKey)
+		newKeys = itemKeys(after, mergeKey)
+		if oldKeys != nil && newKeys != nil {
+			return oldKeys, newKeys, true
+		}
 	}
-	return out
+
+	// Maps without a merge key are matched by index, provided that their number is unchanged.
+	indexKeys := make([]string, len(before))
+	for i, item := range before {
+		if _, isMap := item.(map[string]any); !isMap {
+			return nil, nil, false
+		}
+		indexKeys[i] = strconv.Itoa(i)
+	}
+	return indexKeys, indexKeys, len(before) == len(after)
 }
 
-// mergeKeys returns the keys that may identify the items of a list: those of Kubernetes' own lists,
-// then the conventional name.
-func mergeKeys(list string) []string {
-	switch list {
+// mergeKeyCandidates returns the fields that may identify the items of a list, in the order in which to try them.
+func mergeKeyCandidates(listName string) []string {
+	switch listName {
 	case "volumeMounts":
 		return []string{"mountPath"}
 	case "volumeDevices":
@@ -189,49 +229,63 @@ func mergeKeys(list string) []string {
 		return []string{"ip"}
 	case "topologySpreadConstraints":
 		return []string{"topologyKey"}
+	default:
+		return []string{"name"}
 	}
-	return []string{"name"}
 }
 
-// matchItems returns a key for each item. Maps without a merge key are matched by index if their number is unchanged.
-func matchItems(list string, before, after []any) (oldKeys, newKeys []string, ok bool) {
-	for _, key := range mergeKeys(list) {
-		oldKeys, newKeys = itemKeys(before, key), itemKeys(after, key)
-		if oldKeys != nil && newKeys != nil {
-			return oldKeys, newKeys, true
-		}
-	}
-
-	keys := make([]string, len(before))
-	for i, item := range before {
-		if _, isMap := item.(map[string]any); !isMap {
-			return nil, nil, false
-		}
-		keys[i] = strconv.Itoa(i)
-	}
-
-	return keys, keys, len(before) == len(after)
-}
-
-// itemKeys returns nil unless every item has its own value for the key.
-func itemKeys(items []any, key string) []string {
-	out := make([]string, len(items))
+// itemKeys returns "mergeKey=value" for each item. It returns nil if a value is missing or occurs twice.
+func itemKeys(items []any, mergeKey string) []string {
+	keys := make([]string, len(items))
 	for i, item := range items {
 		content, _ := item.(map[string]any)
-		if metadata, ok := content["metadata"].(map[string]any); ok && content[key] == nil {
-			content = metadata
+		value := content[mergeKey]
+		if value == nil {
+			// Embedded objects, such as volume claim templates, have their name in the metadata.
+			metadata, _ := content["metadata"].(map[string]any)
+			value = metadata[mergeKey]
 		}
-		switch content[key].(type) {
+
+		switch value.(type) {
 		case string, int64, float64:
-			out[i] = fmt.Sprintf("%s=%v", key, content[key])
+			keys[i] = fmt.Sprintf("%s=%v", mergeKey, value)
 		default:
 			return nil
 		}
 	}
 
-	if len(indexes(out)) < len(out) {
+	hasDuplicates := len(indexByValue(keys)) < len(keys)
+	if hasDuplicates {
 		return nil
 	}
+	return keys
+}
 
-	return out
+// indexByValue maps each string to its last index in the list.
+func indexByValue(list []string) map[string]int {
+	indexes := make(map[string]int, len(list))
+	for i, value := range list {
+		indexes[value] = i
+	}
+	return indexes
+}
+
+// isEqual compares two decoded YAML values. It is several times faster on them than reflect.DeepEqual.
+func isEqual(a, b any) bool {
+	switch first := a.(type) {
+	case nil, string, bool, int64, float64:
+		return a == b
+	case []any:
+		second, isList := b.([]any)
+		return isList && slices.EqualFunc(first, second, isEqual)
+	case map[string]any:
+		second, isMap := b.(map[string]any)
+		if !isMap {
+			return false
+		}
+		// Revisions share their unchanged objects, so the maps are often the same in memory.
+		isSameMap := reflect.ValueOf(first).UnsafePointer() == reflect.ValueOf(second).UnsafePointer()
+		return isSameMap || maps.EqualFunc(first, second, isEqual)
+	}
+	return reflect.DeepEqual(a, b)
 }

@@ -6,67 +6,85 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Masked replaces a secret.
+// Masked is the text that is printed in place of a secret.
 const Masked = values.Mask
 
-// Masker prints the fields of a diff without secrets.
-type Masker struct{ secrets values.Redactor }
+// Masker formats the values in a diff without revealing secrets, so that the diff can be shown in a CI log.
+type Masker struct {
+	redactor values.Redactor
+}
 
-// NewMasker returns a Masker.
-func NewMasker(secrets values.Redactor) *Masker { return &Masker{secrets} }
+// NewMasker returns a Masker that uses the redactor to recognize secrets.
+func NewMasker(redactor values.Redactor) *Masker {
+	return &Masker{redactor: redactor}
+}
 
-// Value returns the printable form of a chart value.
+// Value formats the Helm value at a path for printing, with its secrets masked.
 func (m *Masker) Value(path values.Path, value any) string {
-	return values.Printable(path, m.secrets.Value(nil, path, value), values.Origin{ForOwner: true})
+	redacted := m.redactor.Value(nil, path, value)
+	return values.Printable(path, redacted, values.Origin{ForOwner: true})
 }
 
-// field returns both states of a field of an object of some kind.
-func (m *Masker) field(kind string, f Field) (before, after any) {
-	one := func(root map[string]any, path values.Path, value any) any {
-		if root == nil {
-			root = map[string]any{"kind": kind}
-		}
-		// What SOPS adds changes with every edit, and tells a reader nothing.
-		hidden := f.Secret || slices.Contains(path, "sops")
-		return replaceIf(f.Key(), m.secrets.Value(root, path, value), func(key string, scalar any) bool {
-			return hidden || isChecksum(key, scalar)
-		})
-	}
-	if f.roots == nil {
-		return one(nil, f.OldPath, f.Before), one(nil, f.Path, f.After)
-	}
-
-	return one(f.roots.before, f.OldPath, f.Before), one(f.roots.after, f.Path, f.After)
-}
-
-// WithoutChecksums returns a copy of an object with its checksums masked. One lets a reader test
-// guesses of the secret behind it.
+// WithoutChecksums returns a copy of an object with its checksums masked.
+// The checksum of a Secret would let a reader test guesses of that Secret's content.
 func WithoutChecksums(content map[string]any) map[string]any {
-	out, _ := replaceIf("", content, isChecksum).(map[string]any)
-	return out
+	masked, _ := maskScalars("", content, isChecksum).(map[string]any)
+	return masked
 }
 
-func replaceIf(key string, value any, hidden func(key string, scalar any) bool) any {
-	switch v := value.(type) {
+// maskField returns the old and the new value of a changed field, with secrets and checksums masked.
+// The kind is the kind of the object that contains the field.
+func (m *Masker) maskField(kind string, field Field) (before, after any) {
+	// The redactor reads the whole object for context. A Field that the caller built itself has only the kind.
+	var roots objectStates
+	if field.roots != nil {
+		roots = *field.roots
+	}
+	if roots.before == nil {
+		roots.before = map[string]any{"kind": kind}
+	}
+	if roots.after == nil {
+		roots.after = map[string]any{"kind": kind}
+	}
+
+	before = m.maskValue(field, roots.before, field.OldPath, field.Before)
+	after = m.maskValue(field, roots.after, field.Path, field.After)
+	return before, after
+}
+
+// maskValue masks one of the two values of a field. The path leads from root to that value.
+func (m *Masker) maskValue(field Field, root map[string]any, path values.Path, value any) any {
+	redacted := m.redactor.Value(root, path, value)
+
+	// The metadata that SOPS adds changes with every edit, and tells a reader nothing.
+	maskAll := field.Secret || slices.Contains(path, "sops")
+	return maskScalars(field.Key(), redacted, func(key string, scalar any) bool {
+		return maskAll || isChecksum(key, scalar)
+	})
+}
+
+// maskScalars returns a deep copy of a value in which the scalars that shouldMask selects are replaced by Masked.
+// The key is the value's key in its parent map. The items of a list inherit the key of the list.
+func maskScalars(key string, value any, shouldMask func(key string, scalar any) bool) any {
+	switch value := value.(type) {
 	case nil:
 		return nil
 	case map[string]any:
-		out := make(map[string]any, len(v))
-		for key, child := range v {
-			out[key] = replaceIf(key, child, hidden)
+		masked := make(map[string]any, len(value))
+		for childKey, child := range value {
+			masked[childKey] = maskScalars(childKey, child, shouldMask)
 		}
-		return out
+		return masked
 	case []any:
-		out := make([]any, len(v))
-		for i, item := range v {
-			out[i] = replaceIf(key, item, hidden)
+		masked := make([]any, len(value))
+		for i, item := range value {
+			masked[i] = maskScalars(key, item, shouldMask)
 		}
-		return out
+		return masked
 	}
 
-	if hidden(key, value) {
+	if shouldMask(key, value) {
 		return Masked
 	}
-
 	return value
 }

@@ -7,30 +7,33 @@ import (
 )
 
 const (
+	// schemaRoot is the part of a field name that leads from a version of a CRD to its schema.
 	schemaRoot = ".schema.openAPIV3Schema"
-	// maxSchemaLines is how many changes of a CRD's schema are named.
+	// maxSchemaLines is how many changes a summary lists. The rest are only counted.
 	maxSchemaLines = 20
 )
 
-// InSchema reports whether a field of a CRD belongs to the schema of a version.
-func InSchema(f Field) bool { return strings.Contains(f.Name, schemaRoot) }
+// InSchema reports whether a changed field of a CRD belongs to the schema of a version.
+func InSchema(field Field) bool {
+	return strings.Contains(field.Name, schemaRoot)
+}
 
-// SchemaSummary prints the changed fields of a CRD's schemas with one line each: removed properties
-// first, then changed rules, then added properties. Descriptions are only counted.
+// SchemaSummary condenses the changes in a CRD's schemas, whose full diff would be too long to read.
+// It returns one line per change: removed properties first, then changed rules, then added properties.
+// The last line has the totals. Changed descriptions are only counted.
 func SchemaSummary(fields []Field) []string {
 	var removed, changed, added []string
 	descriptions := 0
-	for _, f := range fields {
-		version, below, _ := strings.Cut(f.Name, schemaRoot)
-		version = strings.TrimSuffix(strings.TrimPrefix(version, "spec.versions[name="), "]")
-		name := version + " " + strings.TrimPrefix(strings.ReplaceAll(below, ".properties.", "."), ".")
-		isProperty := len(f.Path) > 1 && f.Path[len(f.Path)-2] == "properties"
+	for _, field := range fields {
+		name := shortSchemaName(field.Name)
+		isProperty := isSchemaProperty(field)
+
 		switch {
-		case f.Key() == "description" && !isProperty:
+		case field.Key() == "description" && !isProperty:
 			descriptions++
-		case isProperty && f.After == nil:
+		case isProperty && field.After == nil:
 			removed = append(removed, "- "+name)
-		case isProperty && f.Before == nil:
+		case isProperty && field.Before == nil:
 			added = append(added, "+ "+name)
 		default:
 			changed = append(changed, "  "+name+" changes")
@@ -38,14 +41,31 @@ func SchemaSummary(fields []Field) []string {
 	}
 
 	lines := slices.Concat(removed, changed, added)
-	return append(
-		lines[:min(len(lines), maxSchemaLines)],
-		fmt.Sprintf(
-			"  in all: %d removed, %d changed, %d added, %d descriptions",
-			len(removed),
-			len(changed),
-			len(added),
-			descriptions,
-		),
-	)
+	if len(lines) > maxSchemaLines {
+		lines = lines[:maxSchemaLines]
+	}
+
+	totals := fmt.Sprintf("  in all: %d removed, %d changed, %d added, %d descriptions",
+		len(removed), len(changed), len(added), descriptions)
+	return append(lines, totals)
+}
+
+// isSchemaProperty reports whether a field declares a property, as opposed to a keyword such as "type".
+func isSchemaProperty(field Field) bool {
+	parentIndex := len(field.Path) - 2
+	return parentIndex >= 0 && field.Path[parentIndex] == "properties"
+}
+
+// shortSchemaName reduces the name of a schema field to the version and the path in the custom resource. For example,
+// "spec.versions[name=v1].schema.openAPIV3Schema.properties.spec.properties.size" becomes "v1 spec.size".
+func shortSchemaName(name string) string {
+	version, path, _ := strings.Cut(name, schemaRoot)
+
+	version = strings.TrimPrefix(version, "spec.versions[name=")
+	version = strings.TrimSuffix(version, "]")
+
+	path = strings.ReplaceAll(path, ".properties.", ".")
+	path = strings.TrimPrefix(path, ".")
+
+	return version + " " + path
 }

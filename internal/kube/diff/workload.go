@@ -2,33 +2,52 @@ package diff
 
 import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Images returns the image of each container of a workload, by container name.
-func Images(u *unstructured.Unstructured) map[string]string {
-	out := map[string]string{}
-	for _, pod := range [][]string{{"spec"}, {"spec", "template", "spec"}, {"spec", "jobTemplate", "spec", "template", "spec"}} {
-		for _, list := range []string{"initContainers", "containers"} {
-			found, _, _ := unstructured.NestedFieldNoCopy(u.Object, append(pod, list)...)
-			containers, _ := found.([]any)
-			for _, item := range containers {
-				container, _ := item.(map[string]any)
-				name, _ := container["name"].(string)
-				out[name], _ = container["image"].(string)
+// Images returns the images of a workload's containers and init containers, keyed by container name.
+func Images(workload *unstructured.Unstructured) map[string]string {
+	podSpecPaths := []values.Path{
+		{"spec"},                     // Pod
+		{"spec", "template", "spec"}, // Deployment, Job and most other workloads
+		{"spec", "jobTemplate", "spec", "template", "spec"}, // CronJob
+	}
+
+	images := map[string]string{}
+	for _, path := range podSpecPaths {
+		podSpec := values.At(workload.Object, path...)
+		for _, listName := range []string{"initContainers", "containers"} {
+			for _, container := range values.MapsAt(podSpec, listName) {
+				name := values.StringAt(container, "name")
+				images[name] = values.StringAt(container, "image")
 			}
 		}
 	}
-	return out
+	return images
 }
 
 // RollsOut reports whether a workload replaces its pods when spec.template changes.
-func RollsOut(u *unstructured.Unstructured) bool {
-	strategy, _, _ := unstructured.NestedString(u.Object, "spec", "updateStrategy", "type")
-	paused, _, _ := unstructured.NestedBool(u.Object, "spec", "paused")
-	replicas, scaled, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
-	switch u.GroupVersionKind().GroupKind().String() {
-	case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "Rollout.argoproj.io":
-		return strategy != "OnDelete" && !paused && (!scaled || replicas > 0)
+// It does not if it is paused, is scaled to zero, or has the update strategy OnDelete.
+func RollsOut(workload *unstructured.Unstructured) bool {
+	if !supportsRollout(workload) {
+		return false
 	}
-	return false
+
+	spec := workload.Object["spec"]
+	isPaused := values.At(spec, "paused") == true
+	updatesOnDelete := values.StringAt(spec, "updateStrategy", "type") == "OnDelete"
+	replicas, hasReplicas := values.At(spec, "replicas").(int64)
+	isScaledToZero := hasReplicas && replicas <= 0
+
+	return !isPaused && !updatesOnDelete && !isScaledToZero
+}
+
+func supportsRollout(workload *unstructured.Unstructured) bool {
+	switch workload.GroupVersionKind().GroupKind().String() {
+	case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "Rollout.argoproj.io":
+		return true
+	default:
+		return false
+	}
 }
