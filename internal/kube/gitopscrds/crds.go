@@ -1,6 +1,7 @@
-// Package gitopscrds carries the schemas of the kinds of Flux, Argo CD, Gateway API, cert-manager,
-// External Secrets and the Prometheus operator, generated from their published APIs (Apache-2.0, by
-// the authors of each project).
+// Package gitopscrds embeds common CRDs, so that their resources can be checked in a repository without the CRDs.
+//
+// It covers Flux, Argo CD, Gateway API, cert-manager, External Secrets and the Prometheus operator. The schemas are
+// generated from their published APIs (Apache-2.0, by the authors of each project).
 package gitopscrds
 
 import (
@@ -17,48 +18,59 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 )
 
+// schemasZip holds one JSON file per CRD, named "Kind.group". scripts/gitops_schemas.sh regenerates it.
+//
 //go:embed schemas.zip
-var packed string
+var schemasZip string
 
-// Bundle unpacks each CRD on first use. It is safe for concurrent use.
+//nolint:gochecknoglobals // The bundle never changes, and is shared because CRDs are slow to compile.
+var sharedBundle = sync.OnceValues(newBundle)
+
+// Bundle gives access to the embedded CRDs, and unpacks each CRD on first use. It is safe for concurrent use.
 type Bundle struct {
-	crds map[string]func() (*definition.CRD, error)
+	// loaders maps "Kind.group" to a function that reads the CRD once and caches it.
+	loaders map[string]func() (*definition.CRD, error)
 }
 
 // Open returns the bundle, which all callers share.
-func Open() (*Bundle, error) { return bundle() }
+func Open() (*Bundle, error) {
+	return sharedBundle()
+}
 
-//nolint:gochecknoglobals // a constant of the program, and slow to compile
-var bundle = sync.OnceValues(readIndex)
+// Lookup returns the CRD of a kind. It returns nil and no error if the kind is not in the bundle.
+func (b *Bundle) Lookup(kind schema.GroupKind) (*definition.CRD, error) {
+	load, found := b.loaders[kind.String()]
+	if !found {
+		return nil, nil
+	}
+	return load()
+}
 
-func readIndex() (*Bundle, error) {
-	archive, err := zip.NewReader(strings.NewReader(packed), int64(len(packed)))
+// newBundle indexes the files of the archive without unpacking them.
+func newBundle() (*Bundle, error) {
+	archive, err := zip.NewReader(strings.NewReader(schemasZip), int64(len(schemasZip)))
 	if err != nil {
 		return nil, fmt.Errorf("open the bundled schemas: %w", err)
 	}
 
-	b := &Bundle{crds: map[string]func() (*definition.CRD, error){}}
+	loaders := map[string]func() (*definition.CRD, error){}
 	for _, file := range archive.File {
-		b.crds[file.Name] = sync.OnceValues(func() (*definition.CRD, error) {
-			var u unstructured.Unstructured
-			data, err := fs.ReadFile(archive, file.Name)
-			if err == nil {
-				err = u.UnmarshalJSON(data)
-			}
-			if err != nil {
-				return nil, fmt.Errorf("read the schema of %s: %w", file.Name, err)
-			}
-			return definition.ReadCRD(&u), nil
+		loaders[file.Name] = sync.OnceValues(func() (*definition.CRD, error) {
+			return unpackCRD(archive, file.Name)
 		})
 	}
-
-	return b, nil
+	return &Bundle{loaders: loaders}, nil
 }
 
-// Lookup returns the CRD of a kind, or nil.
-func (b *Bundle) Lookup(kind schema.GroupKind) (*definition.CRD, error) {
-	if read := b.crds[kind.String()]; read != nil {
-		return read()
+func unpackCRD(archive fs.FS, name string) (*definition.CRD, error) {
+	data, err := fs.ReadFile(archive, name)
+	if err != nil {
+		return nil, fmt.Errorf("read the schema of %s: %w", name, err)
 	}
-	return nil, nil
+
+	var manifest unstructured.Unstructured
+	if err := manifest.UnmarshalJSON(data); err != nil {
+		return nil, fmt.Errorf("read the schema of %s: %w", name, err)
+	}
+	return definition.ReadCRD(&manifest), nil
 }

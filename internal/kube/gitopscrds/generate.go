@@ -1,6 +1,7 @@
 //go:build ignore
 
-// Generate writes schemas.zip from CRD files, without descriptions and status. scripts/gitops_schemas.sh runs it.
+// Generate packs the CRD files given as arguments into schemas.zip, which package gitopscrds embeds.
+// Run it through scripts/gitops_schemas.sh.
 package main
 
 import (
@@ -16,27 +17,30 @@ import (
 )
 
 func main() {
-	if err := run(os.Args[1:]); err != nil {
+	if err := writeArchive(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, "generate the schemas:", err)
 		os.Exit(1)
 	}
 }
 
-func run(files []string) error {
-	var out bytes.Buffer
-	archive := zip.NewWriter(&out)
-	for _, file := range files {
-		if err := add(archive, file); err != nil {
+// writeArchive builds the archive in memory, so that an invalid CRD file leaves the existing schemas.zip intact.
+func writeArchive(crdFiles []string) error {
+	var buffer bytes.Buffer
+	archive := zip.NewWriter(&buffer)
+	for _, file := range crdFiles {
+		if err := addCRD(archive, file); err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
 	}
 	if err := archive.Close(); err != nil {
 		return err
 	}
-	return os.WriteFile("schemas.zip", out.Bytes(), 0o644)
+
+	return os.WriteFile("schemas.zip", buffer.Bytes(), 0o644)
 }
 
-func add(archive *zip.Writer, file string) error {
+// addCRD reads a CRD from a YAML file, and stores it as JSON under the name "Kind.group", which Bundle.Lookup uses.
+func addCRD(archive *zip.Writer, file string) error {
 	data, err := os.ReadFile(file)
 	if err != nil {
 		return err
@@ -49,27 +53,32 @@ func add(archive *zip.Writer, file string) error {
 
 	crd.ObjectMeta = metav1.ObjectMeta{}
 	for i := range crd.Spec.Versions {
-		version := &crd.Spec.Versions[i]
-		// Which versions are served or deprecated depends on the release that a cluster runs.
-		version.Served = true
-		version.Deprecated = false
-		version.DeprecationWarning = nil
-		version.AdditionalPrinterColumns = nil
-		version.Schema.OpenAPIV3Schema.Properties["status"] = apiextensionsv1.JSONSchemaProps{
-			Type:                   "object",
-			XPreserveUnknownFields: new(true),
-		}
-		dropDescriptions(version.Schema.OpenAPIV3Schema)
+		trimVersion(&crd.Spec.Versions[i])
 	}
 
 	entry, err := archive.Create(crd.Spec.Names.Kind + "." + crd.Spec.Group)
 	if err != nil {
 		return err
 	}
-
 	return json.NewEncoder(entry).Encode(crd)
 }
 
+// trimVersion reduces a version of a CRD to the parts that are needed to check a manifest.
+func trimVersion(version *apiextensionsv1.CustomResourceDefinitionVersion) {
+	// Which versions are served or deprecated depends on the release that a cluster runs, so all are accepted.
+	version.Served = true
+	version.Deprecated = false
+	version.DeprecationWarning = nil
+
+	version.AdditionalPrinterColumns = nil
+	version.Schema.OpenAPIV3Schema.Properties["status"] = apiextensionsv1.JSONSchemaProps{
+		Type:                   "object",
+		XPreserveUnknownFields: new(true),
+	}
+	dropDescriptions(version.Schema.OpenAPIV3Schema)
+}
+
+// dropDescriptions removes the documentation from a schema and its nested fields, to keep the archive small.
 func dropDescriptions(schema *apiextensionsv1.JSONSchemaProps) {
 	if schema == nil {
 		return
