@@ -1,7 +1,6 @@
 package hazard
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,119 +12,161 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// Kinds in the form "Kind.group", as isKind compares them.
 const (
 	kindClaim       = "PersistentVolumeClaim"
 	kindStatefulSet = "StatefulSet.apps"
+	kindCRD         = "CustomResourceDefinition.apiextensions.k8s.io"
 )
 
-// DescribeData says what is lost when an object is deleted. It is empty for an object that can simply be created again.
-func DescribeData(u *unstructured.Unstructured) string {
+// DescribeData names the data that is lost when an object is deleted, as a phrase for a message.
+// It returns "" for an object that can simply be created again.
+func DescribeData(obj *unstructured.Unstructured) string {
 	switch {
-	case is(u, kindClaim):
+	case isKind(obj, kindClaim):
 		return "the data on its volume"
-	case is(u, "Namespace"):
+	case isKind(obj, "Namespace"):
 		return "everything in it"
-	case is(u, "CustomResourceDefinition.apiextensions.k8s.io"):
+	case isKind(obj, kindCRD):
 		return "every resource of its kind"
-	case flux.UninstallsFlux(u):
+	case flux.UninstallsFlux(obj):
 		return "Flux itself and all its resources"
-	case deletesClaims(u, "whenDeleted"):
+	case deletesClaims(obj, "whenDeleted"):
 		return "its volumes (whenDeleted: Delete)"
+	default:
+		return customResourceLoss(obj).description
 	}
-	return managedBy(u).what
 }
 
-// ScaleDownDeletingClaims returns the field with which a StatefulSet gives up pods and deletes their claims, or nil.
+// ScaleDownDeletingClaims checks whether an update removes pods from a StatefulSet with "whenScaled: Delete", which
+// deletes their claims. It returns the path of the responsible field, or nil.
 func ScaleDownDeletingClaims(before, after *unstructured.Unstructured) values.Path {
-	first, count, known := ordinals(before)
-	nextFirst, nextCount, nextKnown := ordinals(after)
-	switch {
-	case !deletesClaims(after, "whenScaled") || !known || !nextKnown || count == 0:
+	if !deletesClaims(after, "whenScaled") {
 		return nil
-	case nextFirst <= first && nextFirst+nextCount >= first+count:
-		return nil
-	case nextFirst != first:
-		return values.Path{"spec", "ordinals"}
 	}
-	return values.Path{"spec", "replicas"}
+
+	oldStart, oldReplicas, oldKnown := podOrdinals(before)
+	newStart, newReplicas, newKnown := podOrdinals(after)
+	if !oldKnown || !newKnown || oldReplicas == 0 {
+		return nil
+	}
+
+	keepsAllPods := newStart <= oldStart && newStart+newReplicas >= oldStart+oldReplicas
+	switch {
+	case keepsAllPods:
+		return nil
+	case newStart != oldStart:
+		return values.Path{"spec", "ordinals"}
+	default:
+		return values.Path{"spec", "replicas"}
+	}
 }
 
-// ordinals returns the numbers of the pods of a StatefulSet. They are not known if a variable stands for one.
-func ordinals(set *unstructured.Unstructured) (first, count int64, known bool) {
-	first, knownFirst := cmp.Or[any](values.At(set.Object, "spec", "ordinals", "start"), int64(0)).(int64)
-	count, knownCount := cmp.Or[any](values.At(set.Object, "spec", "replicas"), int64(1)).(int64)
-	return first, count, knownFirst && knownCount
+// podOrdinals returns the ordinal of a StatefulSet's first pod and the number of its pods.
+// They are not known if a field holds something other than an integer, such as an unresolved variable.
+func podOrdinals(statefulSet *unstructured.Unstructured) (start, replicas int64, known bool) {
+	start, startKnown := integerOrDefault(values.At(statefulSet.Object, "spec", "ordinals", "start"), 0)
+	replicas, replicasKnown := integerOrDefault(values.At(statefulSet.Object, "spec", "replicas"), 1)
+	return start, replicas, startKnown && replicasKnown
 }
 
-// EmptyVolumes describes the loss if a StatefulSet that is added continues one that is removed,
-// under another name or in another namespace. It is empty if one of them has no volumes.
+func integerOrDefault(value any, defaultValue int64) (int64, bool) {
+	if value == nil {
+		return defaultValue, true
+	}
+	number, ok := value.(int64)
+	return number, ok
+}
+
+// EmptyVolumes returns the message for a StatefulSet that is renamed or moved to another namespace, and therefore
+// gets new, empty claims. It returns "" if the claims keep their names, or if either StatefulSet has no claims.
 func EmptyVolumes(removed, added *unstructured.Unstructured) string {
-	old := claimTemplates(removed)
-	next := claimTemplates(added)
-	if len(old) == 0 || len(next) == 0 {
+	oldTemplates := claimTemplateNames(removed)
+	newTemplates := claimTemplateNames(added)
+	if len(oldTemplates) == 0 || len(newTemplates) == 0 {
 		return ""
 	}
 
-	claims := func(u *unstructured.Unstructured, template string) string {
-		return strings.TrimPrefix(u.GetNamespace()+"/"+template+"-"+u.GetName()+"-*", "/")
-	}
-	from := claims(removed, old[0])
-	to := claims(added, next[0])
-	if from == to {
+	oldClaims := namespacedClaimPattern(removed, oldTemplates[0])
+	newClaims := namespacedClaimPattern(added, newTemplates[0])
+	if oldClaims == newClaims {
 		return ""
 	}
 
 	return fmt.Sprintf(
 		"StatefulSet %s replaces %s and starts on empty volumes: it uses the claims %s, and the data is in %s",
-		added.GetName(),
-		removed.GetName(),
-		to,
-		from,
+		added.GetName(), removed.GetName(), newClaims, oldClaims,
 	)
 }
 
-// SameApplication compares the first containers, since unrelated workloads share sidecars.
+// claimPattern names all claims of a volume claim template, such as "data-db-*" for the StatefulSet "db".
+func claimPattern(statefulSet *unstructured.Unstructured, template string) string {
+	return template + "-" + statefulSet.GetName() + "-*"
+}
+
+// namespacedClaimPattern puts the StatefulSet's namespace, if it has one, before the claimPattern.
+func namespacedClaimPattern(statefulSet *unstructured.Unstructured, template string) string {
+	pattern := statefulSet.GetNamespace() + "/" + claimPattern(statefulSet, template)
+	return strings.TrimPrefix(pattern, "/")
+}
+
+// SameApplication guesses whether two workloads run the same application, by the image or the name of their first
+// containers. Other containers are ignored, because unrelated workloads share sidecars.
 func SameApplication(a, b *unstructured.Unstructured) bool {
-	first := func(u *unstructured.Unstructured) (name, image string) {
-		containers := names(values.At(u.Object, "spec", "template", "spec", "containers"), "name")
-		if len(containers) > 0 {
-			name = containers[0]
-		}
-		image = diff.Images(u)[name]
-		image, _, _ = strings.Cut(strings.ReplaceAll(image[strings.LastIndex(image, "/")+1:], "@", ":"), ":")
-		return name, image
+	nameA := firstContainerName(a)
+	nameB := firstContainerName(b)
+	imageA := imageBaseName(diff.Images(a)[nameA])
+	imageB := imageBaseName(diff.Images(b)[nameB])
+	if imageA == imageB {
+		return true
 	}
-	nameA, imageA := first(a)
-	nameB, imageB := first(b)
-	return imageA == imageB || (nameA == nameB && !slices.Contains([]string{"app", "main"}, nameA))
+
+	isGenericName := nameA == "app" || nameA == "main"
+	return nameA == nameB && !isGenericName
+}
+
+func firstContainerName(workload *unstructured.Unstructured) string {
+	containers := values.MapsAt(workload.Object, podSpecPath("containers")...)
+	if len(containers) == 0 {
+		return ""
+	}
+	return values.StringAt(containers[0], "name")
+}
+
+// imageBaseName strips the registry, path, tag and digest: "docker.io/library/postgres:16" becomes "postgres".
+func imageBaseName(image string) string {
+	name := image[strings.LastIndex(image, "/")+1:]
+	name, _, _ = strings.Cut(name, "@")
+	name, _, _ = strings.Cut(name, ":")
+	return name
 }
 
 // HasVolumes reports whether an object is a StatefulSet with volume claim templates.
-func HasVolumes(u *unstructured.Unstructured) bool { return len(claimTemplates(u)) > 0 }
-
-// Uses reports whether an object is a claim that the first pod of a StatefulSet mounts.
-func Uses(set, claim *unstructured.Unstructured) bool {
-	template, ok := strings.CutSuffix(claim.GetName(), "-"+set.GetName()+"-0")
-	return ok && is(claim, kindClaim) && slices.Contains(claimTemplates(set), template)
+func HasVolumes(obj *unstructured.Unstructured) bool {
+	return len(claimTemplateNames(obj)) > 0
 }
 
-func deletesClaims(u *unstructured.Unstructured, when string) bool {
-	return HasVolumes(u) && values.At(u.Object, "spec", "persistentVolumeClaimRetentionPolicy", when) == "Delete"
+// Uses reports whether a claim has the name under which pod 0 of a StatefulSet mounts it, such as "data-db-0".
+func Uses(statefulSet, claim *unstructured.Unstructured) bool {
+	template, hasPodSuffix := strings.CutSuffix(claim.GetName(), "-"+statefulSet.GetName()+"-0")
+	return hasPodSuffix && isKind(claim, kindClaim) && slices.Contains(claimTemplateNames(statefulSet), template)
 }
 
-func claimTemplates(u *unstructured.Unstructured) []string {
-	if !is(u, kindStatefulSet) {
+// deletesClaims reports whether a StatefulSet deletes its claims on an event, which is "whenDeleted" or "whenScaled".
+func deletesClaims(obj *unstructured.Unstructured, event string) bool {
+	return HasVolumes(obj) && values.At(obj.Object, "spec", "persistentVolumeClaimRetentionPolicy", event) == "Delete"
+}
+
+// claimTemplateNames returns the names of a StatefulSet's volume claim templates, or nil for other kinds.
+func claimTemplateNames(obj *unstructured.Unstructured) []string {
+	if !isKind(obj, kindStatefulSet) {
 		return nil
 	}
-	return names(values.At(u.Object, "spec", "volumeClaimTemplates"), "metadata", "name")
-}
 
-func names(list any, path ...string) []string {
-	items, _ := list.([]any)
-	out := make([]string, len(items))
-	for i, item := range items {
-		content, _ := item.(map[string]any)
-		out[i], _, _ = unstructured.NestedString(content, path...)
+	templates := values.MapsAt(obj.Object, "spec", "volumeClaimTemplates")
+	names := make([]string, len(templates))
+	for i, template := range templates {
+		names[i] = values.StringAt(template, "metadata", "name")
 	}
-	return out
+	return names
 }

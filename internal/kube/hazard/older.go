@@ -7,24 +7,29 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 )
 
-// OlderRefusals returns the Refusals that only older versions of Kubernetes have, for a cluster of a version.
+// maxMinorVersion caps a parsed minor version, so that its conversion to int cannot overflow.
+const maxMinorVersion = 1000
+
+// OlderRefusals returns the reasons why a cluster of the given version refuses an update that current Kubernetes
+// accepts. For example, the revisionHistoryLimit of a StatefulSet is immutable before Kubernetes 1.33.
+// The result is nil if kubeVersion is empty or invalid, since the cluster is then not known to be older.
 func OlderRefusals(before, after *unstructured.Unstructured, kubeVersion string) []Refusal {
-	const maxMinor = 1000
-	v, err := version.ParseGeneric(kubeVersion)
+	clusterVersion, err := version.ParseGeneric(kubeVersion)
 	if err != nil {
 		return nil
 	}
 
-	errs := apiserver.ValidateOlderUpdate(before, after, int(min(v.Minor(), maxMinor)))
-	out := make([]Refusal, len(errs))
-	for i, e := range errs {
-		out[i] = Refusal{
-			Field:   e.Field,
-			Detail:  e.Detail,
-			Unless:  expires(before),
-			Changed: Changed(before, after, e.Field),
+	minor := int(min(clusterVersion.Minor(), maxMinorVersion))
+	fieldErrs := apiserver.ValidateOlderUpdate(before, after, minor)
+
+	refusals := make([]Refusal, len(fieldErrs))
+	for i, fieldErr := range fieldErrs {
+		refusals[i] = Refusal{
+			Field:   fieldErr.Field,
+			Detail:  fieldErr.Detail,
+			Unless:  jobExpiredCondition(before),
+			Changed: Changed(before, after, fieldErr.Field),
 		}
 	}
-
-	return out
+	return refusals
 }

@@ -9,42 +9,60 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// managedData is what an operator deletes together with one of its resources. It is zero if the
-// operator keeps the data.
-type managedData struct {
-	what string
-	// unless is a fact outside the resource that can keep the data.
+// dataLoss describes the data that an operator deletes together with one of its custom resources, such as the volumes
+// of a CloudNativePG Cluster. The zero value means that no data is deleted.
+type dataLoss struct {
+	// description names the data in a message, such as "its database".
+	description string
+	// unless is a condition outside the resource under which the data survives. It is empty if the loss is certain.
 	unless string
 }
 
-func (d managedData) when(deletes bool) managedData {
-	if !deletes {
-		return managedData{}
+// onlyIf returns the loss if isDeleted is true, and no loss otherwise.
+func (d dataLoss) onlyIf(isDeleted bool) dataLoss {
+	if !isDeleted {
+		return dataLoss{}
 	}
 	return d
 }
 
-// DataSurvivalCondition returns the condition under which the data of a deleted object survives. It is empty if Data is certain.
-func DataSurvivalCondition(u *unstructured.Unstructured) string { return managedBy(u).unless }
-
-// managedBy follows the source or the documentation of each operator, and judges any other custom resource by its spec.
-func managedBy(u *unstructured.Unstructured) managedData {
-	kind := u.GroupVersionKind().GroupKind()
-	if !strings.Contains(kind.Group, ".") {
-		return managedData{}
-	}
-	for _, lookUp := range []func(string, *unstructured.Unstructured) (managedData, bool){ownVolumes, serverContent, infrastructure, cloudResource} {
-		if data, known := lookUp(kind.String(), u); known {
-			return data
-		}
-	}
-	return unknownKind(u)
+// DataSurvivalCondition returns the condition under which the data of a deleted object survives, as a clause that
+// follows "unless". It returns "" if the loss that DescribeData names is certain.
+func DataSurvivalCondition(obj *unstructured.Unstructured) string {
+	return customResourceLoss(obj).unless
 }
 
-// ownVolumes knows the kinds whose operators create claims.
-func ownVolumes(kind string, u *unstructured.Unstructured) (managedData, bool) {
-	spec := u.Object["spec"]
-	volumes := managedData{what: "the volumes of its database"}
+// HasOperatorVolumes reports whether an operator creates claims that are named after a resource.
+// A renamed resource does not find these claims again.
+func HasOperatorVolumes(resource *unstructured.Unstructured) bool {
+	return runsStatefulSet(groupKindOf(resource)) && requestsStorage(resource.Object["spec"])
+}
+
+// customResourceLoss returns the data that is deleted with a custom resource. The rules for known kinds follow the
+// source or the documentation of each operator. For any other kind, the loss is guessed from the spec.
+func customResourceLoss(resource *unstructured.Unstructured) dataLoss {
+	// The group of a custom resource always contains a dot.
+	if !strings.Contains(resource.GroupVersionKind().Group, ".") {
+		return dataLoss{}
+	}
+
+	lookups := []func(*unstructured.Unstructured) (loss dataLoss, known bool){
+		databaseVolumeLoss, otherVolumeLoss, serverContentLoss, infrastructureLoss, cloudResourceLoss,
+	}
+	for _, lookUp := range lookups {
+		if loss, known := lookUp(resource); known {
+			return loss
+		}
+	}
+	return guessLoss(resource)
+}
+
+// databaseVolumeLoss covers the database servers whose operators create PersistentVolumeClaims.
+func databaseVolumeLoss(resource *unstructured.Unstructured) (loss dataLoss, known bool) {
+	kind := groupKindOf(resource)
+	spec := resource.Object["spec"]
+	volumes := dataLoss{description: "the volumes of its database"}
+
 	switch kind {
 	case "Cluster.postgresql.cnpg.io",
 		"PostgresCluster.postgres-operator.crunchydata.com",
@@ -52,81 +70,58 @@ func ownVolumes(kind string, u *unstructured.Unstructured) (managedData, bool) {
 		"CassandraDatacenter.cassandra.datastax.com",
 		"K8ssandraCluster.k8ssandra.io":
 		return volumes, true
+
 	case "postgresql.acid.zalan.do":
-		return managedData{volumes.what, "the operator is configured to keep claims"}, true
+		volumes.unless = "the operator is configured to keep claims"
+		return volumes, true
+
 	case "PerconaXtraDBCluster.pxc.percona.com",
 		"PerconaServerMongoDB.psmdb.percona.com",
 		"PerconaPGCluster.pgv2.percona.com",
 		"PerconaServerMySQL.ps.percona.com":
-		return volumes.when(hasFinalizer(u, "-pvc")), true
+		// Users opt in with a finalizer such as percona.com/delete-mysql-pvc.
+		return volumes.onlyIf(hasFinalizerSuffix(resource, "-pvc")), true
+
 	case "ClickHouseInstallation.clickhouse.altinity.com":
-		return volumes.when(
-			values.At(spec, "templates", "volumeClaimTemplates") != nil && !sets(spec, "reclaimPolicy", "Retain"),
-		), true
-	case "Elasticsearch.elasticsearch.k8s.elastic.co":
-		return managedData{
-			what: "the volumes of its indices",
-		}.when(
-			values.At(spec, "volumeClaimDeletePolicy") != "DeleteOnScaledownOnly",
-		), true
+		hasClaims := values.At(spec, "templates", "volumeClaimTemplates") != nil
+		return volumes.onlyIf(hasClaims && !hasSetting(spec, "reclaimPolicy", "Retain")), true
+
 	case "Redis.redis.redis.opstreelabs.in",
 		"RedisCluster.redis.redis.opstreelabs.in",
 		"RedisReplication.redis.redis.opstreelabs.in":
-		return volumes.when(
-			values.At(spec, "storage", "volumeClaimTemplate") != nil && !sets(spec, "keepAfterDelete", true),
-		), true
+		hasClaims := values.At(spec, "storage", "volumeClaimTemplate") != nil
+		return volumes.onlyIf(hasClaims && !hasSetting(spec, "keepAfterDelete", true)), true
+
 	case "RedisFailover.databases.spotahome.com":
-		return volumes.when(
-			values.At(spec, "redis", "storage", "persistentVolumeClaim") != nil &&
-				!sets(spec, "keepAfterDeletion", true),
-		), true
+		hasClaims := values.At(spec, "redis", "storage", "persistentVolumeClaim") != nil
+		return volumes.onlyIf(hasClaims && !hasSetting(spec, "keepAfterDeletion", true)), true
+
 	case "Cluster.apps.kubeblocks.io":
-		return volumes.when(sets(spec, "terminationPolicy", "Delete", "WipeOut")), true
+		return volumes.onlyIf(hasSetting(spec, "terminationPolicy", "Delete", "WipeOut")), true
+
 	case "SolrCloud.solr.apache.org", "ZookeeperCluster.zookeeper.pravega.io":
-		return volumes.when(sets(spec, "reclaimPolicy", "Delete")), true
+		return volumes.onlyIf(hasSetting(spec, "reclaimPolicy", "Delete")), true
+
 	case "VMSingle.operator.victoriametrics.com", "VLogs.operator.victoriametrics.com":
-		return volumes.when(values.At(spec, "storage") != nil && sets(spec, "removePvcAfterDelete", true)), true
-	case "RabbitmqCluster.rabbitmq.com":
-		return managedData{
-			what: "the volumes of its queues",
-		}.when(
-			!sets(values.At(spec, "persistence"), "storage", "0", "0Gi", int64(0)),
-		), true
-	case "Kafka.kafka.strimzi.io", "KafkaNodePool.kafka.strimzi.io":
-		if sets(spec, "deleteClaim", true) {
-			return managedData{what: "the messages on its brokers"}, true
-		}
-		return managedData{
-			"the messages on its brokers",
-			"the brokers have claims that are kept",
-		}.when(
-			!sets(spec, "type", "persistent-claim"),
-		), true
-	case "VirtualMachine.kubevirt.io":
-		return managedData{
-			what: "the disks of its dataVolumeTemplates",
-		}.when(
-			len(values.MapsAt(spec, "dataVolumeTemplates")) > 0,
-		), true
-	case "DataVolume.cdi.kubevirt.io":
-		return managedData{what: "the data on its volume"}, true
+		hasClaims := values.At(spec, "storage") != nil
+		return volumes.onlyIf(hasClaims && hasSetting(spec, "removePvcAfterDelete", true)), true
 	}
 
 	if runsStatefulSet(kind) {
-		return volumes.when(sets(spec, "whenDeleted", "Delete")), true
+		return volumes.onlyIf(hasSetting(spec, "whenDeleted", "Delete")), true
 	}
-	if u.GroupVersionKind().Group == "kubedb.com" {
-		keeps := sets(spec, "deletionPolicy", "Halt", "DoNotTerminate") ||
-			sets(spec, "terminationPolicy", "Halt", "DoNotTerminate")
-		return volumes.when(asksForStorage(spec, false) && !keeps), true
+	if resource.GroupVersionKind().Group == "kubedb.com" {
+		isRetained := hasSetting(spec, "deletionPolicy", "Halt", "DoNotTerminate") ||
+			hasSetting(spec, "terminationPolicy", "Halt", "DoNotTerminate")
+		return volumes.onlyIf(requestsStorage(spec) && !isRetained), true
 	}
 
-	return managedData{}, false
+	return dataLoss{}, false
 }
 
-// runsStatefulSet is true for the kinds whose claims are those of a StatefulSet that is named after the resource.
+// runsStatefulSet reports whether a kind's operator keeps its data in a StatefulSet that is named after the resource.
 func runsStatefulSet(kind string) bool {
-	return slices.Contains([]string{
+	kinds := []string{
 		"MariaDB.k8s.mariadb.com",
 		"MongoDBCommunity.mongodbcommunity.mongodb.com",
 		"InnoDBCluster.mysql.oracle.com",
@@ -140,172 +135,185 @@ func runsStatefulSet(kind string) bool {
 		"PrometheusAgent.monitoring.coreos.com",
 		"Alertmanager.monitoring.coreos.com",
 		"ThanosRuler.monitoring.coreos.com",
-	}, kind)
+	}
+	return slices.Contains(kinds, kind)
 }
 
-// HasOperatorVolumes reports whether an operator makes claims for a resource, and finds them again only by its name.
-func HasOperatorVolumes(u *unstructured.Unstructured) bool {
-	return runsStatefulSet(u.GroupVersionKind().GroupKind().String()) && asksForStorage(u.Object["spec"], false)
+// otherVolumeLoss covers the search engines, message brokers and virtual machines whose operators create claims.
+func otherVolumeLoss(resource *unstructured.Unstructured) (loss dataLoss, known bool) {
+	spec := resource.Object["spec"]
+
+	switch groupKindOf(resource) {
+	case "Elasticsearch.elasticsearch.k8s.elastic.co":
+		indices := dataLoss{description: "the volumes of its indices"}
+		return indices.onlyIf(values.At(spec, "volumeClaimDeletePolicy") != "DeleteOnScaledownOnly"), true
+
+	case "RabbitmqCluster.rabbitmq.com":
+		queues := dataLoss{description: "the volumes of its queues"}
+		isPersistent := !hasSetting(values.At(spec, "persistence"), "storage", "0", "0Gi", int64(0))
+		return queues.onlyIf(isPersistent), true
+
+	case "Kafka.kafka.strimzi.io", "KafkaNodePool.kafka.strimzi.io":
+		messages := dataLoss{description: "the messages on its brokers"}
+		if hasSetting(spec, "deleteClaim", true) {
+			return messages, true
+		}
+		messages.unless = "the brokers have claims that are kept"
+		return messages.onlyIf(!hasSetting(spec, "type", "persistent-claim")), true
+
+	case "VirtualMachine.kubevirt.io":
+		disks := dataLoss{description: "the disks of its dataVolumeTemplates"}
+		return disks.onlyIf(len(values.MapsAt(spec, "dataVolumeTemplates")) > 0), true
+
+	case "DataVolume.cdi.kubevirt.io":
+		return dataLoss{description: "the data on its volume"}, true
+	}
+
+	return dataLoss{}, false
 }
 
-// serverContent knows the kinds that stand for something inside a server, such as a database or a topic.
-func serverContent(kind string, u *unstructured.Unstructured) (managedData, bool) {
-	spec := u.Object["spec"]
-	database := managedData{what: "its database"}
-	switch kind {
+// serverContentLoss covers the kinds that stand for something inside a server, such as a database or a topic.
+func serverContentLoss(resource *unstructured.Unstructured) (loss dataLoss, known bool) {
+	spec := resource.Object["spec"]
+	database := dataLoss{description: "its database"}
+	topic := dataLoss{description: "the messages of its topic", unless: "the brokers forbid deleting topics"}
+
+	switch groupKindOf(resource) {
 	case "Database.k8s.mariadb.com", "Database.mariadb.mmontes.io":
-		return database.when(values.At(spec, "cleanupPolicy") != "Skip"), true
+		return database.onlyIf(values.At(spec, "cleanupPolicy") != "Skip"), true
+
 	case "Database.postgresql.cnpg.io":
-		return database.when(
-			values.At(spec, "databaseReclaimPolicy") == "delete" && values.At(spec, "ensure") != "absent",
-		), true
+		exists := values.At(spec, "ensure") != "absent"
+		return database.onlyIf(exists && values.At(spec, "databaseReclaimPolicy") == "delete"), true
+
 	case "Postgres.db.movetokube.com":
-		return database.when(values.At(spec, "dropOnDelete") == true), true
+		return database.onlyIf(values.At(spec, "dropOnDelete") == true), true
+
 	case "Database.kinda.rocks":
-		return database.when(values.At(spec, "deletionProtected") != true), true
+		return database.onlyIf(values.At(spec, "deletionProtected") != true), true
+
 	case "Database.postgresql.sql.crossplane.io",
 		"Database.mysql.sql.crossplane.io",
 		"Database.mssql.sql.crossplane.io":
-		return database.when(!orphanedByCrossplane(spec)), true
+		return database.onlyIf(!isOrphanedByCrossplane(spec)), true
+
 	case "KafkaTopic.kafka.strimzi.io":
-		return managedData{
-			"the messages of its topic",
-			"the brokers forbid deleting topics",
-		}.when(
-			u.GetAnnotations()["strimzi.io/managed"] != "false",
-		), true
+		return topic.onlyIf(resource.GetAnnotations()["strimzi.io/managed"] != "false"), true
+
 	case "Topic.cluster.redpanda.com":
-		return managedData{"the messages of its topic", "the brokers forbid deleting topics"}, true
+		return topic, true
+
 	case "Queue.rabbitmq.com", "Vhost.rabbitmq.com", "SuperStream.rabbitmq.com":
-		keeps := values.At(spec, "deletionPolicy") == "retain" || values.At(spec, "deleteIfEmpty") == true
-		return managedData{"its messages", "it has none"}.when(!keeps), true
+		messages := dataLoss{description: "its messages", unless: "it has none"}
+		isRetained := values.At(spec, "deletionPolicy") == "retain" || values.At(spec, "deleteIfEmpty") == true
+		return messages.onlyIf(!isRetained), true
+
 	case "Stream.jetstream.nats.io", "KeyValue.jetstream.nats.io", "ObjectStore.jetstream.nats.io":
-		return managedData{
-			"what it stores",
-			"the controller is read-only",
-		}.when(
-			values.At(spec, "preventDelete") != true,
-		), true
+		content := dataLoss{description: "what it stores", unless: "the controller is read-only"}
+		return content.onlyIf(values.At(spec, "preventDelete") != true), true
 	}
 
-	return managedData{}, false
+	return dataLoss{}, false
 }
 
-// infrastructure knows the kinds of storage systems and of provisioning tools.
-func infrastructure(kind string, u *unstructured.Unstructured) (managedData, bool) {
-	spec := u.Object["spec"]
-	pools := managedData{"the data in its pools", "Rook holds the deletion back because they are in use"}
-	switch kind {
+// infrastructureLoss covers the kinds of storage systems, backups and provisioning tools.
+func infrastructureLoss(resource *unstructured.Unstructured) (loss dataLoss, known bool) {
+	spec := resource.Object["spec"]
+	cephPools := dataLoss{
+		description: "the data in its pools",
+		unless:      "Rook holds the deletion back because they are in use",
+	}
+
+	switch groupKindOf(resource) {
 	case "CompositeResourceDefinition.apiextensions.crossplane.io":
-		return managedData{what: "every resource of its kind and what they provisioned"}, true
+		return dataLoss{description: "every resource of its kind and what they provisioned"}, true
+
 	case "ObjectBucketClaim.objectbucket.io":
-		return managedData{"its bucket", "its storage class retains buckets"}, true
+		return dataLoss{description: "its bucket", unless: "its storage class retains buckets"}, true
+
 	case "CephCluster.ceph.rook.io", "CephBlockPool.ceph.rook.io", "CephFilesystemSubVolumeGroup.ceph.rook.io":
-		return pools, true
+		return cephPools, true
+
 	case "CephFilesystem.ceph.rook.io", "CephObjectStore.ceph.rook.io":
-		return pools.when(
-			!sets(spec, "preserveFilesystemOnDelete", true) && !sets(spec, "preservePoolsOnDelete", true),
-		), true
+		isRetained := hasSetting(spec, "preserveFilesystemOnDelete", true) ||
+			hasSetting(spec, "preservePoolsOnDelete", true)
+		return cephPools.onlyIf(!isRetained), true
+
 	case "Volume.longhorn.io":
-		return managedData{what: "the data on its replicas"}, true
+		return dataLoss{description: "the data on its replicas"}, true
+
 	case "VolumeSnapshot.snapshot.storage.k8s.io":
-		return managedData{"its snapshot", "its class retains snapshots"}, true
+		return dataLoss{description: "its snapshot", unless: "its class retains snapshots"}, true
+
 	case "PerconaXtraDBClusterBackup.pxc.percona.com",
 		"PerconaServerMongoDBBackup.psmdb.percona.com",
 		"PerconaServerMySQLBackup.ps.percona.com":
-		return managedData{what: "its backup"}.when(hasFinalizer(u, "-backup")), true
+		backup := dataLoss{description: "its backup"}
+		return backup.onlyIf(hasFinalizerSuffix(resource, "-backup")), true
+
 	case "Terraform.infra.contrib.fluxcd.io":
-		return provisioned().when(values.At(spec, "destroyResourcesOnDeletion") == true), true
+		return provisionedResourceLoss().onlyIf(values.At(spec, "destroyResourcesOnDeletion") == true), true
+
 	case "Stack.pulumi.com":
-		return provisioned().when(values.At(spec, "destroyOnFinalize") == true), true
+		return provisionedResourceLoss().onlyIf(values.At(spec, "destroyOnFinalize") == true), true
+
 	case "Cluster.cluster.x-k8s.io":
-		return managedData{"its machines and everything on them", "it is paused"}, true
+		return dataLoss{description: "its machines and everything on them", unless: "it is paused"}, true
 	}
 
-	return managedData{}, false
+	return dataLoss{}, false
 }
 
-// DroppedData is data that an operator deletes because a resource tells it to, while the resource stays.
+// DroppedData is data that an operator deletes because a setting such as "ensure: absent" asks for it.
+// The resource itself stays.
 type DroppedData struct {
-	// What is deleted, Unless is as for the function of that name, and Path leads to the field that asks for it.
-	What, Unless string
-	Path         values.Path
+	// What names the data in a message, such as "its database".
+	What string
+	// Unless is a condition under which no data is lost. It is empty if the loss is certain.
+	Unless string
+	// Path leads to the setting that asks for the deletion.
+	Path values.Path
 }
 
-// FindDroppedData returns what the new state of a resource asks its operator to delete. Before is nil for a new resource.
+// FindDroppedData reports whether a change turns on a setting that makes an operator delete data.
+// For a new resource, before is nil.
 func FindDroppedData(before, after *unstructured.Unstructured) (DroppedData, bool) {
-	var d DroppedData
-	var trigger any
-	switch after.GroupVersionKind().GroupKind().String() {
+	var dropped DroppedData
+	var deletingValue any
+	switch groupKindOf(after) {
 	case "Database.postgresql.cnpg.io":
-		d = DroppedData{What: "its database", Path: values.Path{"spec", "ensure"}}
-		trigger = "absent"
+		dropped = DroppedData{What: "its database", Path: values.Path{"spec", "ensure"}}
+		deletingValue = "absent"
 	case "Terraform.infra.contrib.fluxcd.io":
-		d = DroppedData{What: provisioned().what, Unless: "the plan is not approved", Path: values.Path{"spec", "destroy"}}
-		trigger = true
+		dropped = DroppedData{
+			What:   provisionedResourceLoss().description,
+			Unless: "the plan is not approved",
+			Path:   values.Path{"spec", "destroy"},
+		}
+		deletingValue = true
 	default:
-		return d, false
+		return DroppedData{}, false
 	}
 
 	if before == nil {
-		d.Unless = "that does not exist"
-	} else if values.At(before.Object, d.Path...) == trigger {
-		return d, false
+		dropped.Unless = "that does not exist"
 	}
 
-	return d, values.At(after.Object, d.Path...) == trigger
+	wasSet := before != nil && values.At(before.Object, dropped.Path...) == deletingValue
+	isSet := values.At(after.Object, dropped.Path...) == deletingValue
+	return dropped, isSet && !wasSet
 }
 
-// RetainedByClass reports whether all volumes of an object have one of some StorageClasses that retains them.
-func RetainedByClass(u *unstructured.Unstructured, classes []*unstructured.Unstructured) bool {
-	retaining := slices.DeleteFunc(slices.Clone(classes), func(class *unstructured.Unstructured) bool {
-		return class.Object["reclaimPolicy"] != "Retain"
+func hasFinalizerSuffix(resource *unstructured.Unstructured, suffix string) bool {
+	return slices.ContainsFunc(resource.GetFinalizers(), func(finalizer string) bool {
+		return strings.HasSuffix(finalizer, suffix)
 	})
-	isRetaining := func(name string) bool {
-		return slices.ContainsFunc(retaining, func(class *unstructured.Unstructured) bool {
-			return class.GetName() == name
-		})
-	}
-	if name := values.StringAt(
-		u.Object,
-		"metadata",
-		"annotations",
-		"volume.beta.kubernetes.io/storage-class",
-	); name != "" {
-		return isRetaining(name) // It wins over the field.
-	}
-
-	named := false
-	for at, name := range values.All[string](u.Object["spec"], nil) {
-		if len(at) == 0 || !isStorageClassKey(at[len(at)-1]) {
-			continue
-		}
-		named = true
-		if !isRetaining(name) {
-			return false
-		}
-	}
-
-	getsDefault := !is(u, "CustomResourceDefinition.apiextensions.k8s.io") && asksForStorage(u.Object["spec"], false)
-	otherDefault := slices.ContainsFunc(classes, func(class *unstructured.Unstructured) bool {
-		return isDefaultClass(class) && !isRetaining(class.GetName())
-	})
-	return named || (getsDefault && !otherDefault && slices.ContainsFunc(retaining, isDefaultClass))
 }
 
-func isDefaultClass(class *unstructured.Unstructured) bool {
-	return values.At(class.Object, "metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true"
-}
-
-func isStorageClassKey(key string) bool { return key == "storageClass" || key == "storageClassName" }
-
-func hasFinalizer(u *unstructured.Unstructured, suffix string) bool {
-	return slices.ContainsFunc(u.GetFinalizers(), func(name string) bool { return strings.HasSuffix(name, suffix) })
-}
-
-// sets reports whether a key has one of some values anywhere in a tree.
-func sets(tree any, key string, oneOf ...any) bool {
-	return values.Any(tree, nil, func(at values.Path, leaf any) bool {
-		return len(at) > 0 && at[len(at)-1] == key && values.IsScalar(leaf) && slices.Contains(oneOf, leaf)
+// hasSetting reports whether a key has one of the wanted values, at any depth of a spec.
+func hasSetting(spec any, key string, wanted ...any) bool {
+	return values.Any(spec, nil, func(path values.Path, value any) bool {
+		hasKey := len(path) > 0 && path[len(path)-1] == key
+		return hasKey && values.IsScalar(value) && slices.Contains(wanted, value)
 	})
 }

@@ -9,59 +9,86 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 )
 
-// Replacement is how to delete an object whose update is refused, so that its applier can create it again.
+// Replacement is the advice for an object whose update the API server refuses: how to delete the object, so that
+// Flux, Argo CD or Helm can create it again in its new state.
 type Replacement struct {
-	// Command is empty if it cannot be replaced without harm to data.
+	// Command is the kubectl command that deletes the object. It is empty if a deletion could harm data.
 	Command string
-	// Effect says what the command does to pods and claims, or why no command is given. It may be empty.
+	// Effect says how the command affects pods and claims, or why there is no command. It may be empty.
 	Effect string
-	// ResizesClaims says that the new state asks for another size, which the existing claims do not get by themselves.
+	// ResizesClaims is true if a StatefulSet requests another size, which its existing claims do not get by themselves.
 	ResizesClaims bool
 }
 
-// ReplacementOf returns the command that makes way for the new state of an object, and leaves its data in use.
+// ReplacementOf returns the way to replace an object that keeps its data in use, if there is such a way.
 func ReplacementOf(before, after *unstructured.Unstructured) Replacement {
-	remove := "kubectl delete " + KubectlTarget(after)
-	switch {
-	case is(after, kindStatefulSet):
+	if isKind(after, kindStatefulSet) {
 		return statefulSetReplacement(before, after)
-	case DescribeData(before) != "":
-		return Replacement{Effect: "replacing it deletes " + DescribeData(before)}
-	case is(after, "PersistentVolume") || !apiserver.IsBuiltIn(after.GroupVersionKind()):
-		return Replacement{} // What its controller deletes with it is not known.
-	case is(after, "Deployment.apps") || is(after, "DaemonSet.apps"):
-		return Replacement{Command: remove, Effect: "its pods stop in between"}
 	}
-	return Replacement{Command: remove}
+	if lostData := DescribeData(before); lostData != "" {
+		return Replacement{Effect: "replacing it deletes " + lostData}
+	}
+
+	// A controller may delete data together with a volume or a custom resource, so no command is known to be safe.
+	if isKind(after, "PersistentVolume") || !apiserver.IsBuiltIn(after.GroupVersionKind()) {
+		return Replacement{}
+	}
+
+	replacement := Replacement{Command: deleteCommand(after)}
+	if isKind(after, "Deployment.apps") || isKind(after, "DaemonSet.apps") {
+		replacement.Effect = "its pods stop in between"
+	}
+	return replacement
 }
 
+// statefulSetReplacement prefers to orphan the pods, so that the new StatefulSet adopts them while they run.
 func statefulSetReplacement(before, after *unstructured.Unstructured) Replacement {
-	if slices.ContainsFunc(claimTemplates(before), func(name string) bool {
-		return !slices.Contains(claimTemplates(after), name)
-	}) {
+	if removesClaimTemplate(before, after) {
 		return Replacement{Effect: "a new StatefulSet would not mount the existing claims"}
 	}
 
-	remove := "kubectl delete " + KubectlTarget(after)
-	r := Replacement{Command: remove + " --cascade=orphan", Effect: "its pods keep running"}
-	// A set with another selector does not adopt the old pods, and cannot create its own under their names.
-	if len(Changed(before, after, "spec.selector")) > 0 {
-		if DescribeData(before) != "" {
-			return Replacement{Effect: "replacing it deletes " + DescribeData(before)}
-		}
-		r = Replacement{Command: remove, Effect: "its pods stop in between"}
-	}
+	// With another selector, the new StatefulSet neither adopts the old pods nor can create pods with their names.
+	canAdoptPods := len(Changed(before, after, "spec.selector")) == 0
+	lostData := DescribeData(before)
 
-	resized := slices.ContainsFunc(Changed(before, after, "spec.volumeClaimTemplates"), func(f diff.Field) bool {
-		return f.Key() == "storage"
-	})
+	var replacement Replacement
 	switch {
-	case HasVolumes(before) && resized:
-		r.Effect += ", and its existing claims keep their size"
-		r.ResizesClaims = true
-	case HasVolumes(before):
-		r.Effect += ", and its existing claims stay as they are"
+	case canAdoptPods:
+		replacement = Replacement{Command: deleteCommand(after) + " --cascade=orphan", Effect: "its pods keep running"}
+	case lostData != "":
+		return Replacement{Effect: "replacing it deletes " + lostData}
+	default:
+		replacement = Replacement{Command: deleteCommand(after), Effect: "its pods stop in between"}
+	}
+	if !HasVolumes(before) {
+		return replacement
 	}
 
-	return r
+	templateChanges := Changed(before, after, "spec.volumeClaimTemplates")
+	if changesStorageSize(templateChanges) {
+		replacement.Effect += ", and its existing claims keep their size"
+		replacement.ResizesClaims = true
+	} else {
+		replacement.Effect += ", and its existing claims stay as they are"
+	}
+	return replacement
+}
+
+// removesClaimTemplate reports whether an update removes or renames a volume claim template.
+func removesClaimTemplate(before, after *unstructured.Unstructured) bool {
+	newNames := claimTemplateNames(after)
+	for _, name := range claimTemplateNames(before) {
+		if !slices.Contains(newNames, name) {
+			return true
+		}
+	}
+	return false
+}
+
+func changesStorageSize(changes []diff.Field) bool {
+	return slices.ContainsFunc(changes, func(field diff.Field) bool { return field.Key() == "storage" })
+}
+
+func deleteCommand(obj *unstructured.Unstructured) string {
+	return "kubectl delete " + KubectlTarget(obj)
 }

@@ -10,59 +10,79 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// RequestsMoreStorage reports whether an update asks for more storage for a claim.
+// hugeExponentPattern matches quantities such as "1e-999999999", which can take minutes to parse.
+var hugeExponentPattern = regexp.MustCompile(`[eE][+-]?\d{3}`)
+
+// RequestsMoreStorage reports whether an update enlarges a PersistentVolumeClaim.
 func RequestsMoreStorage(before, after *unstructured.Unstructured) bool {
-	size := func(u *unstructured.Unstructured) (resource.Quantity, bool) {
-		text := fmt.Sprint(values.At(u.Object, "spec", "resources", "requests", "storage"))
-		if hugeExponent.MatchString(text) {
-			return resource.Quantity{}, false
-		}
-		quantity, err := resource.ParseQuantity(text)
-		return quantity, err == nil
-	}
-	if !is(after, kindClaim) {
+	if !isKind(after, kindClaim) {
 		return false
 	}
 
-	from, known := size(before)
-	to, alsoKnown := size(after)
-	return known && alsoKnown && to.Cmp(from) > 0
+	oldSize, oldValid := requestedSize(before)
+	newSize, newValid := requestedSize(after)
+	return oldValid && newValid && newSize.Cmp(oldSize) > 0
 }
 
-// Rounding such a quantity takes minutes.
-var hugeExponent = regexp.MustCompile(`[eE][+-]?\d{3}`)
-
-// ResizeRefusal returns why admission refuses to enlarge a claim, given the StorageClasses that are
-// known. A class that is not among them may allow it.
+// ResizeRefusal reports whether admission refuses to enlarge a PersistentVolumeClaim, and why. A claim can grow only
+// if its StorageClass allows volume expansion. A class that is not among the given classes is assumed to allow it.
 func ResizeRefusal(before, after *unstructured.Unstructured, classes []*unstructured.Unstructured) (Refusal, bool) {
-	const field = "spec.resources.requests.storage"
-	r := Refusal{Field: field, Changed: Changed(before, after, field), Forbidden: true}
-	name, named := values.At(after.Object, "spec", "storageClassName").(string)
-	if named && name == "" {
-		r.Detail = "a claim without a StorageClass cannot be resized"
-		r.Remedy = "keep the size"
-		return r, true
+	const sizeField = "spec.resources.requests.storage"
+	refusal := Refusal{Field: sizeField, Changed: Changed(before, after, sizeField), Forbidden: true}
+
+	// An empty name means no class at all, while an absent name means the default class.
+	className, hasClassName := values.At(after.Object, "spec", "storageClassName").(string)
+	if hasClassName && className == "" {
+		refusal.Detail = "a claim without a StorageClass cannot be resized"
+		refusal.Remedy = "keep the size"
+		return refusal, true
 	}
 
+	// Several classes can match, for example two defaults. The resize may succeed if any of them allows it.
+	var refusingClass *unstructured.Unstructured
 	for _, class := range classes {
-		isDefault := values.At(
-			class.Object,
-			"metadata",
-			"annotations",
-			"storageclass.kubernetes.io/is-default-class",
-		) == "true"
-		if (named && class.GetName() != name) || (!named && !isDefault) {
+		if !matchesClassName(class, className) {
 			continue
 		}
-		if allows := class.Object["allowVolumeExpansion"]; allows != nil && allows != false {
+		if mayAllowExpansion(class) {
 			return Refusal{}, false
 		}
-		r.Detail = "StorageClass " + class.GetName() + " does not allow volume expansion"
-		r.Remedy = "keep the size, or first deploy allowVolumeExpansion: true on StorageClass " + class.GetName() + " if its provisioner supports that"
-		if !named {
-			r.Unless = "the claim got another class than this default"
-		}
+		refusingClass = class
+	}
+	if refusingClass == nil {
+		return refusal, false
 	}
 
-	return r, r.Detail != ""
+	refusal.Detail = "StorageClass " + refusingClass.GetName() + " does not allow volume expansion"
+	refusal.Remedy = "keep the size, or first deploy allowVolumeExpansion: true on StorageClass " +
+		refusingClass.GetName() + " if its provisioner supports that"
+	if !hasClassName {
+		refusal.Unless = "the claim got another class than this default"
+	}
+	return refusal, true
+}
+
+// requestedSize returns the storage request of a claim, or false if the request is missing or invalid.
+func requestedSize(claim *unstructured.Unstructured) (resource.Quantity, bool) {
+	text := fmt.Sprint(values.At(claim.Object, "spec", "resources", "requests", "storage"))
+	if hugeExponentPattern.MatchString(text) {
+		return resource.Quantity{}, false
+	}
+
+	size, err := resource.ParseQuantity(text)
+	return size, err == nil
+}
+
+// matchesClassName reports whether a StorageClass has the given name. Without a name, a default class matches.
+func matchesClassName(class *unstructured.Unstructured, name string) bool {
+	if name == "" {
+		return isDefaultClass(class)
+	}
+	return class.GetName() == name
+}
+
+// mayAllowExpansion accepts every value other than false, because an unresolved variable may turn out to be true.
+func mayAllowExpansion(class *unstructured.Unstructured) bool {
+	setting := class.Object["allowVolumeExpansion"]
+	return setting != nil && setting != false
 }

@@ -14,30 +14,47 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// unknownKind judges a custom resource by its spec. A deletion policy decides, and otherwise a
-// request for storage or its kind.
-func unknownKind(u *unstructured.Unstructured) managedData {
-	if holdsNoData(u) || accessKind.MatchString(u.GetKind()) {
-		return managedData{}
+var (
+	// statelessKindPattern matches kinds such as Grant, which can be restored completely from their manifests.
+	statelessKindPattern = regexp.MustCompile(`(User|Grant|Role|Permission|Binding|Exchange|Connection)$`)
+	// bucketKindPattern matches kinds that stand for a bucket in an object store, such as BucketClaim.
+	bucketKindPattern = regexp.MustCompile(`Bucket(Claim)?$`)
+)
+
+// guessLoss guesses which data is deleted with a custom resource whose operator this package does not know.
+// A deletion policy in the spec decides. Without a policy, a bucket or a request for storage suggests data.
+// The result always has an "unless" condition, so a guess is never reported as certain.
+func guessLoss(resource *unstructured.Unstructured) dataLoss {
+	if isExemptFromGuessing(resource) || statelessKindPattern.MatchString(resource.GetKind()) {
+		return dataLoss{}
 	}
+
 	const unless = "its operator keeps that"
-	spec := u.Object["spec"]
-	deletes, keeps := deletionPolicies(spec)
+	spec := resource.Object["spec"]
+	deletes, retains := readDeletionPolicies(spec)
+
 	switch {
 	case deletes:
-		return managedData{"what its deletion policy covers", unless}
-	case bucketKind.MatchString(u.GetKind()):
-		return managedData{"its bucket", unless}.when(!keeps)
+		return dataLoss{description: "what its deletion policy covers", unless: unless}
+	case retains:
+		return dataLoss{}
+	case bucketKindPattern.MatchString(resource.GetKind()):
+		return dataLoss{description: "its bucket", unless: unless}
+	case requestsStorage(spec):
+		return dataLoss{description: "the storage that it asks for", unless: unless}
+	default:
+		return dataLoss{}
 	}
-	return managedData{"the storage that it asks for", unless}.when(!keeps && asksForStorage(spec, false))
 }
 
-// holdsNoData is true for the groups whose storage is a cache or a copy, whose specs are templates
-// or patterns of other objects, or whose deletion has a check of its own.
-func holdsNoData(u *unstructured.Unstructured) bool {
-	group := u.GroupVersionKind().Group
-	within := func(domain string) bool { return group == domain || strings.HasSuffix(group, "."+domain) }
-	return tools.IsGitOpsResource(u) || tools.IsOwner(deploy.KindOf(u)) || slices.ContainsFunc([]string{
+// isExemptFromGuessing reports whether a guess would mislead for a resource. That is so if its storage is a cache or
+// a copy, if its spec is a template or pattern for other objects, or if another check covers its deletion.
+func isExemptFromGuessing(resource *unstructured.Unstructured) bool {
+	if tools.IsGitOpsResource(resource) || tools.IsOwner(deploy.KindOf(resource)) {
+		return true
+	}
+
+	exemptDomains := []string{
 		"k8s.io",
 		flux.GroupOperator,
 		argocd.Group,
@@ -59,81 +76,109 @@ func holdsNoData(u *unstructured.Unstructured) bool {
 		"cluster.x-k8s.io",
 		"helm.cattle.io",
 		"opentelemetry.io",
-	}, within)
+	}
+	group := resource.GroupVersionKind().Group
+	return slices.ContainsFunc(exemptDomains, func(domain string) bool {
+		return group == domain || strings.HasSuffix(group, "."+domain)
+	})
 }
 
 var (
-	// accessKind ends the name of a kind whose manifest has all that is needed to create it again.
-	accessKind = regexp.MustCompile(`(User|Grant|Role|Permission|Binding|Exchange|Connection)$`)
-	bucketKind = regexp.MustCompile(`Bucket(Claim)?$`)
-	// copyKey leads to the settings of backups, which say nothing about the data itself.
-	copyKey = regexp.MustCompile(`(?i)backup|snapshot`)
-
-	policyKey   = regexp.MustCompile(`(?i)(deletion|delete|reclaim|cleanup|termination|removal)Policy$`)
-	deletingKey = regexp.MustCompile(`(?i)^(drop|delete|destroy|remove|purge)\w*(on|after)(delete|deletion|removal)$`)
-	keepingKey  = regexp.MustCompile(
-		`(?i)^((keep|retain|preserve)\w*(on|after)(delete|deletion)|(deletion|termination)Protect(ion|ed)|preventDelet(e|ion))$`,
+	// policyKeyPattern matches the keys of string settings such as deletionPolicy.
+	policyKeyPattern = regexp.MustCompile(`(?i)(deletion|delete|reclaim|cleanup|termination|removal)Policy$`)
+	// deletingPolicyPattern matches the values of such a setting that delete data, such as Delete or WipeOut.
+	deletingPolicyPattern = regexp.MustCompile(`(?i)^(delete|destroy|drop|wipe|purge|remove|cascade)`)
+	// deletingFlagPattern matches the keys of booleans that delete data, such as dropOnDelete.
+	deletingFlagPattern = regexp.MustCompile(
+		`(?i)^(drop|delete|destroy|remove|purge)\w*(on|after)(delete|deletion|removal)$`,
 	)
-	deletesWord = regexp.MustCompile(`(?i)^(delete|destroy|drop|wipe|purge|remove|cascade)`)
+	// retainingFlagPattern matches the keys of booleans that retain data, such as deletionProtection.
+	retainingFlagPattern = regexp.MustCompile(
+		`(?i)^((keep|retain|preserve)\w*(on|after)(delete|deletion)|` +
+			`(deletion|termination)Protect(ion|ed)|preventDelet(e|ion))$`,
+	)
+	// backupKeyPattern matches the keys under which backups are configured.
+	backupKeyPattern = regexp.MustCompile(`(?i)backup|snapshot`)
 )
 
-// deletionPolicies reports whether a setting of a spec says to delete something with the resource,
-// and whether one says to keep it.
-func deletionPolicies(spec any) (deletes, keeps bool) {
-	for at, value := range values.All[any](spec, nil) {
-		if len(at) == 0 {
+// readDeletionPolicies reports whether any setting in a spec deletes data with the resource, and whether any setting
+// retains the data.
+func readDeletionPolicies(spec any) (deletes, retains bool) {
+	for path, value := range values.All[any](spec, nil) {
+		if len(path) == 0 {
+			continue
+		}
+		policyDeletes, isPolicy := parseDeletionPolicy(path[len(path)-1], value)
+		if !isPolicy {
 			continue
 		}
 
-		key := at[len(at)-1]
-		var deleting bool
-		switch value := value.(type) {
-		case string:
-			if key != "whenDeleted" && !policyKey.MatchString(key) {
-				continue
-			}
-			deleting = deletesWord.MatchString(value) || values.Unknown(value)
-		case bool:
-			if !deletingKey.MatchString(key) && !keepingKey.MatchString(key) {
-				continue
-			}
-			deleting = value == deletingKey.MatchString(key)
-		default:
-			continue
+		// Retaining backups, as in "backup: {deletionPolicy: Retain}", says nothing about the data itself.
+		if policyDeletes {
+			deletes = true
+		} else if !slices.ContainsFunc(path, backupKeyPattern.MatchString) {
+			retains = true
 		}
-
-		keeping := !deleting && !slices.ContainsFunc(at, copyKey.MatchString)
-		deletes = deletes || deleting
-		keeps = keeps || keeping
 	}
 
-	return deletes, keeps
+	return deletes, retains
+}
+
+// parseDeletionPolicy interprets one setting. A policy whose value is an unresolved variable is assumed to delete.
+func parseDeletionPolicy(key string, value any) (deletes, isPolicy bool) {
+	switch value := value.(type) {
+	case string:
+		if key == "whenDeleted" || policyKeyPattern.MatchString(key) {
+			return deletingPolicyPattern.MatchString(value) || values.Unknown(value), true
+		}
+	case bool:
+		if deletingFlagPattern.MatchString(key) {
+			return value, true
+		}
+		if retainingFlagPattern.MatchString(key) {
+			return !value, true
+		}
+	}
+	return false, false
 }
 
 var (
-	storageKey = regexp.MustCompile(`(?i)storage|volume|disk|persisten|pvc`)
-	scratchKey = regexp.MustCompile(`(?i)ephemeral|emptyDir|cache|limit|quota|memory`)
-	sizeKey    = regexp.MustCompile(`(?i)(size|capacity|storage|gi?b)$`)
-	quantity   = regexp.MustCompile(`^\d+(\.\d+)? ?[MGTP]i?B?$`)
+	// storageKeyPattern matches keys that introduce storage settings, such as persistence or volumeClaimTemplate.
+	storageKeyPattern = regexp.MustCompile(`(?i)storage|volume|disk|persisten|pvc`)
+	// nonPersistentKeyPattern matches keys whose sizes request no lasting storage, such as ephemeral-storage.
+	nonPersistentKeyPattern = regexp.MustCompile(`(?i)ephemeral|emptyDir|cache|limit|quota|memory`)
+	// sizeKeyPattern matches keys that hold a size, such as size or storageGB.
+	sizeKeyPattern = regexp.MustCompile(`(?i)(size|capacity|storage|gi?b)$`)
+	// sizeValuePattern matches sizes with a unit, such as 5Gi.
+	sizeValuePattern = regexp.MustCompile(`^\d+(\.\d+)? ?[MGTP]i?B?$`)
 )
 
-// asksForStorage looks for a storage class, or for a size below a key that speaks of storage.
-func asksForStorage(tree any, belowStorage bool) bool {
-	if items, isList := tree.([]any); isList {
-		return slices.ContainsFunc(items, func(item any) bool { return asksForStorage(item, belowStorage) })
+// requestsStorage guesses whether a spec asks for persistent storage. It looks for a storage class, or for a size in
+// a storage section, as in "persistence: {size: 5Gi}". Sections with "enabled: false" are skipped.
+func requestsStorage(spec any) bool {
+	return containsStorageRequest(spec, false)
+}
+
+func containsStorageRequest(node any, inStorageSection bool) bool {
+	if items, isList := node.([]any); isList {
+		return slices.ContainsFunc(items, func(item any) bool { return containsStorageRequest(item, inStorageSection) })
 	}
 
-	fields, _ := tree.(map[string]any)
+	fields, _ := node.(map[string]any)
 	if fields["enabled"] == false {
 		return false
 	}
 
 	for key, value := range fields {
-		if scratchKey.MatchString(key) {
+		if nonPersistentKeyPattern.MatchString(key) {
 			continue
 		}
-		storage := belowStorage || storageKey.MatchString(key)
-		if (storage && isStorageRequest(key, value)) || asksForStorage(value, storage) {
+
+		isAboutStorage := inStorageSection || storageKeyPattern.MatchString(key)
+		if isAboutStorage && isSizeOrStorageClass(key, value) {
+			return true
+		}
+		if containsStorageRequest(value, isAboutStorage) {
 			return true
 		}
 	}
@@ -141,13 +186,13 @@ func asksForStorage(tree any, belowStorage bool) bool {
 	return false
 }
 
-func isStorageRequest(key string, value any) bool {
+func isSizeOrStorageClass(key string, value any) bool {
 	switch value := value.(type) {
 	case string:
-		unknownSize := sizeKey.MatchString(key) && values.Unknown(value)
-		return isStorageClassKey(key) || quantity.MatchString(value) || unknownSize
+		isUnresolvedSize := sizeKeyPattern.MatchString(key) && values.Unknown(value)
+		return isStorageClassKey(key) || sizeValuePattern.MatchString(value) || isUnresolvedSize
 	case int64, float64:
-		return sizeKey.MatchString(key)
+		return sizeKeyPattern.MatchString(key)
 	}
 	return false
 }

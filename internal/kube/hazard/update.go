@@ -1,10 +1,11 @@
-// Package hazard judges the change of one object: whether the API server refuses the update, and
-// what data a deletion takes with it. The caller decides whether its applier makes that update or
+// Package hazard finds the risks in the change of one object: whether the API server refuses the update, and which
+// data is lost if the object is deleted. The caller decides whether Flux, Argo CD or Helm would make that update or
 // deletion at all.
 package hazard
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -17,220 +18,283 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const kindCRD = "CustomResourceDefinition.apiextensions.k8s.io"
-
-// Refusal is a reason why an object cannot be updated. It quotes no value.
+// Refusal is a reason why the API server refuses to update an object, such as a changed immutable field.
+// Its texts quote no field values, which may be secret.
 type Refusal struct {
-	// Field and Detail are the API server's.
-	Field, Detail string
-	// Changed are the differences behind it.
+	// Field is the field that the API server's error names.
+	Field string
+	// Detail is the text of that error, such as "field is immutable".
+	Detail string
+	// Changed lists the differences that cause the error.
 	Changed []diff.Field
 	// Unless names a state of the cluster in which the update succeeds. It is empty if the refusal is certain.
 	Unless string
-	// Remedy is set where there is a better one than replacing the object.
+	// Remedy is set if there is better advice than replacing the object.
 	Remedy string
-	// Command changes the live object so that the update succeeds, if there is one.
+	// Command changes the live object so that the update succeeds. It is empty if there is no such command.
 	Command string
-	// ServerSideOnly says that Unless does not hold if both revisions are applied server-side.
+	// ServerSideOnly is true if only server-side apply fails. The refusal is then certain, despite Unless, if both
+	// revisions are applied server-side.
 	ServerSideOnly bool
-	// Forbidden says that admission refuses it, after which no force setting deletes the object.
+	// Forbidden is true if admission refuses the update. No force setting deletes the object after such an error.
 	Forbidden bool
 }
 
 // Message says that the named object cannot be updated, and why.
-func (r Refusal) Message(object string) string {
-	start := object + " cannot be updated: "
-	hasNarrowerField := len(r.Changed) > 0 && diff.IsWithin(r.Changed[0].Shape, r.Field) && r.Changed[0].Shape != r.Field
+// If the API server names only a parent of the changed field, the message names the changed field first.
+func (r Refusal) Message(objectName string) string {
+	prefix := objectName + " cannot be updated: "
 
-	switch {
-	case !hasNarrowerField:
-		return start + r.Field + ": " + r.Detail
-	case r.Field == "spec": // The API server's text names the spec itself.
-		return start + r.Changed[0].Shape + " changes, but " + r.Detail
+	changedField := r.Field
+	if len(r.Changed) > 0 && diff.IsWithin(r.Changed[0].Shape, r.Field) {
+		changedField = r.Changed[0].Shape
 	}
 
-	return start + r.Changed[0].Shape + " changes (" + r.Field + ": " + r.Detail + ")"
+	if changedField == r.Field {
+		return prefix + r.Field + ": " + r.Detail
+	}
+	if r.Field == "spec" { // The API server's text already names the spec.
+		return prefix + changedField + " changes, but " + r.Detail
+	}
+	return prefix + changedField + " changes (" + r.Field + ": " + r.Detail + ")"
 }
 
-// Refusals returns why the API server refuses to update a built-in object. Before is the previous
-// manifest or the live object. ServerSide says that the update may be a server-side apply.
+// Refusals returns the reasons why the API server refuses to update a built-in object. The old state is either the
+// previous manifest or the live object. Set serverSide if the update may be a server-side apply.
 func Refusals(ctx context.Context, before, after *unstructured.Unstructured, serverSide bool) []Refusal {
 	if before.GetAPIVersion() != after.GetAPIVersion() {
 		return nil
 	}
-	if is(after, kindCRD) { // No change of a schema is refused.
-		before, after = apiserver.WithoutSchemas(before), apiserver.WithoutSchemas(after)
+
+	// Schemas are slow to validate, and no change of a schema is refused.
+	isCRD := isKind(after, kindCRD)
+	if isCRD {
+		before = apiserver.WithoutSchemas(before)
+		after = apiserver.WithoutSchemas(after)
 	}
 
-	var out []Refusal
-	for _, e := range apiserver.ValidateUpdate(ctx, bound(before), after) {
-		detail, _, _ := strings.Cut(e.Detail, "\n") // The rest is a dump of both values.
-		if !slices.ContainsFunc(out, func(r Refusal) bool { return diff.Overlap(r.Field, e.Field) }) {
-			out = append(out, Refusal{Field: e.Field, Detail: detail, Unless: expires(before)})
+	refusals := validationRefusals(ctx, before, after)
+	if len(refusals) == 0 {
+		refusals = clusterDefaultRefusals(before, after, serverSide)
+	}
+	if len(refusals) == 0 || repairsInvalidManifest(ctx, before, after) {
+		return nil
+	}
+
+	for i := range refusals {
+		if isCRD && strings.HasPrefix(refusals[i].Field, "status.storedVersions") {
+			refusals[i] = storedVersionRefusal(before)
 		}
+		refusals[i].Changed = Changed(before, after, refusals[i].Field)
 	}
-
-	if len(out) == 0 {
-		out = defaultedByCluster(before, after, serverSide)
-	}
-	if len(out) > 0 && before.GetUID() == "" &&
-		len(apiserver.Validate(ctx, before).Violations) > len(apiserver.Validate(ctx, after).Violations) {
-		return nil // The change repairs a manifest that could never be applied.
-	}
-
-	for i, r := range out {
-		if is(after, kindCRD) && strings.HasPrefix(r.Field, "status.storedVersions") {
-			r = storedVersionRemoved(before)
-			out[i] = r
-		}
-		out[i].Changed = Changed(before, after, r.Field)
-	}
-
-	return out
+	return refusals
 }
 
-// storedVersionRemoved restates the API server's error at the field that the manifest has.
-func storedVersionRemoved(before *unstructured.Unstructured) Refusal {
-	stored := ""
-	for _, version := range values.MapsAt(before.Object, "spec", "versions") {
+// validationRefusals runs Kubernetes' validation of the update. Of errors at overlapping fields, it keeps the first.
+func validationRefusals(ctx context.Context, before, after *unstructured.Unstructured) []Refusal {
+	var refusals []Refusal
+	for _, err := range apiserver.ValidateUpdate(ctx, withBoundStatus(before), after) {
+		isReported := slices.ContainsFunc(refusals, func(r Refusal) bool { return diff.Overlap(r.Field, err.Field) })
+		if isReported {
+			continue
+		}
+
+		firstLine, _, _ := strings.Cut(err.Detail, "\n") // The other lines are a dump of both values.
+		refusals = append(refusals, Refusal{Field: err.Field, Detail: firstLine, Unless: jobExpiredCondition(before)})
+	}
+	return refusals
+}
+
+// repairsInvalidManifest reports whether a change corrects a manifest that could never be applied.
+// The cluster then has no object in the old state.
+func repairsInvalidManifest(ctx context.Context, before, after *unstructured.Unstructured) bool {
+	if isLiveObject(before) {
+		return false
+	}
+	oldViolations := apiserver.Validate(ctx, before).Violations
+	newViolations := apiserver.Validate(ctx, after).Violations
+	return len(oldViolations) > len(newViolations)
+}
+
+// storedVersionRefusal explains that the storage version of a CRD cannot be removed.
+// The API server reports this at status.storedVersions, which the user's manifest does not contain.
+func storedVersionRefusal(oldCRD *unstructured.Unstructured) Refusal {
+	storageVersion := ""
+	for _, version := range values.MapsAt(oldCRD.Object, "spec", "versions") {
 		if version["storage"] == true {
-			stored = values.StringAt(version, "name")
+			storageVersion = values.StringAt(version, "name")
 		}
 	}
+
 	return Refusal{
-		Field:  "spec.versions",
-		Detail: stored + " is the version that its resources are stored in, and must remain while status.storedVersions lists it",
-		Remedy: "keep " + stored + " with storage: false; remove it in a later change, after migrating the resources and status.storedVersions",
+		Field: "spec.versions",
+		Detail: storageVersion + " is the version that its resources are stored in, " +
+			"and must remain while status.storedVersions lists it",
+		Remedy: "keep " + storageVersion + " with storage: false; " +
+			"remove it in a later change, after migrating the resources and status.storedVersions",
 	}
 }
 
 // Changed returns the differences in a field that remain after the API server's defaulting.
 func Changed(before, after *unstructured.Unstructured, field string) []diff.Field {
-	a, known := apiserver.Default(before)
-	b, alsoKnown := apiserver.Default(after)
-	if known != alsoKnown {
-		a = before
-		b = after
+	oldState, oldDefaulted := apiserver.Default(before)
+	newState, newDefaulted := apiserver.Default(after)
+	if oldDefaulted != newDefaulted {
+		// Defaults on one side only would all look like changes.
+		oldState = before
+		newState = after
 	}
-	return slices.DeleteFunc(diff.Fields(a.Object, b.Object), func(f diff.Field) bool {
-		// The error for a claim names all of its spec, although the size may change.
-		resized := is(after, kindClaim) && field == "spec" && diff.IsWithin(f.Name, "spec.resources.requests")
-		// The server ignores the type of a claim template, and adds it to live objects.
-		typed := f.Shape == "spec.volumeClaimTemplates[].apiVersion" || f.Shape == "spec.volumeClaimTemplates[].kind"
-		return resized || typed || !diff.Overlap(f.Path.String(), field)
+
+	isClaimSpec := isKind(after, kindClaim) && field == "spec"
+	changes := diff.Fields(oldState.Object, newState.Object)
+	return slices.DeleteFunc(changes, func(change diff.Field) bool {
+		// The error for a claim names its whole spec, although the size may change.
+		isResize := isClaimSpec && diff.IsWithin(change.Name, "spec.resources.requests")
+		// The API server ignores the type of a claim template, and adds it to live objects.
+		isTemplateType := change.Shape == "spec.volumeClaimTemplates[].apiVersion" ||
+			change.Shape == "spec.volumeClaimTemplates[].kind"
+		return isResize || isTemplateType || !diff.Overlap(change.Path.String(), field)
 	})
 }
 
-// bound gives the manifest of a claim the status of one in use, which may grow and may not shrink.
-func bound(u *unstructured.Unstructured) *unstructured.Unstructured {
-	if !is(u, kindClaim) || u.GetUID() != "" {
-		return u
+// withBoundStatus gives the manifest of a claim the status of a bound claim, which may grow but may not shrink.
+// Live objects and other kinds are returned unchanged.
+func withBoundStatus(obj *unstructured.Unstructured) *unstructured.Unstructured {
+	if !isKind(obj, kindClaim) || isLiveObject(obj) {
+		return obj
 	}
-	u = u.DeepCopy()
-	u.Object["status"] = map[string]any{
+
+	claim := obj.DeepCopy()
+	claim.Object["status"] = map[string]any{
 		"phase":    "Bound",
-		"capacity": values.At(u.Object, "spec", "resources", "requests"),
+		"capacity": values.At(claim.Object, "spec", "resources", "requests"),
 	}
-	return u
+	return claim
 }
 
-func expires(u *unstructured.Unstructured) string {
-	if is(u, "Job.batch") && values.At(u.Object, "spec", "ttlSecondsAfterFinished") != nil {
+// jobExpiredCondition returns the Refusal.Unless for a Job that deletes itself, or "" for any other object.
+func jobExpiredCondition(obj *unstructured.Unstructured) string {
+	if isKind(obj, "Job.batch") && values.At(obj.Object, "spec", "ttlSecondsAfterFinished") != nil {
 		return "ttlSecondsAfterFinished has deleted it by then"
 	}
 	return ""
 }
 
-// defaultedByCluster finds conflicts with values that the cluster added to the previous manifest.
-func defaultedByCluster(before, after *unstructured.Unstructured, serverSide bool) []Refusal {
-	added := func(path ...string) bool {
-		return values.At(before.Object, path...) == nil && values.At(after.Object, path...) != nil
+// clusterDefaultRefusals finds conflicts with values that the cluster added to the previous manifest.
+// Validating one manifest against the other cannot reveal these conflicts.
+func clusterDefaultRefusals(before, after *unstructured.Unstructured, serverSide bool) []Refusal {
+	if isLiveObject(before) {
+		return nil
 	}
-	recreates := func(u *unstructured.Unstructured) bool {
-		return values.At(u.Object, "spec", "strategy", "type") == "Recreate"
-	}
-	onDelete := values.At(after.Object, "spec", "updateStrategy", "type") == "OnDelete"
-	// Unlike a Deployment, a StatefulSet that names its type gets no rollingUpdate.
-	defaultsRollingUpdate := added("spec", "updateStrategy", "type") &&
-		values.At(before.Object, "spec", "updateStrategy", "rollingUpdate") == nil
+
 	switch {
-	case before.GetUID() != "":
-	case is(after, kindClaim) && added("spec", "storageClassName"):
+	case isKind(after, kindClaim) && addsField(before, after, "spec", "storageClassName"):
 		return []Refusal{{
 			Field:  "spec.storageClassName",
 			Detail: "field is immutable",
 			Unless: "the claim already got this class by default",
 		}}
-	case is(after, kindClaim) && added("spec", "volumeName"):
+	case isKind(after, kindClaim) && addsField(before, after, "spec", "volumeName"):
 		return []Refusal{{
 			Field:  "spec.volumeName",
 			Detail: "field is immutable",
 			Unless: "the claim is already bound to this volume",
 		}}
-	case is(after, "Deployment.apps") && serverSide && recreates(after) && !recreates(before) && values.At(before.Object, "spec", "strategy", "rollingUpdate") == nil:
-		patch := "kubectl patch " + KubectlTarget(
-			after,
-		) + ` -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'`
-		return []Refusal{{
-			Field:          "spec.strategy",
-			Detail:         "server-side apply keeps the defaulted rollingUpdate, which Recreate does not allow",
-			Unless:         "it is applied client-side",
-			ServerSideOnly: true,
-			Remedy:         "first run: " + patch,
-			Command:        patch,
-		}}
-	case is(after, kindStatefulSet) && serverSide && onDelete && defaultsRollingUpdate:
-		patch := "kubectl patch " + KubectlTarget(
-			after,
-		) + ` -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'`
-		return []Refusal{{
-			Field:          "spec.updateStrategy",
-			Detail:         "server-side apply keeps the defaulted rollingUpdate, which OnDelete does not allow",
-			Unless:         "it is applied client-side",
-			ServerSideOnly: true,
-			Remedy:         "first run: " + patch,
-			Command:        patch,
-		}}
+	case isKind(after, "Deployment.apps") && serverSide && switchesFromDefaultToRecreate(before, after):
+		return []Refusal{rollingUpdateRefusal(after, "strategy", "Recreate")}
+	case isKind(after, kindStatefulSet) && serverSide && switchesFromDefaultToOnDelete(before, after):
+		return []Refusal{rollingUpdateRefusal(after, "updateStrategy", "OnDelete")}
 	}
 
 	return nil
 }
 
-// Procedure says how to replace an object whose update is refused, while its applier is suspended.
-func Procedure(u *unstructured.Unstructured, r Refusal) []finding.Step {
-	command := "kubectl delete " + KubectlTarget(u)
+func addsField(before, after *unstructured.Unstructured, path ...string) bool {
+	return values.At(before.Object, path...) == nil && values.At(after.Object, path...) != nil
+}
+
+// switchesFromDefaultToRecreate reports whether a Deployment with a defaulted rollingUpdate changes to Recreate.
+func switchesFromDefaultToRecreate(before, after *unstructured.Unstructured) bool {
+	oldStrategy := values.At(before.Object, "spec", "strategy")
+	wasDefaulted := values.At(oldStrategy, "type") != "Recreate" && values.At(oldStrategy, "rollingUpdate") == nil
+	return wasDefaulted && values.At(after.Object, "spec", "strategy", "type") == "Recreate"
+}
+
+// switchesFromDefaultToOnDelete reports whether a StatefulSet with a defaulted rollingUpdate changes to OnDelete.
+// Unlike a Deployment, a StatefulSet gets that default only if it names no strategy type.
+func switchesFromDefaultToOnDelete(before, after *unstructured.Unstructured) bool {
+	oldStrategy := values.At(before.Object, "spec", "updateStrategy")
+	wasDefaulted := values.At(oldStrategy, "type") == nil && values.At(oldStrategy, "rollingUpdate") == nil
+	return wasDefaulted && values.At(after.Object, "spec", "updateStrategy", "type") == "OnDelete"
+}
+
+// rollingUpdateRefusal describes a new strategy type that conflicts with the defaulted rollingUpdate.
+func rollingUpdateRefusal(workload *unstructured.Unstructured, strategyField, newType string) Refusal {
+	patch := fmt.Sprintf(`{"spec":{%q:{"type":%q,"rollingUpdate":null}}}`, strategyField, newType)
+	command := fmt.Sprintf("kubectl patch %s -p '%s'", KubectlTarget(workload), patch)
+
+	return Refusal{
+		Field:          "spec." + strategyField,
+		Detail:         "server-side apply keeps the defaulted rollingUpdate, which " + newType + " does not allow",
+		Unless:         "it is applied client-side",
+		ServerSideOnly: true,
+		Remedy:         "first run: " + command,
+		Command:        command,
+	}
+}
+
+// Procedure returns the manual steps that replace an object whose update is refused.
+// The steps assume that the controller which applies the object is suspended.
+func Procedure(obj *unstructured.Unstructured, refusal Refusal) []finding.Step {
 	switch {
-	case (DescribeData(u) != "" && !is(u, kindStatefulSet)) || is(u, "PersistentVolume"):
+	case isKind(obj, kindStatefulSet):
+		return statefulSetReplacementSteps(obj, refusal)
+	case DescribeData(obj) != "" || isKind(obj, "PersistentVolume"):
 		return []finding.Step{{Do: "create one with another name and move the data"}}
-	case !is(u, kindStatefulSet):
-		return []finding.Step{{Do: "delete the object, so that it is created again:", Copy: command}}
-	case r.Field == "spec.selector" && DescribeData(u) == "":
+	default:
+		return []finding.Step{{Do: "delete the object, so that it is created again:", Copy: deleteCommand(obj)}}
+	}
+}
+
+func statefulSetReplacementSteps(statefulSet *unstructured.Unstructured, refusal Refusal) []finding.Step {
+	// A StatefulSet with another selector would not adopt orphaned pods.
+	if refusal.Field == "spec.selector" && DescribeData(statefulSet) == "" {
 		return []finding.Step{{
 			Do:   "delete the StatefulSet, which stops its pods and keeps its volumes:",
-			Copy: command,
+			Copy: deleteCommand(statefulSet),
 		}}
 	}
 
-	orphan := finding.Step{
+	orphanPods := finding.Step{
 		Do:   "delete the StatefulSet, but keep its pods and volumes:",
-		Copy: command + " --cascade=orphan",
+		Copy: deleteCommand(statefulSet) + " --cascade=orphan",
 	}
-	if slices.ContainsFunc(r.Changed, func(f diff.Field) bool { return f.Key() == "storage" }) {
-		return []finding.Step{{Do: "expand each of the StatefulSet's PersistentVolumeClaims (none can shrink)"}, orphan}
+	if changesStorageSize(refusal.Changed) {
+		expandClaims := finding.Step{Do: "expand each of the StatefulSet's PersistentVolumeClaims (none can shrink)"}
+		return []finding.Step{expandClaims, orphanPods}
 	}
-
-	return []finding.Step{orphan}
+	return []finding.Step{orphanPods}
 }
 
-// KubectlTarget names an object in the arguments of kubectl.
-func KubectlTarget(u *unstructured.Unstructured) string {
-	target := strings.ToLower(u.GetKind()) + " " + deploy.ShellQuote(u.GetName())
-	if u.GetNamespace() != "" {
-		target += " -n " + deploy.ShellQuote(u.GetNamespace())
+// KubectlTarget returns the kubectl arguments that select an object, such as "deployment web -n shop".
+func KubectlTarget(obj *unstructured.Unstructured) string {
+	target := strings.ToLower(obj.GetKind()) + " " + deploy.ShellQuote(obj.GetName())
+	if obj.GetNamespace() != "" {
+		target += " -n " + deploy.ShellQuote(obj.GetNamespace())
 	}
 	return target
 }
 
-func is(u *unstructured.Unstructured, groupKind string) bool {
-	return u.GroupVersionKind().GroupKind().String() == groupKind
+// isLiveObject tells an object that was read from a cluster from a manifest, which has no UID.
+func isLiveObject(obj *unstructured.Unstructured) bool {
+	return obj.GetUID() != ""
+}
+
+func isKind(obj *unstructured.Unstructured, groupKind string) bool {
+	return groupKindOf(obj) == groupKind
+}
+
+// groupKindOf returns the kind of an object with its group, such as "Job.batch", or "Pod" in the core group.
+func groupKindOf(obj *unstructured.Unstructured) string {
+	return obj.GroupVersionKind().GroupKind().String()
 }
