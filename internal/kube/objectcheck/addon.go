@@ -12,59 +12,75 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// isAddOn reports whether a bundled schema is that of an add-on. The cluster may then run any
-// release of it, older or newer.
-func (s Schema) isAddOn(u *unstructured.Unstructured) bool {
-	group := u.GroupVersionKind().Group
+// isBundledAddOn reports whether a resource is checked against the CRD of an add-on, such as cert-manager, that is
+// embedded in this program. The cluster may run any release of the add-on, so its CRD may be older or newer.
+func (s Schema) isBundledAddOn(resource *unstructured.Unstructured) bool {
+	group := resource.GroupVersionKind().Group
 	return s.Bundled && !flux.IsGroup(group) && group != argocd.Group
 }
 
-// addOnSeverity keeps as an error only what no release of an add-on accepts. Within one API version
-// their CRDs add and remove fields, and change patterns, bounds, enums, rules and which nested
-// fields are required.
-func addOnSeverity(u *unstructured.Unstructured, p Problem) Problem {
-	isAlpha := strings.Contains(u.GroupVersionKind().Version, "alpha")
-	if !isAlpha && refusedByEveryRelease(u, p) && !differsBetweenReleases(u, p) {
-		return p
+// warnIfReleaseDependent turns an error into a warning unless every release of the add-on would report it.
+// Even within one API version, releases add and remove fields, and change patterns, bounds, enums, CEL rules and
+// which nested fields are required. An alpha version can change in any way.
+func warnIfReleaseDependent(resource *unstructured.Unstructured, problem Problem) Problem {
+	isAlpha := strings.Contains(resource.GroupVersionKind().Version, "alpha")
+	if !isAlpha && isClearMistake(resource, problem) && !isKnownToBeAccepted(resource, problem) {
+		return problem
 	}
-	return p.Warn("the cluster's release of the CRD may differ")
+	return problem.Warn("the cluster's release of the CRD may differ")
 }
 
-func refusedByEveryRelease(u *unstructured.Unstructured, p Problem) bool {
-	if p.Code == finding.FieldUnknown {
-		return isMisplacedMetadata(p.Path) || isSlip(p)
+// isClearMistake reports whether a problem is of a sort that a different release does not explain: a misplaced or
+// misspelled field, a wrong type, a missing field directly below spec, or an enum value in the wrong case.
+func isClearMistake(resource *unstructured.Unstructured, problem Problem) bool {
+	if problem.Code == finding.FieldUnknown {
+		return isMisplacedMetadata(problem.Path) || isTypo(problem)
 	}
-	if p.Code != finding.FieldInvalid {
+	if problem.Code != finding.FieldInvalid {
 		return false
 	}
-	missingInSpec := p.Missing && len(p.Path) == 2
-	return p.Expected == finding.OfType || missingInSpec || hasWrongCase(u, p)
+
+	hasWrongType := problem.Expected == finding.OfType
+	isMissingFromSpec := problem.Missing && len(problem.Path) == specFieldDepth
+	return hasWrongType || isMissingFromSpec || hasWrongCase(resource, problem)
 }
 
-// isSlip reports whether an unknown field is two letters at most from a known one. A longer name
-// that is merely similar may be new.
-func isSlip(p Problem) bool {
+// isTypo reports whether an unknown field is at most two edits away from a known field, like "refreshIntervl".
+// A long name that is merely similar to a known name may be a new field.
+func isTypo(problem Problem) bool {
+	if problem.Suggestion == "" {
+		return false
+	}
+
 	const maxEdits = 2
-	return p.Suggestion != "" &&
-		finding.Distance(strings.ToLower(p.Path[len(p.Path)-1]), strings.ToLower(p.Suggestion), maxEdits) <= maxEdits
+	unknownName := strings.ToLower(lastKey(problem.Path))
+	knownName := strings.ToLower(problem.Suggestion)
+	return finding.Distance(unknownName, knownName, maxEdits) <= maxEdits
 }
 
-// hasWrongCase reports whether a value is one of an enum but for its case.
-func hasWrongCase(u *unstructured.Unstructured, p Problem) bool {
-	value, _ := values.Nearest(u.Object, p.Path)
+// hasWrongCase reports whether a refused value differs from an enum value only in case, like "rsa" from "RSA".
+func hasWrongCase(resource *unstructured.Unstructured, problem Problem) bool {
+	value, _ := values.Nearest(resource.Object, problem.Path)
 	text, _ := value.(string)
-	return slices.ContainsFunc(p.Allowed, func(word string) bool { return strings.EqualFold(word, text) })
+	return slices.ContainsFunc(problem.Allowed, func(allowed string) bool { return strings.EqualFold(allowed, text) })
 }
 
-// differsBetweenReleases lists the exceptions to refusedByEveryRelease.
-func differsBetweenReleases(u *unstructured.Unstructured, p Problem) bool {
-	switch u.GetKind() {
-	case "ServiceMonitor": // The field was optional for some releases.
-		return p.Missing && p.Path.String() == "spec.endpoints"
-	case "SecretStore", "ClusterSecretStore": // Later releases take a text too.
-		return p.Path.String() == "spec.refreshInterval"
-	case "PrometheusRule": // The operator's webhook turns numbers into strings.
-		return len(p.Path) > 2 && slices.Contains([]string{"labels", "annotations"}, p.Path[len(p.Path)-2])
+// isKnownToBeAccepted lists the problems that look like clear mistakes, but that some clusters accept.
+func isKnownToBeAccepted(resource *unstructured.Unstructured, problem Problem) bool {
+	path := problem.Path
+
+	switch resource.GetKind() {
+	case "ServiceMonitor":
+		// The endpoints were optional in some releases.
+		return problem.Missing && path.String() == "spec.endpoints"
+	case "SecretStore", "ClusterSecretStore":
+		// Later releases accept a string as well as a number.
+		return path.String() == "spec.refreshInterval"
+	case "PrometheusRule":
+		// The operator's webhook turns numbers in a rule's labels and annotations into strings.
+		parentKey := lastKey(parentPath(path))
+		isLabelOrAnnotation := parentKey == "labels" || parentKey == "annotations"
+		return isLabelOrAnnotation && len(path) > specFieldDepth
 	}
 	return false
 }

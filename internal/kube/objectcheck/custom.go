@@ -17,211 +17,292 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Schema is what a custom resource is checked against.
+const (
+	// maxStableEnumLength is the length above which an enum is taken for a list of providers, which grows with most
+	// releases of a CRD.
+	maxStableEnumLength = 8
+
+	// specFieldDepth is the length of the path to a field directly below spec.
+	specFieldDepth = 2
+)
+
+// invalidBoundPattern matches the API server's error for a CRD whose maximum or minimum does not fit the format of
+// its field, such as a maximum of 4294967295 for an int32. It captures the format and the field.
+var invalidBoundPattern = regexp.MustCompile(
+	`^(?:Maximum|Minimum) boundary value must be of type \w+ with format (\w+) in (\S+)$`,
+)
+
+// Schema holds the CRDs against which a custom resource is checked, and says how far they can be trusted.
 type Schema struct {
-	// CRDs define the kind. Any of them may be the installed one, so the most lenient counts.
+	// CRDs lists the known definitions of the kind. Any of them may be installed, so the most lenient CRD counts.
 	CRDs []*definition.CRD
-	// Bundled says that the CRD comes with this program. The cluster's may be newer.
+	// Bundled is true if the CRD is embedded in this program. The cluster's CRD may then be newer.
 	Bundled bool
-	// Mutated says that a mutating webhook sees the kind, and may fill in required fields.
+	// Mutated is true if a mutating webhook receives the kind, and may fill in required fields.
 	Mutated bool
 }
 
-// CheckCustom checks a custom resource against the schema and CEL rules of its CRD. It repeats
-// nothing that Check reports.
-func CheckCustom(ctx context.Context, u *unstructured.Unstructured, s Schema, t Target) []Problem {
-	t, u = t.of(u), t.asSent(u)
-	var best []Problem
-	var served []string
-	for _, crd := range s.CRDs {
-		for _, v := range crd.Versions {
-			served = append(served, v.Name)
-		}
+// CheckCustom checks a custom resource against the schema and the CEL rules of its CRD.
+// It leaves out the problems that Check reports.
+func CheckCustom(ctx context.Context, resource *unstructured.Unstructured, schema Schema, target Target) []Problem {
+	target = target.forObject(resource)
+	resource = target.asSubmitted(resource)
 
-		version, ok := crd.Version(u.GroupVersionKind().Version)
-		if !ok {
+	var mostLenient []Problem
+	for _, crd := range schema.CRDs {
+		version, served := crd.Version(resource.GroupVersionKind().Version)
+		if !served {
 			continue
 		}
 
-		found := s.check(ctx, asStored(u, crd), crd, version, t)
-		if len(found) == 0 {
+		problems := schema.checkVersion(ctx, withScopeOf(crd, resource), crd, version, target)
+		if len(problems) == 0 {
 			return nil
 		}
-		if best == nil || countErrors(found) < countErrors(best) {
-			best = found
+		if mostLenient == nil || countErrors(problems) < countErrors(mostLenient) {
+			mostLenient = problems
+		}
+	}
+	if mostLenient != nil {
+		return mostLenient
+	}
+
+	// No CRD serves the version. That proves nothing unless the cluster's own CRDs are known.
+	if schema.Bundled || len(schema.CRDs) == 0 {
+		return nil
+	}
+	return []Problem{versionNotServedProblem(resource, schema.CRDs)}
+}
+
+// checkVersion checks a resource against one version of one CRD.
+func (s Schema) checkVersion(
+	ctx context.Context,
+	resource *unstructured.Unstructured,
+	crd *definition.CRD,
+	version definition.Version,
+	target Target,
+) []Problem {
+	compiled, err := version.Compiled()
+	if err != nil {
+		problem := checkFailedProblem("CRD not usable", err.Error())
+		problem.Remedy = "correct the CRD"
+		return []Problem{problem}
+	}
+
+	var problems []Problem
+	faults := slices.Concat(compiled.Check(ctx, resource, nil), compiled.Unknown(resource))
+	for _, fault := range faults {
+		problem := problemFromFault(resource, fault, compiled)
+		if match := invalidBoundPattern.FindStringSubmatch(problem.Rule); match != nil {
+			format := match[1]
+			path := manifestPath(resource.Object, match[2])
+			problems = append(problems, target.invalidBoundProblems(path, format)...)
+			continue
+		}
+		if !s.shouldIgnore(resource, problem, target) {
+			problems = append(problems, s.adjustSeverity(resource, problem, target))
 		}
 	}
 
-	if best != nil || s.Bundled || len(s.CRDs) == 0 {
-		return best
+	if s.isBundledAddOn(resource) {
+		problems = dropAcceptedByLaterReleases(problems, resource, compiled)
+	}
+	// Interrupted CEL rules report errors that say nothing about the resource.
+	if err := ctx.Err(); err != nil {
+		return []Problem{checkFailedProblem(finding.TimedOut, err.Error())}
+	}
+	if version.Deprecated {
+		problems = append(problems, deprecatedVersionProblem(resource, crd))
 	}
 
-	slices.Sort(served)
-	return []Problem{{
-		Code: finding.APINotServed,
-		Path: values.Path{"apiVersion"},
-		Rule: u.GetAPIVersion() + " is not served by the CRD, which has " + strings.Join(slices.Compact(served), ", "),
-	}}
+	return sortAndDeduplicate(target.dropUncertain(resource, problems))
 }
 
-func countErrors(problems []Problem) int {
-	return len(slices.DeleteFunc(slices.Clone(problems), func(p Problem) bool { return p.Severity != finding.Error }))
-}
-
-// asStored drops the namespace of a cluster-scoped object, as the API server does.
-func asStored(u *unstructured.Unstructured, crd *definition.CRD) *unstructured.Unstructured {
-	metadata, ok := u.Object["metadata"].(map[string]any)
-	if crd.Namespaced || !ok {
-		return u
+// withScopeOf drops the namespace of a resource if its CRD is cluster-scoped, as the API server does.
+func withScopeOf(crd *definition.CRD, resource *unstructured.Unstructured) *unstructured.Unstructured {
+	metadata, hasMetadata := resource.Object["metadata"].(map[string]any)
+	if crd.Namespaced || !hasMetadata {
+		return resource
 	}
-	content := maps.Clone(u.Object)
+
 	metadata = maps.Clone(metadata)
 	delete(metadata, "namespace")
+
+	content := maps.Clone(resource.Object)
 	content["metadata"] = metadata
 	return &unstructured.Unstructured{Object: content}
 }
 
-// boundOutsideFormat is what the API server says of a field whose CRD has a bound that the field's format cannot hold.
-var boundOutsideFormat = regexp.MustCompile(
-	`^(?:Maximum|Minimum) boundary value must be of type \w+ with format (\w+) in (\S+)$`,
-)
+func countErrors(problems []Problem) int {
+	count := 0
+	for _, problem := range problems {
+		if problem.Severity == finding.Error {
+			count++
+		}
+	}
+	return count
+}
 
-// unusableField returns the problem of setting such a field, which older API servers allow.
-func (t Target) unusableField(path values.Path, format string) []Problem {
-	const firstRefusing = 36
-	p := Problem{Code: finding.FieldInvalid, Path: path, Remedy: "upgrade the CRD"}
-	p.Rule = "cannot be set, because its CRD has a bound that does not fit the format " + format
-	if t.minor() < firstRefusing {
+// problemFromFault converts a finding of package definition to a Problem.
+func problemFromFault(resource *unstructured.Unstructured, fault finding.Fault, compiled *definition.Set) Problem {
+	problem := Problem{
+		Code:       fault.Code,
+		Path:       manifestPath(resource.Object, fault.Field),
+		Rule:       fault.Message,
+		Remedy:     fault.Remedy,
+		Missing:    fault.Value == finding.Absent,
+		Expected:   fault.Expected,
+		Suggestion: fault.Suggestion,
+	}
+
+	// If the fault's message quotes the value, its Rule is the same text without the value.
+	if fault.Rule != "" {
+		problem.Rule = fault.Rule
+		problem.Found = printableValue(resource, problem.Path)
+	}
+	if fault.Expected == finding.OneOf {
+		problem.Allowed = compiled.Allowed(resource.GroupVersionKind(), fault.Field)
+	}
+
+	isCELRule := fault.Code == finding.RuleViolated
+	problem.Local = !isCELRule && !problem.Missing && len(problem.Path) > 0
+	return problem
+}
+
+// invalidBoundProblems reports the use of a field whose bound does not fit its format. Older API servers allow it.
+func (t Target) invalidBoundProblems(path values.Path, format string) []Problem {
+	const refusedSinceMinor = 36
+	if t.minorVersion() < refusedSinceMinor {
 		return nil
 	}
+
+	problem := Problem{
+		Code:   finding.FieldInvalid,
+		Path:   path,
+		Rule:   "cannot be set, because its CRD has a bound that does not fit the format " + format,
+		Remedy: "upgrade the CRD",
+	}
 	if t.VersionAssumed {
-		p = p.Warn("Kubernetes refuses this from 1.36 on")
+		problem = problem.Warn("Kubernetes refuses this from 1.36 on")
 	}
-	return []Problem{p}
+	return []Problem{problem}
 }
 
-func (s Schema) check(
-	ctx context.Context,
-	u *unstructured.Unstructured,
-	crd *definition.CRD,
-	version definition.Version,
-	t Target,
-) []Problem {
-	set, err := version.Compiled()
-	if err != nil {
-		p := unchecked("CRD not usable", err.Error())
-		p.Remedy = "correct the CRD"
-		return []Problem{p}
-	}
-
-	var out []Problem
-	for _, f := range slices.Concat(set.Check(ctx, u, nil), set.Unknown(u)) {
-		p := Problem{
-			Code:    f.Code,
-			Path:    resolve(u.Object, f.Field),
-			Rule:    f.Message,
-			Remedy:  f.Remedy,
-			Missing: f.Value == finding.Absent,
-		}
-		if f.Rule != "" {
-			p.Rule, p.Found = f.Rule, printable(u, p.Path)
-		}
-
-		p.Expected = f.Expected
-		p.Suggestion = f.Suggestion
-		if f.Expected == finding.OneOf {
-			p.Allowed = set.Allowed(u.GroupVersionKind(), f.Field)
-		}
-
-		p.Local = f.Code != finding.RuleViolated && !p.Missing && len(p.Path) > 0
-		if bound := boundOutsideFormat.FindStringSubmatch(p.Rule); bound != nil {
-			out = append(out, t.unusableField(resolve(u.Object, bound[2]), bound[1])...)
-		} else if !s.ignores(u, p, t) {
-			out = append(out, s.severity(u, p, t))
+func versionNotServedProblem(resource *unstructured.Unstructured, crds []*definition.CRD) Problem {
+	served := map[string]bool{}
+	for _, crd := range crds {
+		for _, version := range crd.Versions {
+			served[version.Name] = true
 		}
 	}
+	names := slices.Sorted(maps.Keys(served))
 
-	if s.isAddOn(u) {
-		out = withoutNewerFields(out, u, set)
+	return Problem{
+		Code: finding.APINotServed,
+		Path: values.Path{"apiVersion"},
+		Rule: resource.GetAPIVersion() + " is not served by the CRD, which has " + strings.Join(names, ", "),
 	}
-	if ctx.Err() != nil { // Interrupted rules report errors.
-		return []Problem{unchecked(finding.TimedOut, ctx.Err().Error())}
-	}
-	if version.Deprecated {
-		out = append(out, deprecated(u, crd))
-	}
-
-	return t.certain(u, out)
 }
 
-// deprecated names the version of the CRD that Kubernetes prefers among those that are not.
-func deprecated(u *unstructured.Unstructured, crd *definition.CRD) Problem {
-	p := Problem{
+// deprecatedVersionProblem warns about a deprecated version. Among the versions that are not deprecated, it
+// recommends the version with the highest priority in Kubernetes' order.
+func deprecatedVersionProblem(resource *unstructured.Unstructured, crd *definition.CRD) Problem {
+	problem := Problem{
 		Severity: finding.Warning,
 		Code:     finding.APIDeprecated,
 		Path:     values.Path{"apiVersion"},
-		Rule:     u.GetAPIVersion() + " is deprecated by its CRD",
-	}
-	current := slices.DeleteFunc(slices.Clone(crd.Versions), func(v definition.Version) bool { return v.Deprecated })
-	if len(current) > 0 {
-		best := slices.MaxFunc(current, func(a, b definition.Version) int {
-			return kubeversion.CompareKubeAwareVersionStrings(a.Name, b.Name)
-		})
-		p.Remedy = "use " + crd.Kind.Group + "/" + best.Name
+		Rule:     resource.GetAPIVersion() + " is deprecated by its CRD",
 	}
 
-	return p
+	var alternatives []string
+	for _, version := range crd.Versions {
+		if !version.Deprecated {
+			alternatives = append(alternatives, version.Name)
+		}
+	}
+	if len(alternatives) > 0 {
+		preferred := slices.MaxFunc(alternatives, kubeversion.CompareKubeAwareVersionStrings)
+		problem.Remedy = "use " + crd.Kind.Group + "/" + preferred
+	}
+	return problem
 }
 
-func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool {
-	value, _ := values.Nearest(u.Object, p.Path)
-	chartKind, _, _ := unstructured.NestedString(u.Object, "spec", "chart", "kind")
+// shouldIgnore reports whether a problem is reported elsewhere, or may not exist in the cluster.
+func (s Schema) shouldIgnore(resource *unstructured.Unstructured, problem Problem, target Target) bool {
+	value, _ := values.Nearest(resource.Object, problem.Path)
+
 	switch {
-	case p.Path.Within(values.Path{"metadata"}):
+	case problem.Path.Within(values.Path{"metadata"}):
+		// Check covers the metadata, except for missing fields and the text of the name and the namespace.
 		_, isText := value.(string)
-		return !p.Missing && (!isText || !slices.Contains([]string{"name", "namespace"}, p.Path[min(1, len(p.Path)-1)]))
+		isInvalidName := isText && isNameOrNamespace(problem.Path)
+		return !problem.Missing && !isInvalidName
+
 	case s.Bundled && flux.IsOperatorKind(value):
-		return u.GetKind() == "Alert" || u.GetKind() == "Receiver" // Flux Operator adds its kinds to these CRDs.
-	case p.Code == finding.RuleViolated: // A rule also reads the fields beside the one that it names.
-		parent, _ := values.Nearest(u.Object, p.Path[:max(0, len(p.Path)-1)])
-		return strings.Contains(p.Rule, "rule compile") || (values.IsScalar(value) && t.HasPlaceholder(parent))
+		// Flux Operator adds its own kinds to these two CRDs.
+		return resource.GetKind() == "Alert" || resource.GetKind() == "Receiver"
+
+	case problem.Code == finding.RuleViolated:
+		if strings.Contains(problem.Rule, "rule compile") {
+			return true // A CEL rule that does not compile says nothing about the resource.
+		}
+		// A CEL rule can also read the siblings of the field that it names.
+		parent, _ := values.Nearest(resource.Object, parentPath(problem.Path))
+		return values.IsScalar(value) && target.HasPlaceholder(parent)
 	}
 
-	// spec.chart.kind of a HelmRelease is newer than the bundled schema, and changes the fields beside it.
-	return s.Bundled && chartKind != "" && p.Path.Within(values.Path{"spec", "chart"})
+	// The field spec.chart.kind of a HelmRelease is newer than the bundled schema, and changes its sibling fields.
+	hasChartKind := values.StringAt(resource.Object, "spec", "chart", "kind") != ""
+	return s.Bundled && hasChartKind && problem.Path.Within(values.Path{"spec", "chart"})
 }
 
-// longEnum is the length above which an enum is a list of providers, which grows with most releases.
-const longEnum = 8
-
-// isMisplacedMetadata reports whether a field belongs into metadata and stands in spec. That is a
-// mistake and not a new feature.
-func isMisplacedMetadata(path values.Path) bool {
-	return len(path) == 2 && path[0] == "spec" &&
-		slices.Contains([]string{"metadata", "name", "namespace", "labels", "annotations"}, path[1])
+func isNameOrNamespace(path values.Path) bool {
+	return path.Within(values.Path{"metadata", "name"}) || path.Within(values.Path{"metadata", "namespace"})
 }
 
-func (s Schema) severity(u *unstructured.Unstructured, p Problem, t Target) Problem {
-	if s.isAddOn(u) {
-		s.Bundled, p = false, addOnSeverity(u, p)
+// adjustSeverity turns an error into a warning if the cluster may accept the resource after all.
+func (s Schema) adjustSeverity(resource *unstructured.Unstructured, problem Problem, target Target) Problem {
+	isAddOn := s.isBundledAddOn(resource)
+	if isAddOn {
+		problem = warnIfReleaseDependent(resource, problem)
 	}
+	isBundledGitOpsKind := s.Bundled && !isAddOn
 
 	switch {
-	case p.Code == finding.FieldUnknown && s.Bundled && t.Method == deploy.MethodClientSide:
-		return p.Warn(DroppedByServer)
-	case p.Code == finding.FieldUnknown && s.Bundled && p.Suggestion != "":
-		return p // Refused or dropped, the controller does not do what was written.
-	case p.Code == finding.FieldUnknown && s.Bundled && !t.BundleIsCurrent && !isMisplacedMetadata(p.Path):
-		return p.Warn("unless the cluster's CRD is newer, server-side apply refuses the resource")
-	case p.Code == finding.FieldUnknown:
-		return t.underServerSide(p, DroppedByServer)
-	case s.Bundled && len(p.Allowed) > longEnum:
-		return p.Warn("the cluster's CRD may be newer")
-	case s.Mutated && !p.Local:
-		return p.Warn("a mutating webhook may complete the resource first")
-	case t.Fragment && !p.Local:
-		return p.Warn("this matters if the resource is applied unchanged")
+	case problem.Code == finding.FieldUnknown && isBundledGitOpsKind:
+		return target.adjustUnknownGitOpsField(problem)
+	case problem.Code == finding.FieldUnknown:
+		return target.warnUnlessServerSide(problem, DroppedByServer)
+	case isBundledGitOpsKind && len(problem.Allowed) > maxStableEnumLength:
+		return problem.Warn("the cluster's CRD may be newer")
+	case s.Mutated && !problem.Local:
+		return problem.Warn("a mutating webhook may complete the resource first")
+	case target.Fragment && !problem.Local:
+		return problem.Warn("this matters if the resource is applied unchanged")
 	}
+	return problem
+}
 
-	return p
+// adjustUnknownGitOpsField sets the severity of a field that a bundled CRD of Flux or Argo CD does not have.
+func (t Target) adjustUnknownGitOpsField(problem Problem) Problem {
+	switch {
+	case t.Method == deploy.MethodClientSide:
+		return problem.Warn(DroppedByServer)
+	case problem.Suggestion != "":
+		// Whether a misspelled field is refused or dropped, the controller does not follow it.
+		return problem
+	case !t.BundleIsCurrent && !isMisplacedMetadata(problem.Path):
+		return problem.Warn("unless the cluster's CRD is newer, server-side apply refuses the resource")
+	default:
+		return t.warnUnlessServerSide(problem, DroppedByServer)
+	}
+}
+
+// isMisplacedMetadata reports whether an unknown field, such as spec.namespace, belongs in the metadata.
+// Such a field is a mistake rather than a feature of a newer CRD.
+func isMisplacedMetadata(path values.Path) bool {
+	if len(path) != specFieldDepth || path[0] != "spec" {
+		return false
+	}
+	return slices.Contains([]string{"metadata", "name", "namespace", "labels", "annotations"}, path[1])
 }

@@ -16,126 +16,148 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// CheckKubeletRules returns what the API server accepts in a pod and every kubelet fails on.
-func CheckKubeletRules(u *unstructured.Unstructured, t Target) []Problem {
-	pod, found := references.PodOf(u)
+// maxListedPortNames is how many port names a remedy offers.
+const maxListedPortNames = 3
+
+// unsetTemplateValuePattern matches the output of a Go template for a value that is not set or has the wrong type,
+// as in "web:%!s(<nil>)".
+var unsetTemplateValuePattern = regexp.MustCompile(`%!\w\(|<nil>|<no value>`)
+
+// CheckKubeletRules finds mistakes in a pod that the API server accepts, but on which every kubelet fails:
+// invalid image references, and probes that name an undeclared port.
+func CheckKubeletRules(obj *unstructured.Unstructured, target Target) []Problem {
+	pod, found := references.PodOf(obj)
 	if !found {
 		return nil
 	}
+	target = target.forObject(obj)
 
-	t = t.of(u)
-	var out []Problem
-	for _, c := range pod.Containers() {
-		if !hasImageTrigger(u) {
-			out = append(out, invalidImage(u, c, t)...)
+	var problems []Problem
+	for _, container := range pod.Containers() {
+		if !hasImageTrigger(obj) {
+			problems = append(problems, checkImage(obj, container, target)...)
 		}
-		if !t.Fragment && !t.HasPlaceholder(c.Spec["ports"]) {
-			out = append(out, unknownProbePorts(u, c, t)...)
-		}
-	}
 
-	if runsNoPod(u) {
-		for i, p := range out {
-			out[i] = p.Warn("this matters once it runs a pod")
+		allPortsKnown := !target.Fragment && !target.HasPlaceholder(container.Spec["ports"])
+		if allPortsKnown {
+			problems = append(problems, checkProbePorts(obj, container, target)...)
 		}
 	}
 
-	return out
+	if runsNoPod(obj) {
+		for i, problem := range problems {
+			problems[i] = problem.Warn("this matters once it runs a pod")
+		}
+	}
+	return problems
 }
 
 // hasImageTrigger reports whether OpenShift replaces the images of a workload.
-func hasImageTrigger(u *unstructured.Unstructured) bool {
-	return u.GetKind() == "DeploymentConfig" || deploy.Annotation(u, "image.openshift.io/triggers") != ""
+func hasImageTrigger(obj *unstructured.Unstructured) bool {
+	return obj.GetKind() == "DeploymentConfig" || deploy.Annotation(obj, "image.openshift.io/triggers") != ""
 }
 
-func runsNoPod(u *unstructured.Unstructured) bool {
-	replicas := values.At(u.Object, "spec", "replicas")
-	return replicas == int64(0) || replicas == float64(0) || values.At(u.Object, "spec", "suspend") == true
+func runsNoPod(obj *unstructured.Unstructured) bool {
+	replicas := values.At(obj.Object, "spec", "replicas")
+	isScaledToZero := replicas == int64(0) || replicas == float64(0)
+	return isScaledToZero || values.At(obj.Object, "spec", "suspend") == true
 }
 
-func invalidImage(u *unstructured.Unstructured, c references.Container, t Target) []Problem {
-	image := values.StringAt(c.Spec, "image")
-	// The API server reports an empty image, and one with blanks around it.
-	if image == "" || image != strings.TrimSpace(image) || t.HasPlaceholder(image) {
+// checkImage reports an image reference that the kubelet cannot parse, such as "example.com/web:1:2".
+func checkImage(obj *unstructured.Unstructured, container references.Container, target Target) []Problem {
+	image := values.StringAt(container.Spec, "image")
+	isReportedByAPIServer := image == "" || image != strings.TrimSpace(image)
+	if isReportedByAPIServer || target.HasPlaceholder(image) {
 		return nil
 	}
 	if _, err := reference.ParseNormalizedNamed(image); err == nil {
 		return nil
 	}
 
-	path := slices.Concat(c.Path, values.Path{"image"})
-	p := Problem{
+	path := slices.Concat(container.Path, values.Path{"image"})
+	problem := Problem{
 		Code:  finding.FieldInvalid,
 		Path:  path,
-		Found: printable(u, path),
+		Found: printableValue(obj, path),
 		Rule:  "is not a valid image reference, so the container never starts",
 	}
+
 	switch {
 	case strings.HasSuffix(image, ":"), strings.Contains(image, ":@"):
-		p.Rule = "has an empty tag, so the container never starts"
-		p.Missing = true
-	case missingValue.MatchString(image):
-		p.Rule = "has a value that its template did not get, so the container never starts"
+		problem.Rule = "has an empty tag, so the container never starts"
+		problem.Missing = true
+	case unsetTemplateValuePattern.MatchString(image):
+		problem.Rule = "has a value that its template did not get, so the container never starts"
 	case looksLikePlaceholder(image):
-		p = p.Warn("this matters unless something replaces it")
+		problem = problem.Warn("this matters unless something replaces it")
+	}
+	return []Problem{problem}
+}
+
+// looksLikePlaceholder guesses whether a pipeline or a plugin replaces an image before it is applied.
+// Examples are "example.com/IMAGE" and "ko://example.com/web".
+func looksLikePlaceholder(image string) bool {
+	if strings.ContainsAny(image, "${<#%") || strings.HasPrefix(image, "ko://") {
+		return true
 	}
 
-	return []Problem{p}
-}
-
-// missingValue is what Go's templates print for a value that is not set, or has another type.
-var missingValue = regexp.MustCompile(`%!\w\(|<nil>|<no value>`)
-
-// looksLikePlaceholder reports whether a part of an image is written the way pipelines and plugins
-// mark what they replace.
-func looksLikePlaceholder(image string) bool {
 	parts := strings.FieldsFunc(image, func(r rune) bool { return r == '/' || r == ':' || r == '@' })
-	return strings.ContainsAny(image, "${<#%") || strings.HasPrefix(image, "ko://") ||
-		slices.ContainsFunc(parts, func(part string) bool {
-			return part == strings.ToUpper(part) && part != strings.ToLower(part)
-		})
+	return slices.ContainsFunc(parts, isUpperCaseWord)
 }
 
-// unknownProbePorts returns the probes that name a port which their own container does not declare.
-// The kubelet discards such a probe, so the container keeps its first state: alive, but neither
-// started nor ready.
-func unknownProbePorts(u *unstructured.Unstructured, c references.Container, t Target) []Problem {
+// isUpperCaseWord reports whether a text has letters, and all of them are capitals.
+func isUpperCaseWord(text string) bool {
+	return text == strings.ToUpper(text) && text != strings.ToLower(text)
+}
+
+// checkProbePorts reports the probes that name a port which their own container does not declare.
+func checkProbePorts(obj *unstructured.Unstructured, container references.Container, target Target) []Problem {
+	declaredNames := portNames(container)
+
+	var problems []Problem
+	for _, probe := range []string{"startupProbe", "readinessProbe", "livenessProbe"} {
+		for _, action := range []string{"httpGet", "tcpSocket"} {
+			port := values.StringAt(container.Spec, probe, action, "port")
+			isName := strings.Trim(port, "0123456789") != "" // The API server already refuses a number in quotes.
+			if !isName || slices.Contains(declaredNames, port) || target.HasPlaceholder(port) {
+				continue
+			}
+
+			path := slices.Concat(container.Path, values.Path{probe, action, "port"})
+			problems = append(problems, unknownPortProblem(obj, path, probe, declaredNames))
+		}
+	}
+	return problems
+}
+
+func portNames(container references.Container) []string {
 	var names []string
-	for _, port := range values.MapsAt(c.Spec, "ports") {
+	for _, port := range values.MapsAt(container.Spec, "ports") {
 		if name := values.StringAt(port, "name"); name != "" {
 			names = append(names, name)
 		}
 	}
+	return names
+}
 
-	var out []Problem
-	for _, probe := range []string{"startupProbe", "readinessProbe", "livenessProbe"} {
-		for _, action := range []string{"httpGet", "tcpSocket"} {
-			name := values.StringAt(c.Spec, probe, action, "port")
-			isName := strings.Trim(name, "0123456789") != "" // The API server refuses a number in quotes.
-			if !isName || slices.Contains(names, name) || t.HasPlaceholder(name) {
-				continue
-			}
-
-			path := slices.Concat(c.Path, values.Path{probe, action, "port"})
-			p := Problem{
-				Code:   finding.FieldInvalid,
-				Path:   path,
-				Found:  printable(u, path),
-				Remedy: "use the number of the port",
-				Rule:   "names no port of its container, so the pod never becomes ready",
-			}
-			if len(names) > 0 {
-				p.Remedy = "use the number of the port, or its name: " + finding.List(names, 3)
-			}
-			if probe == "livenessProbe" {
-				const onlyEffect = "the probe never runs"
-				p.Rule = "names no port of its container, so " + onlyEffect
-				p = p.Warn(onlyEffect)
-			}
-
-			out = append(out, p)
-		}
+// unknownPortProblem describes a probe with an unknown port. The kubelet discards such a probe, so the container keeps
+// its initial state: alive, but neither started nor ready. A liveness probe therefore gets only a warning.
+func unknownPortProblem(obj *unstructured.Unstructured, path values.Path, probe string, declared []string) Problem {
+	problem := Problem{
+		Code:   finding.FieldInvalid,
+		Path:   path,
+		Found:  printableValue(obj, path),
+		Rule:   "names no port of its container, so the pod never becomes ready",
+		Remedy: "use the number of the port",
+	}
+	if len(declared) > 0 {
+		problem.Remedy = "use the number of the port, or its name: " + finding.List(declared, maxListedPortNames)
 	}
 
-	return out
+	if probe == "livenessProbe" {
+		const effect = "the probe never runs"
+		problem.Rule = "names no port of its container, so " + effect
+		return problem.Warn(effect)
+	}
+	return problem
 }

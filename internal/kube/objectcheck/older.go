@@ -11,32 +11,43 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
 )
 
-// validate returns what the cluster's version says about an object, and a problem for each field
-// that only later ones store.
-func (t Target) validate(ctx context.Context, u *unstructured.Unstructured) (apiserver.Result, []Problem) {
-	if t.VersionAssumed || t.minor() >= builtin.Release || !apiserver.IsBuiltIn(u.GroupVersionKind()) {
-		return validate(ctx, u), nil
+// validate runs the API server's validation for the cluster's version of Kubernetes. If the cluster is known to be
+// older than builtin.Release, the version linked into this program, validate also returns a problem for each field
+// that the cluster does not store yet.
+func (t Target) validate(ctx context.Context, obj *unstructured.Unstructured) (apiserver.Result, []Problem) {
+	if !apiserver.IsBuiltIn(obj.GroupVersionKind()) {
+		return validateMetadata(obj), nil
 	}
 
-	result, newer := apiserver.ValidateOlder(ctx, withoutLargeSchemas(u), t.minor())
-	out := make([]Problem, len(newer))
-	for i, f := range newer {
-		p := Problem{Code: finding.FieldUnknown, Path: f.Path, Local: true, Remedy: "remove it"}
-		if f.Since > 0 {
-			p.Remedy = fmt.Sprintf("remove it, or upgrade to Kubernetes 1.%d", f.Since)
-		}
-		if f.Dropped {
-			dropped := fmt.Sprintf("is dropped by Kubernetes 1.%d unless its feature gate is enabled", t.minor())
-			p.Rule = dropped
-			p = p.Warn(dropped)
-		} else {
-			// Flux keeps the field: its own Go types have it.
-			p.Rule = fmt.Sprintf("is an unknown field in Kubernetes 1.%d", t.minor())
-			p = t.underServerSide(p, DroppedByServer)
-		}
-
-		out[i] = p
+	obj = withoutLargeSchemas(obj)
+	isOlderCluster := !t.VersionAssumed && t.minorVersion() < builtin.Release
+	if !isOlderCluster {
+		return apiserver.Validate(ctx, obj), nil
 	}
 
-	return result, out
+	result, newerFields := apiserver.ValidateOlder(ctx, obj, t.minorVersion())
+	problems := make([]Problem, len(newerFields))
+	for i, field := range newerFields {
+		problems[i] = t.newerFieldProblem(field)
+	}
+	return result, problems
+}
+
+// newerFieldProblem describes a field for which the cluster is too old. The cluster either drops the field because
+// its feature gate is off by default, or does not know the field at all.
+func (t Target) newerFieldProblem(field apiserver.NewerField) Problem {
+	problem := Problem{Code: finding.FieldUnknown, Path: field.Path, Local: true, Remedy: "remove it"}
+	if field.Since > 0 {
+		problem.Remedy = fmt.Sprintf("remove it, or upgrade to Kubernetes 1.%d", field.Since)
+	}
+
+	if field.Dropped {
+		reason := fmt.Sprintf("is dropped by Kubernetes 1.%d unless its feature gate is enabled", t.minorVersion())
+		problem.Rule = reason
+		return problem.Warn(reason)
+	}
+
+	// Flux drops other unknown fields before it applies an object, but its own Go types have this field.
+	problem.Rule = fmt.Sprintf("is an unknown field in Kubernetes 1.%d", t.minorVersion())
+	return t.warnUnlessServerSide(problem, DroppedByServer)
 }

@@ -9,75 +9,105 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// maxPassed is how many objects are remembered. They take about 40 bytes each.
-const maxPassed = 50_000
+// maxPassedObjects is the size at which the cache is emptied. Each entry takes about 40 bytes.
+const maxPassedObjects = 50_000
 
-// Passed remembers the objects that had no problem, since most come again unchanged: in an update,
-// another cluster or the base revision. It is safe for concurrent use, and nil remembers nothing.
+// Type tags give different hashes to values of different types, such as an empty map and an empty list.
+const (
+	tagString = 's'
+	tagMap    = 'm'
+	tagList   = 'l'
+	tagOther  = 'v'
+)
+
+// Passed is a cache of the objects that passed Check. Most objects are checked again unchanged: in an update, for
+// another cluster, or in the base revision of a change. Passed is safe for concurrent use. A nil Passed caches nothing.
 type Passed struct {
-	// seed is random, so that no author can write an object with the hash of another.
-	seed   maphash.Seed
-	mu     sync.Mutex
+	// seed is random, so that an author cannot craft an invalid object with the hash of a valid object.
+	seed maphash.Seed
+
+	// mu guards hashes.
+	mu sync.Mutex
+	// hashes holds the hash of each checkInput that had no problems.
 	hashes map[uint64]bool
 }
 
-// NewPassed returns an empty set.
-func NewPassed() *Passed { return &Passed{seed: maphash.MakeSeed(), hashes: map[uint64]bool{}} }
-
-// Check returns what the function Check does.
-func (p *Passed) Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Problem {
-	return p.once(ctx, u, setting{Target: t}, func() []Problem { return Check(ctx, u, t) })
+// checkInput holds everything that the result of Check depends on.
+type checkInput struct {
+	target     Target
+	objectHash uint64
 }
 
-type setting struct {
-	Target
-	object uint64
+// NewPassed returns an empty cache.
+func NewPassed() *Passed {
+	return &Passed{seed: maphash.MakeSeed(), hashes: map[uint64]bool{}}
 }
 
-func (p *Passed) once(ctx context.Context, u *unstructured.Unstructured, s setting, check func() []Problem) []Problem {
+// Check calls the function Check, unless an equal object has already passed for the same target.
+func (p *Passed) Check(ctx context.Context, obj *unstructured.Unstructured, target Target) []Problem {
 	if p == nil {
-		return check()
+		return Check(ctx, obj, target)
 	}
 
-	s.object = p.hash(u.Object)
-	key := maphash.Comparable(p.seed, s)
-	p.mu.Lock()
-	passed := p.hashes[key]
-	p.mu.Unlock()
-	if passed {
+	key := maphash.Comparable(p.seed, checkInput{target: target, objectHash: p.hashValue(obj.Object)})
+	if p.contains(key) {
 		return nil
 	}
-	if problems := check(); len(problems) > 0 || ctx.Err() != nil {
+
+	// An interrupted check may have missed problems, so it does not count as a pass.
+	problems := Check(ctx, obj, target)
+	if len(problems) > 0 || ctx.Err() != nil {
 		return problems
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if len(p.hashes) >= maxPassed {
-		clear(p.hashes)
-	}
-
-	p.hashes[key] = true
+	p.add(key)
 	return nil
 }
 
-func (p *Passed) hash(value any) uint64 {
-	mix := func(a, b uint64) uint64 { return maphash.Comparable(p.seed, [2]uint64{a, b}) }
-	var sum uint64
-	switch v := value.(type) {
-	case string:
-		return mix('s', maphash.String(p.seed, v))
-	case map[string]any:
-		for key, below := range v {
-			sum += mix(maphash.String(p.seed, key), p.hash(below))
-		}
-		return mix('m', sum)
-	case []any:
-		for _, item := range v {
-			sum = mix(sum, p.hash(item))
-		}
-		return mix('l', sum)
-	}
+func (p *Passed) contains(key uint64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.hashes[key]
+}
 
-	return mix('v', maphash.String(p.seed, fmt.Sprintf("%T %[1]v", value)))
+func (p *Passed) add(key uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if len(p.hashes) >= maxPassedObjects {
+		clear(p.hashes)
+	}
+	p.hashes[key] = true
+}
+
+// hashValue hashes a decoded YAML value without encoding it first.
+func (p *Passed) hashValue(value any) uint64 {
+	switch value := value.(type) {
+	case string:
+		return p.combine(tagString, maphash.String(p.seed, value))
+
+	case map[string]any:
+		// A sum does not depend on the order in which the map is iterated.
+		var sum uint64
+		for key, child := range value {
+			sum += p.combine(maphash.String(p.seed, key), p.hashValue(child))
+		}
+		return p.combine(tagMap, sum)
+
+	case []any:
+		var hash uint64
+		for _, item := range value {
+			hash = p.combine(hash, p.hashValue(item))
+		}
+		return p.combine(tagList, hash)
+
+	default:
+		typeAndValue := fmt.Sprintf("%T %[1]v", value)
+		return p.combine(tagOther, maphash.String(p.seed, typeAndValue))
+	}
+}
+
+// combine hashes an ordered pair of numbers.
+func (p *Passed) combine(first, second uint64) uint64 {
+	return maphash.Comparable(p.seed, [2]uint64{first, second})
 }

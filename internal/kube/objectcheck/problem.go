@@ -13,104 +13,120 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Problem is one reason for which an object is, or may be, refused.
-type Problem struct {
-	Severity finding.Severity
-	Code     finding.Code
-	// Path leads to the field, which may be missing. It is empty for the object as a whole.
-	Path values.Path
-	// Rule says what is wrong, as a predicate of the field: "must be a list, not a map".
-	Rule string
-	// Key takes the place of Rule in the Identity, and is never printed. The operator stores the identities of errors,
-	// so an error whose Rule is reworded keeps the earlier text here.
-	Key string
-	// Remedy says what to do. An unknown field has one if it is close to a known one.
-	Remedy string
-	// Fixes are further ways out, after the Remedy.
-	Fixes []finding.Fix
-	// Found is the printable value, and Note what else the reader needs. Both may be empty.
-	Found, Note string
-	// Local says that the value is wrong whatever the other fields are.
-	Local bool
-	// OfKey says that the last key of Path is wrong, whatever its value is.
-	OfKey bool
-	// Missing says that the field is absent, or empty and required.
-	Missing bool
-	// Unchecked is set if the check itself failed.
-	Unchecked finding.Cause
-	// Lowered, Minor and DependsOnInstall are those of finding.Fault.
-	Lowered                 string
-	Minor, DependsOnInstall bool
-	// Expected is the kind of rule that the value breaks, and Allowed the values of a CRD's enum.
-	Expected finding.Expectation
-	Allowed  []string
-	// Suggestion is the known field that an unknown one resembles.
-	Suggestion string
-}
-
 // DroppedByServer is the Note of an unknown field that does not keep its object from being applied.
 const DroppedByServer = "the API server drops it"
 
-// Message says what is wrong, without the subject, the note and the fixes.
-func (p Problem) Message() string {
-	text := p.Rule
-	if p.Found != "" {
-		text += " (found " + p.Found + ")"
-	}
-	return text
+// Problem is one reason why a cluster refuses, or may refuse, an object. It keeps the field, the rule and the value
+// apart, so that a caller can trace the problem to its source before turning it into a finding.
+type Problem struct {
+	// Severity is finding.Error unless it is set. Use Warn to lower it.
+	Severity finding.Severity
+	// Code is the code of the resulting finding.
+	Code finding.Code
+	// Path leads to the field, which may be missing. It is empty for the object as a whole.
+	Path values.Path
+
+	// Rule continues a sentence that starts with the field's name, such as "must be a list, not a map".
+	Rule string
+	// Key replaces Rule in the Identity, and is never printed. The operator stores the identities of errors,
+	// so an error whose Rule is reworded keeps the earlier text here.
+	Key string
+	// Remedy says how to correct the problem. It may be empty.
+	Remedy string
+	// Fixes lists alternatives to the Remedy.
+	Fixes []finding.Fix
+	// Found is the offending value. It is empty if the value cannot or must not be printed.
+	Found string
+	// Note is an optional further fact for the reader.
+	Note string
+
+	// Local is true if the value is wrong regardless of the object's other fields.
+	Local bool
+	// OfKey is true if the last key of Path is wrong, rather than its value.
+	OfKey bool
+	// Missing is true if the field is absent, or is required and empty.
+	Missing bool
+	// Unchecked is the cause if the check itself failed.
+	Unchecked finding.Cause
+	// Lowered is the reason why Warn turned the error into a warning.
+	Lowered string
+	// Minor marks a warning whose correction would change little, or is up to a chart's publisher.
+	Minor bool
+	// DependsOnInstall is true if Flux refuses the object only in a release that it installed with server-side apply.
+	DependsOnInstall bool
+
+	// Expected says whether the value has the wrong type or is not in an enum. It is empty for other rules.
+	Expected finding.Expectation
+	// Allowed lists the values of the enum, if a CRD defines it.
+	Allowed []string
+	// Suggestion is the known field that an unknown field resembles.
+	Suggestion string
 }
 
-// Warn is finding.Fault.Lower for a problem. The reason takes the place of the Note, unless the Rule gives it.
+// Message returns the violated rule and the offending value, without the field's name, the note and the fixes.
+func (p Problem) Message() string {
+	if p.Found == "" {
+		return p.Rule
+	}
+	return p.Rule + " (found " + p.Found + ")"
+}
+
+// Warn turns an error into a warning. The reason replaces the Note, unless the Rule already states it.
+// A problem that is not an error is returned unchanged.
 func (p Problem) Warn(reason string) Problem {
 	if p.Severity != finding.Error {
 		return p
 	}
-	f := finding.Fault{Message: p.Rule}.Lower(finding.Because(reason))
-	p.Severity = f.Severity
-	p.Lowered = f.Lowered
+
+	// Fault.Lower is the one place that lowers severities, so the result is copied from there.
+	lowered := finding.Fault{Message: p.Rule}.Lower(finding.Because(reason))
+	p.Severity = lowered.Severity
+	p.Lowered = lowered.Lowered
 	p.DependsOnInstall = false
-	if len(f.Notes) > 0 {
+	if len(lowered.Notes) > 0 {
 		p.Note = reason
 	}
 	return p
 }
 
-// Identity is the same for one problem in two renders. List positions, the remedy and the object's
-// name, often a hash, are no part of it.
-func (p Problem) Identity(u *unstructured.Unstructured) string {
-	value, depth := values.Nearest(u.Object, p.Path)
-	if depth < len(p.Path) || !values.IsScalar(value) || value == u.GetName() {
+// Identity returns a digest by which the same problem is recognized in another render of a chart.
+// It leaves out list indexes, the remedy, and the object's name, which often contains a hash.
+func (p Problem) Identity(obj *unstructured.Unstructured) string {
+	value, exists := values.Lookup(obj.Object, p.Path)
+	if !exists || !values.IsScalar(value) || value == obj.GetName() {
 		value = nil
 	}
-	keys := slices.DeleteFunc(slices.Clone(p.Path), func(key string) bool {
-		return strings.Trim(key, "0123456789") == ""
-	})
+
+	isListIndex := func(key string) bool { return strings.Trim(key, "0123456789") == "" }
+	pathWithoutIndexes := slices.DeleteFunc(slices.Clone(p.Path), isListIndex)
+
 	return values.Digest(map[string]any{
-		"kind":  u.GetKind(),
-		"field": keys.String(),
+		"kind":  obj.GetKind(),
+		"field": pathWithoutIndexes.String(),
 		"rule":  cmp.Or(p.Key, p.Rule),
 		"value": value,
 	})
 }
 
-// Fault returns the finding at the field of the object itself.
-func (p Problem) Fault(u *unstructured.Unstructured) finding.Fault {
-	f := finding.Fault{
+// Fault converts the problem to a finding that points at the field in the object itself.
+func (p Problem) Fault(obj *unstructured.Unstructured) finding.Fault {
+	fault := finding.Fault{
 		Severity:         p.Severity,
 		Code:             p.Code,
 		Field:            p.Path.String(),
 		Message:          p.Message(),
 		Remedy:           p.Remedy,
-		Value:            p.Identity(u),
+		Value:            p.Identity(obj),
 		Unchecked:        p.Unchecked,
 		Lowered:          p.Lowered,
 		Minor:            p.Minor,
 		DependsOnInstall: p.DependsOnInstall,
 	}
-	return f.WithNote(p.Note).WithFix(p.Fixes...)
+	return fault.WithNote(p.Note).WithFix(p.Fixes...)
 }
 
-func unchecked(cause finding.Cause, detail string) Problem {
+// checkFailedProblem returns the warning for an object that could not be validated.
+func checkFailedProblem(cause finding.Cause, detail string) Problem {
 	return Problem{
 		Severity:  finding.Warning,
 		Code:      finding.CheckFailed,
@@ -119,92 +135,122 @@ func unchecked(cause finding.Cause, detail string) Problem {
 	}
 }
 
-// violated turns a validation error into a problem.
-func violated(u *unstructured.Unstructured, e *field.Error) Problem {
-	p := Problem{
-		Code: finding.FieldInvalid,
-		Path: narrow(u.Object, resolve(u.Object, e.Field), e.BadValue, e.Detail),
-		Rule: definition.Explain(e.Detail),
+// problemFromError converts a validation error of Kubernetes to a Problem.
+func problemFromError(obj *unstructured.Unstructured, err *field.Error) Problem {
+	path := locateError(obj, err)
+	_, exists := values.Lookup(obj.Object, path)
+	problem := Problem{
+		Code:     finding.FieldInvalid,
+		Path:     path,
+		Missing:  !exists || err.Type == field.ErrorTypeRequired,
+		OfKey:    len(path) > 0 && err.BadValue == lastKey(path),
+		Expected: expectationOf(err),
 	}
-	if e.BadValue == any(u.GetName()) && u.GetKind() == "Job" && strings.Contains(e.Field, "labels") {
-		p.Path = values.Path{"metadata", "name"} // The server copies it into a label.
-	}
-	if e.Type == field.ErrorTypeNotSupported && strings.HasSuffix(e.Field, "trategy") {
-		p.Path = append(p.Path, "type") // Workloads report an unknown type at the strategy.
+	if !problem.OfKey {
+		problem.Found = printableValue(obj, path)
 	}
 
-	_, depth := values.Nearest(u.Object, p.Path)
-	p.Missing, p.Found = depth < len(p.Path) || e.Type == field.ErrorTypeRequired, printable(u, p.Path)
-	p.Expected = expectationOf(e)
-	verdict := "is invalid"
-	switch e.Type {
+	detail := definition.Explain(err.Detail)
+	summary := "is invalid"
+	switch err.Type {
 	case field.ErrorTypeInternal:
-		return unchecked("validation failed", "Kubernetes' validation fails on it")
+		return checkFailedProblem("validation failed", "Kubernetes' validation fails on it")
 	case field.ErrorTypeRequired:
-		verdict = "is required"
+		summary = "is required"
 	case field.ErrorTypeForbidden:
-		verdict = "is forbidden"
+		summary = "is forbidden"
 	case field.ErrorTypeDuplicate:
-		verdict = "is a duplicate"
+		summary = "is a duplicate"
 	case field.ErrorTypeNotFound:
-		verdict = "names something that the object does not define"
+		summary = "names something that the object does not define"
 	case field.ErrorTypeNotSupported:
-		p.Rule = strings.Replace(e.Detail, "supported values:", "must be one of", 1)
-		p.Local = true
+		detail = strings.Replace(err.Detail, "supported values:", "must be one of", 1)
+		problem.Local = true
 	case field.ErrorTypeTooLong,
 		field.ErrorTypeTooMany,
 		field.ErrorTypeTooFew,
 		field.ErrorTypeTooShort,
 		field.ErrorTypeTypeInvalid,
 		field.ErrorTypeInvalid:
-		p.Local = containsAny(e.Detail, "regex used", "must be between", "more than", "equal to 0")
+		// These phrases indicate a pattern or a fixed bound, on which other fields have no influence.
+		problem.Local = containsAny(err.Detail, "regex used", "must be between", "more than", "equal to 0")
 	}
 
-	if first, _, _ := strings.Cut(p.Rule, " "); !slices.Contains([]string{"must", "may", "cannot"}, first) {
-		p.Rule = strings.TrimSuffix(verdict+": "+p.Rule, ": ")
-	}
-	if len(p.Path) > 0 && e.BadValue == any(p.Path[len(p.Path)-1]) {
-		p.Found = ""
-		p.OfKey = true
-	}
-
-	return p
+	problem.Rule = formatRule(summary, detail)
+	return problem
 }
 
-// expectationOf recognizes an enum, which Kubernetes reports with a type of its own or only in words.
-func expectationOf(e *field.Error) finding.Expectation {
-	listed := e.Type == field.ErrorTypeNotSupported && strings.HasPrefix(e.Detail, "supported values:")
-	if listed || strings.HasPrefix(e.Detail, "must be one of") || strings.HasPrefix(e.Detail, "should be one of") {
+// locateError returns the path of the field that the user has to edit to correct an error.
+func locateError(obj *unstructured.Unstructured, err *field.Error) values.Path {
+	path := manifestPath(obj.Object, err.Field)
+	path = narrowToEntry(obj.Object, path, err.BadValue, err.Detail)
+
+	// The API server copies the name of a Job into a label, and reports the label.
+	if obj.GetKind() == "Job" && err.BadValue == obj.GetName() && strings.Contains(err.Field, "labels") {
+		path = values.Path{"metadata", "name"}
+	}
+	// Workloads report an unknown type at its parent. The suffix matches both "strategy" and "updateStrategy".
+	if err.Type == field.ErrorTypeNotSupported && strings.HasSuffix(err.Field, "trategy") {
+		path = append(path, "type")
+	}
+	return path
+}
+
+// formatRule returns a text that can follow a field's name. A detail such as "must be one of ..." already can.
+// Any other detail is introduced by the summary, such as "is invalid".
+func formatRule(summary, detail string) string {
+	firstWord, _, _ := strings.Cut(detail, " ")
+	if firstWord == "must" || firstWord == "may" || firstWord == "cannot" {
+		return detail
+	}
+	return strings.TrimSuffix(summary+": "+detail, ": ")
+}
+
+// expectationOf returns finding.OneOf for an error about an enum, and "" for any other error.
+// Kubernetes has an error type for enums, but some of its validators use only words.
+func expectationOf(err *field.Error) finding.Expectation {
+	hasEnumType := err.Type == field.ErrorTypeNotSupported && strings.HasPrefix(err.Detail, "supported values:")
+	hasEnumText := strings.HasPrefix(err.Detail, "must be one of") || strings.HasPrefix(err.Detail, "should be one of")
+	if hasEnumType || hasEnumText {
 		return finding.OneOf
 	}
 	return ""
 }
 
-// printable returns a scalar as a message may show it. The content of Secrets and environment variables is never shown.
-func printable(u *unstructured.Unstructured, path values.Path) string {
-	value, depth := values.Nearest(u.Object, path)
-	if depth < len(path) || !values.IsScalar(value) || value == "" || value == nil ||
-		slices.Contains([]string{"data", "stringData", "binaryData"}, path[0]) || path[len(path)-1] == "value" {
+// printableValue formats the scalar at a path for a message. It returns "" if there is no such value, or if the
+// value may be a secret. The data of Secrets and ConfigMaps and the values of environment variables are never shown.
+func printableValue(obj *unstructured.Unstructured, path values.Path) string {
+	value, exists := values.Lookup(obj.Object, path)
+	if !exists || !values.IsScalar(value) || value == "" || value == nil {
 		return ""
 	}
+
+	isData := path[0] == "data" || path[0] == "stringData" || path[0] == "binaryData"
+	if isData || lastKey(path) == "value" {
+		return ""
+	}
+
 	if text, ok := value.(string); ok {
 		value = values.WithoutCredentials(text)
 	}
+	// The mask alone would tell the reader nothing.
 	return strings.TrimPrefix(values.Masked(path, value), "[masked]")
 }
 
-func containsAny(text string, parts ...string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+func containsAny(text string, substrings ...string) bool {
+	return slices.ContainsFunc(substrings, func(substring string) bool { return strings.Contains(text, substring) })
 }
 
-// ordered returns one problem per field, errors first.
-func ordered(problems []Problem) []Problem {
+// sortAndDeduplicate drops repeated problems with the same field and code, and returns the errors before the warnings.
+func sortAndDeduplicate(problems []Problem) []Problem {
+	// Within a field, errors sort first, so an error is kept rather than a warning.
 	slices.SortFunc(problems, func(a, b Problem) int {
 		return cmp.Or(slices.Compare(a.Path, b.Path), cmp.Compare(a.Severity, b.Severity), cmp.Compare(a.Rule, b.Rule))
 	})
 	problems = slices.CompactFunc(problems, func(a, b Problem) bool {
 		return slices.Equal(a.Path, b.Path) && a.Code == b.Code
 	})
+
 	slices.SortStableFunc(problems, func(a, b Problem) int { return cmp.Compare(a.Severity, b.Severity) })
 	return problems
 }

@@ -13,85 +13,107 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// IsBuiltIn reports whether a kind is or was one of Kubernetes itself.
+// supportedMinorVersions is how many minor versions the Kubernetes project supports at a time.
+const supportedMinorVersions = 3
+
+// IsBuiltIn reports whether Kubernetes itself defines a kind, or did so in an earlier release.
 func IsBuiltIn(gvk schema.GroupVersionKind) bool {
 	_, known := apiserver.LifecycleOf(gvk)
 	return known
 }
 
-// CheckAPIServed reports a built-in API that the cluster's version has removed, deprecated or not
-// introduced yet, or that never existed.
-func CheckAPIServed(u *unstructured.Unstructured, t Target) []Problem {
-	gvk := u.GroupVersionKind()
-	life, known := apiserver.LifecycleOf(gvk)
-	p := Problem{Code: finding.APINotServed, Path: values.Path{"apiVersion"}}
-	switch minor := t.minor(); {
-	case !known:
-		return t.neverServed(gvk)
-	case life.Removed > 0 && minor >= life.Removed:
-		p.Rule = fmt.Sprintf("%s was removed in Kubernetes 1.%d", u.GetAPIVersion(), life.Removed)
-	case life.Removed > 0 && minor >= life.Deprecated:
-		if t.mayLackSuccessor(gvk, life) {
-			return nil
+// CheckAPIServed reports an object whose built-in API is removed, deprecated or not yet available in the cluster's
+// version, such as a batch/v1beta1 CronJob on Kubernetes 1.25. It also reports a mistyped apiVersion or kind.
+func CheckAPIServed(obj *unstructured.Unstructured, target Target) []Problem {
+	gvk := obj.GroupVersionKind()
+	lifecycle, known := apiserver.LifecycleOf(gvk)
+	if !known {
+		return target.checkMistypedKind(gvk)
+	}
+
+	apiVersion := obj.GetAPIVersion()
+	minor := target.minorVersion()
+	hasRemovalVersion := lifecycle.Removed > 0
+
+	var problem Problem
+	switch {
+	case hasRemovalVersion && minor >= lifecycle.Removed:
+		problem = notServedProblem(fmt.Sprintf("%s was removed in Kubernetes 1.%d", apiVersion, lifecycle.Removed))
+
+	case hasRemovalVersion && minor >= lifecycle.Deprecated:
+		if target.mayLackStableVersion(gvk, lifecycle) {
+			return nil // The user may have no version to migrate to.
 		}
-		p = Problem{Severity: finding.Warning, Code: finding.APIDeprecated, Path: p.Path}
-		p.Rule = fmt.Sprintf("%s is deprecated, and is removed in Kubernetes 1.%d", u.GetAPIVersion(), life.Removed)
-	case minor < life.Introduced:
-		p.Rule = fmt.Sprintf("%s needs Kubernetes 1.%d for this kind", u.GetAPIVersion(), life.Introduced)
+		problem = Problem{
+			Severity: finding.Warning,
+			Code:     finding.APIDeprecated,
+			Path:     values.Path{"apiVersion"},
+			Rule:     fmt.Sprintf("%s is deprecated, and is removed in Kubernetes 1.%d", apiVersion, lifecycle.Removed),
+		}
+
+	case minor < lifecycle.Introduced:
+		rule := fmt.Sprintf("%s needs Kubernetes 1.%d for this kind", apiVersion, lifecycle.Introduced)
+		problem = notServedProblem(rule)
+
 	default:
 		return nil
 	}
 
-	if current, ok := apiserver.FindStableKind(gvk.GroupKind()); ok && current != gvk {
-		p.Remedy = "use " + current.GroupVersion().String()
+	if stable, found := apiserver.FindStableKind(gvk.GroupKind()); found && stable != gvk {
+		problem.Remedy = "use " + stable.GroupVersion().String()
 	}
-	if t.VersionAssumed {
-		p = p.Warn("set --kube-version to check against your cluster's version")
+	if target.VersionAssumed {
+		problem = problem.Warn("set --kube-version to check against your cluster's version")
 	}
-
-	return []Problem{p}
+	return []Problem{problem}
 }
 
-// mayLackSuccessor reports whether the cluster may be too old for the stable version of a
-// deprecated kind. Most clusters are older than the assumed version, by as many minor versions as
-// Kubernetes supports.
-func (t Target) mayLackSuccessor(gvk schema.GroupVersionKind, life apiserver.Lifecycle) bool {
-	const supported = 3
-	oldest := t.minor()
-	since := life.Deprecated
+// mayLackStableVersion reports whether the cluster may be too old for the stable version of a deprecated kind.
+func (t Target) mayLackStableVersion(gvk schema.GroupVersionKind, deprecated apiserver.Lifecycle) bool {
+	// Most clusters are older than the version that is assumed by default.
+	oldestLikelyMinor := t.minorVersion()
 	if t.VersionAssumed {
-		oldest -= supported
+		oldestLikelyMinor -= supportedMinorVersions
 	}
-	if current, ok := apiserver.FindStableKind(gvk.GroupKind()); ok {
-		successor, _ := apiserver.LifecycleOf(current)
-		since = successor.Introduced
+
+	stable, found := apiserver.FindStableKind(gvk.GroupKind())
+	if !found {
+		return oldestLikelyMinor < deprecated.Deprecated
 	}
-	return oldest < since
+	stableLifecycle, _ := apiserver.LifecycleOf(stable) // FindStableKind returns only built-in kinds.
+	return oldestLikelyMinor < stableLifecycle.Introduced
 }
 
-// neverServed reports a mistyped apiVersion or kind, where no CRD can be meant.
-func (t Target) neverServed(gvk schema.GroupVersionKind) []Problem {
-	dotted := strings.Contains(gvk.Group, ".")
-	if (dotted && !strings.HasSuffix(gvk.Group, ".k8s.io")) || strings.HasSuffix(gvk.Kind, "List") ||
-		t.HasPlaceholder(gvk.String()) {
+// checkMistypedKind reports an apiVersion and kind that never existed, such as "v1" with "deployment".
+// It reports nothing if a custom resource may be meant.
+func (t Target) checkMistypedKind(gvk schema.GroupVersionKind) []Problem {
+	// Only a group with a dot can have CRDs.
+	mayHaveCRDs := strings.Contains(gvk.Group, ".")
+	isThirdPartyGroup := mayHaveCRDs && !strings.HasSuffix(gvk.Group, ".k8s.io")
+	if isThirdPartyGroup || strings.HasSuffix(gvk.Kind, "List") || t.HasPlaceholder(gvk.String()) {
 		return nil
 	}
 
-	p := Problem{
-		Code: finding.APINotServed,
-		Path: values.Path{"apiVersion"},
-		Rule: fmt.Sprintf("%q has no kind %s", gvk.GroupVersion(), gvk.Kind),
-	}
-	switch current, ok := apiserver.FindStableKind(gvk.GroupKind()); {
-	case ok && (!dotted || current.Group == gvk.Group):
-		p.Remedy = fmt.Sprintf("use apiVersion %s and kind %s", current.GroupVersion(), current.Kind)
-	case !apiserver.IsReservedGroup(gvk.Group) || t.Fragment:
+	problem := notServedProblem(fmt.Sprintf("%q has no kind %s", gvk.GroupVersion(), gvk.Kind))
+
+	// A CRD in another group may have the same name as a built-in kind.
+	stable, found := apiserver.FindStableKind(gvk.GroupKind())
+	mayBeUnrelatedCRD := mayHaveCRDs && stable.Group != gvk.Group
+	if found && !mayBeUnrelatedCRD {
+		problem.Remedy = fmt.Sprintf("use apiVersion %s and kind %s", stable.GroupVersion(), stable.Kind)
+	} else if !apiserver.IsReservedGroup(gvk.Group) || t.Fragment {
 		return nil
 	}
 
-	if t.minor() > builtin.Release || (dotted && containsAny(gvk.Version, "alpha", "beta")) {
-		p = p.Warn(fmt.Sprintf("other versions than Kubernetes 1.%d may serve it", builtin.Release))
+	// This program knows only the APIs of builtin.Release, the version of Kubernetes that it links.
+	isNewerCluster := t.minorVersion() > builtin.Release
+	isPrereleaseAPI := mayHaveCRDs && containsAny(gvk.Version, "alpha", "beta")
+	if isNewerCluster || isPrereleaseAPI {
+		problem = problem.Warn(fmt.Sprintf("other versions than Kubernetes 1.%d may serve it", builtin.Release))
 	}
+	return []Problem{problem}
+}
 
-	return []Problem{p}
+func notServedProblem(rule string) Problem {
+	return Problem{Code: finding.APINotServed, Path: values.Path{"apiVersion"}, Rule: rule}
 }
