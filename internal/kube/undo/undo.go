@@ -1,5 +1,5 @@
-// Package undo finds the settings that kubectl rollout undo has brought back into a workload. A
-// server-side apply leaves them alone, because kubectl manages them.
+// Package undo finds the settings that "kubectl rollout undo" has restored in a workload.
+// After such a rollback kubectl is their field manager, so the operator's next server-side apply does not remove them.
 package undo
 
 import (
@@ -13,52 +13,63 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// IsUndoEntry reports whether an entry is that of kubectl rollout undo. The other commands that edit a workload have names of
-// their own, such as kubectl-rollout for a restart.
-func IsUndoEntry(entry metav1.ManagedFieldsEntry) bool {
-	isKubectl := slices.Contains([]string{"kubectl", "oc"}, strings.TrimSuffix(entry.Manager, ".exe"))
-	return isKubectl && entry.Operation == metav1.ManagedFieldsOperationUpdate && entry.Subresource == ""
-}
-
-// Fields returns the fields of a pod template that only an undo manages. It leaves out the marks of a restart, and the
-// parts of a container or a variable that another controller has added.
+// Fields returns the fields of a workload's pod template that a rollback has restored and that the operator does not
+// manage. It leaves out restart markers, and the fields of a container or variable that another controller added.
 func Fields(workload *unstructured.Unstructured) *fieldpath.Set {
-	out := fieldpath.NewSet()
+	restored := fieldpath.NewSet()
 	entries := workload.GetManagedFields()
 	if workload.GetAPIVersion() != "apps/v1" || !slices.ContainsFunc(entries, IsUndoEntry) {
-		return out
+		return restored
 	}
 
-	undone := fieldpath.NewSet()
-	declared := fieldpath.NewSet()
+	// The operator's entries are recognized by the release label that it applies.
+	releaseLabel := fieldpath.MakePathOrDie("metadata", "labels", object.LabelReleaseName)
+
+	managedByUndo := fieldpath.NewSet()
+	managedByOperator := fieldpath.NewSet()
 	for _, entry := range entries {
 		fields := object.FieldsOf(entry)
 		if IsUndoEntry(entry) {
-			undone = undone.Union(fields)
-		} else if fields.Has(fieldpath.MakePathOrDie("metadata", "labels", object.LabelReleaseName)) {
-			declared = declared.Union(fields)
+			managedByUndo = managedByUndo.Union(fields)
+		} else if fields.Has(releaseLabel) {
+			managedByOperator = managedByOperator.Union(fields)
 		}
 	}
 
-	known := undone.Union(declared)
-	for path := range undone.Difference(declared).All() {
-		if isSetting(path.String()) && !inForeignItem(path, known) {
-			out.Insert(path)
+	managedByEither := managedByUndo.Union(managedByOperator)
+	for path := range managedByUndo.Difference(managedByOperator).All() {
+		if isPodSetting(path.String()) && !isInUnmanagedListItem(path, managedByEither) {
+			restored.Insert(path)
 		}
 	}
-
-	return out
+	return restored
 }
 
-func isSetting(field string) bool {
-	marksRestart := strings.HasSuffix(field, "/restartedAt") || strings.Contains(strings.ToLower(field), "stakater")
-	return strings.HasPrefix(field, ".spec.template.") && field != ".spec.template.metadata.annotations" &&
-		!marksRestart
+// IsUndoEntry reports whether "kubectl rollout undo" wrote an entry of managedFields. That command uses the bare
+// program name as its field manager. Other commands add a suffix, such as "kubectl-rollout" for a restart.
+func IsUndoEntry(entry metav1.ManagedFieldsEntry) bool {
+	program := strings.TrimSuffix(entry.Manager, ".exe")
+	isKubectl := program == "kubectl" || program == "oc"
+	return isKubectl && entry.Operation == metav1.ManagedFieldsOperationUpdate && entry.Subresource == ""
 }
 
-func inForeignItem(path fieldpath.Path, known *fieldpath.Set) bool {
+// isPodSetting reports whether a field configures the pods. The markers with which kubectl and Stakater's Reloader
+// trigger a restart do not count, and neither does the annotations map as a whole.
+func isPodSetting(field string) bool {
+	if !strings.HasPrefix(field, ".spec.template.") || field == ".spec.template.metadata.annotations" {
+		return false
+	}
+
+	isRestartMarker := strings.HasSuffix(field, "/restartedAt") || strings.Contains(strings.ToLower(field), "stakater")
+	return !isRestartMarker
+}
+
+// isInUnmanagedListItem reports whether a path leads through a list item, such as an injected container, that is not
+// in the managed set.
+func isInUnmanagedListItem(path fieldpath.Path, managed *fieldpath.Set) bool {
 	for i, element := range path {
-		if element.Key != nil && !known.Has(path[:i+1]) {
+		isListItem := element.Key != nil
+		if isListItem && !managed.Has(path[:i+1]) {
 			return true
 		}
 	}
