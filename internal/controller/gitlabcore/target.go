@@ -185,7 +185,7 @@ func fallbackVersion(core *v2alpha1.GitLabCore, inputs plan.Inputs) string {
 	return core.Status.RanVersion()
 }
 
-// withUnfinishedHop returns the upgrade path, with a hop that has begun ahead of a later patch release.
+// withUnfinishedHop returns the upgrade path, and puts an unfinished hop before a later patch release.
 // If 10.4.1 is requested during the hop to 10.4.0, that hop finishes first, unless its migration has
 // failed or the user has asked to replace it.
 func (ob observer) withUnfinishedHop(

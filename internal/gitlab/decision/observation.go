@@ -101,9 +101,9 @@ type Job struct {
 
 	// Evicted is true if the last pod was evicted.
 	Evicted bool
-	// Working is true while a container runs.
+	// Working is true while the main container runs, or if the pods cannot be read.
 	Working bool
-	// NeverStarted is true if no container of the existing pods has started, or no pod can be created.
+	// NeverStarted is true if the main container has not run, and the Job has pods or cannot create them.
 	NeverStarted bool
 	// Retrying is true if a pod has failed and Kubernetes starts another.
 	Retrying bool

@@ -51,7 +51,7 @@ func (r Reader) withMissingSecrets(ctx context.Context, inst Instance, report he
 		return append(report, secretRow(inst, digestsName(inst.Owner.Release), err))
 	}
 
-	// A mounted Secret counts only if it once existedBefore. In a new installation, the waiting pods report it.
+	// A mounted Secret counts only if it once existed. In a new installation, the waiting pods report it.
 	mounted = slices.DeleteFunc(mounted, func(use secretUse) bool { return !digests.hasSeen(use) })
 	uses := sortUses(slices.Concat(mounted, awaited))
 
