@@ -6,41 +6,60 @@ import (
 	"strings"
 )
 
-// IsHarmless reports whether a file is for people, for Git or for a pipeline. It then reaches a
-// cluster only if a build names it.
+// IsHarmless reports whether a file is meant for people, Git or a pipeline, such as README.md or .gitlab-ci.yml.
+// An edit of such a file cannot reach a cluster unless a build names the file.
 func IsHarmless(file string) bool {
 	base := path.Base(file)
-	stem := strings.TrimSuffix(base, path.Ext(base))
-	isDocument := slices.Contains([]string{".md", ".markdown", ".mdx", ".rst", ".adoc"}, path.Ext(base))
-	isNotice := slices.Contains(
-		[]string{"README", "LICENSE", "NOTICE", "CODEOWNERS", "OWNERS"},
-		strings.TrimSuffix(base, ".txt"),
-	)
-	isOfGit := slices.Contains([]string{".gitignore", ".gitattributes", ".gitkeep", ".editorconfig"}, base)
-	isOfTool := slices.ContainsFunc(
-		[]string{".portcullis", ".gitlab-ci", ".pre-commit-config", ".renovaterc", ".yamllint"},
-		func(name string) bool {
-			return name == base || name == stem
-		},
-	)
-	isOfSOPS := base == ".sops.yaml" // With another extension, such as .env, it holds encrypted values.
-	isOfRenovate := base == "renovate.json" || base == "renovate.json5"
-	return isDocument || isNotice || isOfGit || isOfTool || isOfSOPS || isOfRenovate || isOfPipeline(file)
+
+	return isDocumentation(base) || isToolConfig(base) || isInToolFolder(file)
 }
 
-// isOfPipeline reports whether a file has the settings of a forge, a bot or an editor. The folder
-// of a forge may also hold what its pipeline deploys, such as .gitlab/auto-deploy-values.yaml or
-// .github/deploy/prod.yaml.
-func isOfPipeline(file string) bool {
-	top, rest, _ := strings.Cut(file, "/")
-	if top == ".renovate" || top == ".vscode" {
+// isDocumentation reports whether a file name belongs to a text document or to a notice such as LICENSE.txt.
+func isDocumentation(base string) bool {
+	extensions := []string{".md", ".markdown", ".mdx", ".rst", ".adoc"}
+	notices := []string{"README", "LICENSE", "NOTICE", "CODEOWNERS", "OWNERS"}
+
+	return slices.Contains(extensions, path.Ext(base)) || slices.Contains(notices, strings.TrimSuffix(base, ".txt"))
+}
+
+// isToolConfig reports whether a file name belongs to the configuration of Git or of another development tool.
+func isToolConfig(base string) bool {
+	exactNames := []string{
+		".gitignore", ".gitattributes", ".gitkeep", ".editorconfig", "renovate.json", "renovate.json5",
+		".sops.yaml", // With another extension, as in .sops.env, the file holds encrypted values.
+	}
+	if slices.Contains(exactNames, base) {
 		return true
 	}
-	if !slices.Contains([]string{".github", ".gitlab", ".gitea", ".forgejo", ".circleci"}, top) ||
-		strings.Contains(rest, "values") {
+
+	// These names match with any extension, or without one.
+	stems := []string{".portcullis", ".gitlab-ci", ".pre-commit-config", ".renovaterc", ".yamllint"}
+	stem := strings.TrimSuffix(base, path.Ext(base))
+
+	return slices.Contains(stems, base) || slices.Contains(stems, stem)
+}
+
+// isInToolFolder reports whether a file holds settings in the top-level folder of a CI service, a bot or an editor,
+// such as .github/workflows/check.yaml.
+func isInToolFolder(file string) bool {
+	topFolder, rest, _ := strings.Cut(file, "/")
+	if topFolder == ".renovate" || topFolder == ".vscode" {
+		return true
+	}
+
+	ciFolders := []string{".github", ".gitlab", ".gitea", ".forgejo", ".circleci"}
+	if !slices.Contains(ciFolders, topFolder) {
 		return false
 	}
-	folder, _, isNested := strings.Cut(rest, "/")
-	return !isNested ||
-		slices.Contains([]string{"workflows", "actions", "ci", "linters", "renovate", "ISSUE_TEMPLATE"}, folder)
+
+	// A pipeline may deploy a file such as .gitlab/auto-deploy-values.yaml.
+	if strings.Contains(rest, "values") {
+		return false
+	}
+
+	// It may also deploy from a subfolder, as with .github/deploy/prod.yaml, so only known subfolders count.
+	settingsFolders := []string{"workflows", "actions", "ci", "linters", "renovate", "ISSUE_TEMPLATE"}
+	subfolder, _, isNested := strings.Cut(rest, "/")
+
+	return !isNested || slices.Contains(settingsFolders, subfolder)
 }
