@@ -3,7 +3,7 @@ package gitfs
 import (
 	"bufio"
 	"context"
-	"crypto/sha1" //nolint:gosec // Git names its objects so
+	"crypto/sha1" //nolint:gosec // Git's object IDs are SHA-1 hashes.
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -12,71 +12,98 @@ import (
 	"sync"
 )
 
-// blobs reads file contents from one long-running "git cat-file".
-type blobs struct {
-	cmd *exec.Cmd
-	in  io.WriteCloser
-	out *bufio.Reader
+// blobReader reads the contents of files from a single long-running "git cat-file --batch", which avoids starting
+// a process for each file. It is safe for concurrent use.
+type blobReader struct {
+	cmd    *exec.Cmd
+	stdin  io.WriteCloser
+	stdout *bufio.Reader
 
+	// mu serializes the requests and guards err.
 	mu sync.Mutex
-	// err is the first failure. The stream is out of step after it.
+	// err is the first failure. Later reads return it too, because the responses no longer match the requests.
 	err error
 }
 
-func startBlobs(ctx context.Context, dir string) (*blobs, error) {
-	cmd := command(ctx, dir, "cat-file", "--batch")
-	in, err := cmd.StdinPipe()
+// startBlobReader starts Git in the repository at dir. The caller must close the reader.
+func startBlobReader(ctx context.Context, dir string) (*blobReader, error) {
+	cmd := newGitCommand(ctx, dir, "cat-file", "--batch")
+
+	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, fmt.Errorf("connect to git: %w", err)
 	}
-	out, err := cmd.StdoutPipe()
+
+	stdout, err := cmd.StdoutPipe()
 	if err != nil {
 		return nil, fmt.Errorf("connect to git: %w", err)
 	}
+
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start git: %w", err)
 	}
-	return &blobs{cmd: cmd, in: in, out: bufio.NewReader(out)}, nil
+
+	return &blobReader{cmd: cmd, stdin: stdin, stdout: bufio.NewReader(stdout)}, nil
 }
 
-func (b *blobs) read(id string, size int64) (data []byte, err error) {
+// read returns the content of a blob, which must have the given size.
+func (b *blobReader) read(objectID string, size int64) ([]byte, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.err == nil {
-		data, b.err = b.request(id, size)
+
+	if b.err != nil {
+		return nil, b.err
 	}
-	return data, b.err
+
+	data, err := b.request(objectID, size)
+	b.err = err
+
+	return data, err
 }
 
-func (b *blobs) request(id string, size int64) ([]byte, error) {
-	if _, err := io.WriteString(b.in, id+"\n"); err != nil {
-		return nil, fmt.Errorf("request Git object %s: %w", id, err)
+// request sends an object ID to Git, which answers with the line "ID blob SIZE", the content and a newline.
+// The caller must hold mu.
+func (b *blobReader) request(objectID string, size int64) ([]byte, error) {
+	if _, err := io.WriteString(b.stdin, objectID+"\n"); err != nil {
+		return nil, fmt.Errorf("request Git object %s: %w", objectID, err)
 	}
-	if header, _ := b.out.ReadString('\n'); header != fmt.Sprintf("%s blob %d\n", id, size) {
-		return nil, fmt.Errorf("read Git object %s: git answered %q; %s", id, header, incomplete)
+
+	header, err := b.stdout.ReadString('\n')
+	if err != nil || header != fmt.Sprintf("%s blob %d\n", objectID, size) {
+		return nil, fmt.Errorf("read Git object %s: git answered %q; %s", objectID, header, partialCloneAdvice)
 	}
-	data := make([]byte, size+1) // A newline follows the content.
-	if _, err := io.ReadFull(b.out, data); err != nil {
-		return nil, fmt.Errorf("read Git object %s: %w", id, err)
+
+	withNewline := make([]byte, size+1)
+	if _, err := io.ReadFull(b.stdout, withNewline); err != nil {
+		return nil, fmt.Errorf("read Git object %s: %w", objectID, err)
 	}
-	return data[:size], nil
+
+	return withNewline[:size], nil
 }
 
-func (b *blobs) close() error {
+// close ends the Git process and returns the first error of any read.
+func (b *blobReader) close() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	_ = b.cmd.Process.Kill() // It only reads, and after a failure it may be blocked on its output.
+
+	// After a failure, Git may be blocked on its output. It only reads, so it is safe to kill, and its exit status
+	// does not matter.
+	_ = b.cmd.Process.Kill()
 	_ = b.cmd.Wait()
+
 	return b.err
 }
 
-// isBlob reports whether Git gives some content an id.
-func isBlob(content []byte, id string) bool {
-	sum := sha256.New()
-	if len(id) == hex.EncodedLen(sha1.Size) {
-		sum = sha1.New() //nolint:gosec // Git names its objects so
+// hasObjectID reports whether Git would store content under the given object ID.
+// The length of the ID tells whether the repository uses SHA-1 or SHA-256.
+func hasObjectID(content []byte, objectID string) bool {
+	hash := sha256.New()
+	if len(objectID) == hex.EncodedLen(sha1.Size) {
+		hash = sha1.New() //nolint:gosec // Git's object IDs are SHA-1 hashes.
 	}
-	sum.Write(fmt.Appendf(nil, "blob %d\x00", len(content)))
-	sum.Write(content)
-	return hex.EncodeToString(sum.Sum(nil)) == id
+
+	hash.Write(fmt.Appendf(nil, "blob %d\x00", len(content)))
+	hash.Write(content)
+
+	return hex.EncodeToString(hash.Sum(nil)) == objectID
 }

@@ -4,47 +4,74 @@ import (
 	"context"
 	"io/fs"
 	"regexp"
-	"slices"
 	"strconv"
 )
 
-// indexEntry matches what "git ls-files -z --stage --debug" prints of a regular file: its object,
-// name, time of modification and size.
-var indexEntry = regexp.MustCompile(
+// indexEntryPattern matches a regular file in the output of "git ls-files -z --stage --debug", and captures the
+// fields of indexEntry. An entry has this form:
+//
+//	100644 OBJECT 0<tab>NAME<NUL> ... mtime: SECONDS:NANOSECONDS ... size: BYTES
+var indexEntryPattern = regexp.MustCompile(
 	`100\d{3} ([0-9a-f]+) 0\t([^\x00]+)\x00[^\x00]*?mtime: (\d+):(\d+)[^\x00]*?size: (\d+)`,
 )
 
-// unchangedFiltered returns the staged object of each file that passes through a filter, such as
-// git-crypt's, and that the work tree has as it was staged. No filter is run, so that goes by size
-// and time, as in "git status".
-func unchangedFiltered(ctx context.Context, dir string, work fs.FS) (map[string]string, error) {
-	return asStaged(ctx, dir, work, ":(exclude,attr:!filter)", ":(exclude,attr:filter=lfs)")
+// indexEntry is the state of a file at the time it was staged. The numbers are in decimal, as Git prints them.
+type indexEntry struct {
+	objectID     string
+	name         string
+	mtimeSeconds string
+	mtimeNanos   string
+	size         string
 }
 
-// asStaged is unchangedFiltered for all files but those that some pathspecs exclude.
-func asStaged(ctx context.Context, dir string, work fs.FS, excluded ...string) (map[string]string, error) {
-	listing, err := output(
-		ctx,
-		dir,
-		append([]string{"ls-files", "-z", "--stage", "--debug", "--", "."}, excluded...)...)
-	objects := map[string]string{}
-	for _, entry := range indexEntry.FindAllStringSubmatch(listing, -1) {
-		object := entry[1]
-		name := entry[2]
-		info, err := fs.Stat(work, name)
-		if err != nil {
-			continue
+// listUntouchedFiltered is listUntouched for the files that pass through a Git filter other than LFS, such as
+// git-crypt. This package never runs a filter, so it cannot compare these files by content.
+func listUntouchedFiltered(ctx context.Context, dir string, workTree fs.FS) (map[string]string, error) {
+	const (
+		excludeUnfiltered = ":(exclude,attr:!filter)"
+		excludeLFS        = ":(exclude,attr:filter=lfs)"
+	)
+
+	return listUntouched(ctx, dir, workTree, excludeUnfiltered, excludeLFS)
+}
+
+// listUntouched finds the files that were not modified since they were staged, and returns their staged object IDs
+// by name. The excludes are Git pathspecs of the files to leave out.
+func listUntouched(ctx context.Context, dir string, workTree fs.FS, excludes ...string) (map[string]string, error) {
+	args := append([]string{"ls-files", "-z", "--stage", "--debug", "--", "."}, excludes...)
+	listing, err := runGit(ctx, dir, args...)
+	if err != nil {
+		return nil, err
+	}
+
+	objectIDs := map[string]string{}
+	for _, match := range indexEntryPattern.FindAllStringSubmatch(listing, -1) {
+		entry := indexEntry{
+			objectID:     match[1],
+			name:         match[2],
+			mtimeSeconds: match[3],
+			mtimeNanos:   match[4],
+			size:         match[5],
 		}
-		modified := info.ModTime()
-		actual := []string{
-			strconv.FormatInt(modified.Unix(), 10),
-			strconv.Itoa(modified.Nanosecond()),
-			strconv.FormatInt(info.Size(), 10),
-		}
-		if slices.Equal(actual, entry[3:]) {
-			objects[name] = object
+		if entry.isUntouched(workTree) {
+			objectIDs[entry.name] = entry.objectID
 		}
 	}
 
-	return objects, err
+	return objectIDs, nil
+}
+
+// isUntouched reports whether the work tree still has the file as it was staged.
+// Like "git status", it goes by the size and the modification time.
+func (e indexEntry) isUntouched(workTree fs.FS) bool {
+	info, err := fs.Stat(workTree, e.name)
+	if err != nil {
+		return false
+	}
+
+	modified := info.ModTime()
+
+	return e.mtimeSeconds == strconv.FormatInt(modified.Unix(), 10) &&
+		e.mtimeNanos == strconv.Itoa(modified.Nanosecond()) &&
+		e.size == strconv.FormatInt(info.Size(), 10)
 }

@@ -11,150 +11,200 @@ import (
 	"time"
 )
 
+// This file implements the io/fs interfaces for FS, on top of the nodes that were listed from a Git commit.
+
 const (
-	maxLinks    = 20
+	// maxLinks limits the symbolic links that one path may pass through, which stops a cycle of links.
+	maxLinks = 20
+	// maxFileSize limits the size of a file, because its whole content is read into memory.
 	maxFileSize = 256 << 20
+	// readOnlyPermissions are reported for every file and directory.
+	readOnlyPermissions = 0o555
 )
 
 var (
-	errEscapes  = errors.New("path escapes from the repository")
-	errLinks    = errors.New("too many levels of symbolic links")
-	errTooLarge = errors.New("file is larger than 256 MiB")
+	errEscapes      = errors.New("path escapes from the repository")
+	errTooManyLinks = errors.New("too many levels of symbolic links")
+	errTooLarge     = errors.New("file is larger than 256 MiB")
 )
 
-// Open opens a file or directory.
+// linkMode selects whether a lookup follows a symbolic link in the last segment of a path.
+type linkMode int
+
+const (
+	followLastLink linkMode = iota
+	keepLastLink
+)
+
+// Open implements fs.FS. It reads the whole content of a file at once.
 func (f *FS) Open(name string) (fs.File, error) {
-	n, err := f.find(name, true)
+	entry, err := f.lookup(name, followLastLink)
 	if err != nil {
 		return nil, err
 	}
-	if n.IsDir() {
-		return &directory{info: n, unread: slices.Clone(n.children)}, nil
+	if entry.IsDir() {
+		return &directory{info: entry, unread: slices.Clone(entry.children)}, nil
 	}
-	data, err := n.content()
+
+	data, err := entry.readContent()
 	if err != nil {
 		return nil, &fs.PathError{Op: "read", Path: name, Err: err}
 	}
-	n.size = int64(len(data))
-	return &file{Reader: bytes.NewReader(data), info: n}, nil
+
+	// The content may differ in size from the blob, as with Git LFS or converted line endings.
+	entry.size = int64(len(data))
+
+	return &file{Reader: bytes.NewReader(data), info: entry}, nil
 }
 
-// ReadFile returns the content of a file without copying it.
+// ReadFile implements fs.ReadFileFS. It returns the content without copying it.
 func (f *FS) ReadFile(name string) ([]byte, error) {
-	n, err := f.find(name, true)
+	entry, err := f.lookup(name, followLastLink)
 	if err != nil {
 		return nil, err
 	}
-	if n.IsDir() {
-		return nil, &fs.PathError{Op: "read", Path: n.name, Err: fs.ErrInvalid}
+	if entry.IsDir() {
+		return nil, &fs.PathError{Op: "read", Path: entry.name, Err: fs.ErrInvalid}
 	}
-	data, err := n.content()
+
+	data, err := entry.readContent()
 	if err != nil {
 		return nil, &fs.PathError{Op: "read", Path: name, Err: err}
 	}
+
 	return data, nil
 }
 
-// Stat describes a file without reading it.
-func (f *FS) Stat(name string) (fs.FileInfo, error) { return f.stat(name, true) }
-
-// Lstat is Stat without following a final link.
-func (f *FS) Lstat(name string) (fs.FileInfo, error) { return f.stat(name, false) }
-
-func (f *FS) stat(name string, follow bool) (fs.FileInfo, error) {
-	n, err := f.find(name, follow)
-	if err != nil {
-		return nil, err
-	}
-	return n, nil
+// Stat implements fs.StatFS. It describes a file without reading its content.
+func (f *FS) Stat(name string) (fs.FileInfo, error) {
+	return f.stat(name, followLastLink)
 }
 
-// ReadLink returns the target of a symbolic link.
+// Lstat is like Stat, but describes a symbolic link itself instead of its target.
+func (f *FS) Lstat(name string) (fs.FileInfo, error) {
+	return f.stat(name, keepLastLink)
+}
+
+// ReadLink returns the target of a symbolic link, which Git stores as the content of the link.
 func (f *FS) ReadLink(name string) (string, error) {
-	n, err := f.find(name, false)
+	entry, err := f.lookup(name, keepLastLink)
 	if err != nil {
 		return "", err
 	}
-	if n.mode != fs.ModeSymlink {
+	if entry.mode != fs.ModeSymlink {
 		return "", &fs.PathError{Op: "readlink", Path: name, Err: fs.ErrInvalid}
 	}
-	target, err := n.content()
+
+	target, err := entry.readContent()
+
 	return string(target), err
 }
 
-// find returns a copy of a node, under the name that it was asked for.
-func (f *FS) find(name string, follow bool) (*node, error) {
-	target, err := f.resolve(name, follow)
+func (f *FS) stat(name string, mode linkMode) (fs.FileInfo, error) {
+	entry, err := f.lookup(name, mode)
+	if err != nil {
+		return nil, err
+	}
+
+	return entry, nil
+}
+
+// lookup returns a copy of the node at a path. The copy keeps the requested name, even if a link led to the node.
+func (f *FS) lookup(name string, mode linkMode) (*node, error) {
+	resolved, err := f.resolveLinks(name, mode)
 	if err != nil {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
-	n := *f.nodes[target]
-	n.name = path.Base(name)
-	return &n, nil
+
+	entry := *f.nodes[resolved]
+	entry.name = path.Base(name)
+
+	return &entry, nil
 }
 
-func (f *FS) resolve(name string, follow bool) (string, error) {
+// resolveLinks replaces the symbolic links in a path by their targets, and returns the path of an existing node.
+// It fails if a link leads out of the repository.
+func (f *FS) resolveLinks(name string, mode linkMode) (string, error) {
 	if !fs.ValidPath(name) {
 		return "", fs.ErrInvalid
 	}
 
-	at := "."
-	links := 0
-	for parts := strings.Split(name, "/"); len(parts) > 0; {
-		next := path.Join(at, parts[0])
-		parts = parts[1:]
-		n := f.nodes[next]
-		switch {
-		case next == "..":
+	resolved := "."
+	remaining := strings.Split(name, "/")
+	linksFollowed := 0
+
+	for len(remaining) > 0 {
+		next := path.Join(resolved, remaining[0])
+		remaining = remaining[1:]
+		if next == ".." {
 			return "", errEscapes
-		case n == nil:
+		}
+
+		entry := f.nodes[next]
+		if entry == nil {
 			return "", fs.ErrNotExist
-		case n.mode != fs.ModeSymlink || (!follow && len(parts) == 0):
-			at = next
+		}
+
+		keepsLink := mode == keepLastLink && len(remaining) == 0
+		if entry.mode != fs.ModeSymlink || keepsLink {
+			resolved = next
 			continue
 		}
 
-		target, err := n.content()
-		switch links++; {
-		case err != nil:
+		target, err := entry.readContent()
+		if err != nil {
 			return "", err
-		case links > maxLinks:
-			return "", errLinks
-		case path.IsAbs(string(target)):
+		}
+
+		linksFollowed++
+		if linksFollowed > maxLinks {
+			return "", errTooManyLinks
+		}
+		if path.IsAbs(string(target)) {
 			return "", errEscapes
 		}
 
-		parts = append(strings.Split(string(target), "/"), parts...)
+		remaining = append(strings.Split(string(target), "/"), remaining...)
 	}
 
-	return at, nil
+	return resolved, nil
 }
 
-// node is a file, link or directory. It implements fs.FileInfo.
+// readFunc reads the content of one file on demand.
+type readFunc func() ([]byte, error)
+
+// node is a file, link or directory of the commit. It implements fs.FileInfo.
 type node struct {
-	name       string
-	mode       fs.FileMode
-	size       int64
-	object     string
-	read       func() ([]byte, error)
-	children   []fs.DirEntry
+	name string
+	// mode has only the type bits.
+	mode fs.FileMode
+	size int64
+	// objectID names the Git blob. It is empty for a directory and for an untracked file of the work tree.
+	objectID string
+	// read is nil for a directory.
+	read readFunc
+	// children are the entries of a directory.
+	children []fs.DirEntry
+	// executable is true if the commit marks the file as executable.
 	executable bool
 }
 
-func (n *node) content() ([]byte, error) {
+func (n *node) readContent() ([]byte, error) {
 	if n.size > maxFileSize {
 		return nil, errTooLarge
 	}
+
 	return n.read()
 }
 
 func (n *node) Name() string       { return n.name }
 func (n *node) Size() int64        { return n.size }
-func (n *node) Mode() fs.FileMode  { return n.mode | 0o555 }
+func (n *node) Mode() fs.FileMode  { return n.mode | readOnlyPermissions }
 func (n *node) ModTime() time.Time { return time.Time{} }
 func (n *node) IsDir() bool        { return n.mode.IsDir() }
 func (n *node) Sys() any           { return nil }
 
+// file is an open regular file. It implements fs.File.
 type file struct {
 	*bytes.Reader
 	info *node
@@ -163,8 +213,10 @@ type file struct {
 func (f *file) Stat() (fs.FileInfo, error) { return f.info, nil }
 func (f *file) Close() error               { return nil }
 
+// directory is an open directory. It implements fs.ReadDirFile.
 type directory struct {
-	info   *node
+	info *node
+	// unread are the entries that ReadDir has not returned yet.
 	unread []fs.DirEntry
 }
 
@@ -175,6 +227,7 @@ func (d *directory) Read([]byte) (int, error) {
 	return 0, &fs.PathError{Op: "read", Path: d.info.name, Err: fs.ErrInvalid}
 }
 
+// ReadDir returns up to count further entries, or all remaining entries if count is not positive.
 func (d *directory) ReadDir(count int) ([]fs.DirEntry, error) {
 	if count > 0 && len(d.unread) == 0 {
 		return nil, io.EOF
@@ -182,7 +235,9 @@ func (d *directory) ReadDir(count int) ([]fs.DirEntry, error) {
 	if count <= 0 || count > len(d.unread) {
 		count = len(d.unread)
 	}
-	entries := d.unread[:count:count]
+
+	entries := slices.Clip(d.unread[:count])
 	d.unread = d.unread[count:]
+
 	return entries, nil
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,77 +16,101 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
 
-// FS holds the files of one commit. Symbolic links are followed while they stay inside it. It is
-// safe for concurrent use.
+// These are the modes that Git prints for the entries of a tree or of the index.
+const (
+	modeExecutable = "100755"
+	modeSymlink    = "120000"
+	modeSubmodule  = "160000"
+)
+
+// FS is a read-only file system with the files of one commit. It lists all paths up front and reads their contents
+// on demand. It follows symbolic links that stay inside the commit, and is safe for concurrent use.
 type FS struct {
-	// Commit is the full name of the commit.
+	// Commit is the full hash of the commit.
 	Commit string
 
-	nodes   map[string]*node
-	readers []*blobs
-	// submodules has the commit of each submodule.
+	// nodes holds every file, link and directory by path.
+	nodes map[string]*node
+	// readers has one Git process for the repository, and one for each available submodule.
+	readers []*blobReader
+	// submodules holds the commit of each submodule by path.
 	submodules map[string]string
 
-	// The others are set by OpenBase. Pointers has the names of the files in Git LFS that were read
-	// and are not available.
-	dir      string
-	branch   string
-	gaps     []uncloned.Gap
-	pointers sync.Map
+	// The remaining fields are only used after OpenBase, which prepares a comparison with a work tree.
+
+	// dir is the directory of the work tree.
+	dir string
+	// checkout holds the files of the work tree and their staged state.
 	checkout checkout
+	// branch is the branch that was given to OpenBase, if any.
+	branch string
+	// gaps are the changed submodules and sparse files that cannot be compared.
+	gaps []uncloned.Gap
+	// missingLFSFiles is the set of paths that were read and whose Git LFS content is not available.
+	missingLFSFiles sync.Map
 }
 
-// Open reads a revision of the repository at dir, which may be bare. A submodule has its files if
-// its checkout has the recorded commit, and is empty otherwise. The files can be read until Close
-// is called or the context ends.
+// Open opens a revision of the repository at dir, which may be bare.
+// The files can be read until Close is called or the context ends.
 func Open(ctx context.Context, dir, revision string) (*FS, error) {
 	commit, err := Resolve(ctx, dir, revision)
 	if err != nil {
 		return nil, err
 	}
-	f := &FS{
+
+	files := &FS{
 		Commit:     commit,
 		nodes:      map[string]*node{".": {name: ".", mode: fs.ModeDir}},
 		submodules: map[string]string{},
 	}
-	if err := f.addCommit(ctx, dir, commit, "."); err != nil {
-		return nil, errors.Join(err, f.Close())
+	if err := files.addCommit(ctx, dir, commit, "."); err != nil {
+		return nil, errors.Join(err, files.Close())
 	}
-	return f, nil
+
+	return files, nil
+}
+
+// ID returns the full hash of the commit.
+func (f *FS) ID() string {
+	return f.Commit
 }
 
 // Close ends the Git processes. It returns an error if any file could not be read from Git.
 func (f *FS) Close() error {
 	errs := make([]error, len(f.readers))
-	for i, r := range f.readers {
-		errs[i] = r.close()
+	for i, reader := range f.readers {
+		errs[i] = reader.close()
 	}
+
 	return errors.Join(errs...)
 }
 
-const incomplete = "if this is a partial clone, clone again without --filter"
-
-func (f *FS) addCommit(ctx context.Context, dir, commit, prefix string) error {
-	listing, err := output(ctx, dir, "ls-tree", "-r", "-z", "--long", "--full-tree", commit)
+// addCommit adds the files of a commit of the repository at dir below mountPath.
+func (f *FS) addCommit(ctx context.Context, dir, commit, mountPath string) error {
+	listing, err := runGit(ctx, dir, "ls-tree", "-r", "-z", "--long", "--full-tree", commit)
 	if err != nil {
-		return fmt.Errorf("%w; %s", err, incomplete)
+		return fmt.Errorf("%w; %s", err, partialCloneAdvice)
 	}
 
-	reader, err := startBlobs(ctx, dir)
+	reader, err := startBlobReader(ctx, dir)
 	if err != nil {
 		return err
 	}
-
 	f.readers = append(f.readers, reader)
+
 	for line := range strings.SplitSeq(listing, "\x00") {
-		header, name, _ := strings.Cut(line, "\t")
-		fields := strings.Fields(header) // mode, type, object, size
-		if len(fields) != 4 || name == "." || !fs.ValidPath(name) {
+		entry, ok := parseTreeEntry(line)
+		if !ok {
 			continue
 		}
-		if fields[1] != "commit" {
-			f.add(path.Join(prefix, name), reader.node(fields[0], fields[2], fields[3]))
-		} else if err := f.addSubmodule(ctx, filepath.Join(dir, name), fields[2], path.Join(prefix, name)); err != nil {
+
+		name := path.Join(mountPath, entry.name)
+		if !entry.isSubmodule {
+			f.addNode(name, newBlobNode(entry, reader))
+			continue
+		}
+
+		if err := f.addSubmodule(ctx, filepath.Join(dir, entry.name), entry.objectID, name); err != nil {
 			return err
 		}
 	}
@@ -93,48 +118,102 @@ func (f *FS) addCommit(ctx context.Context, dir, commit, prefix string) error {
 	return nil
 }
 
-const executableMode = "100755"
+// addSubmodule adds a submodule at mountPath. The folder stays empty if the checkout at dir does not have the commit.
+func (f *FS) addSubmodule(ctx context.Context, dir, commit, mountPath string) error {
+	f.addNode(mountPath, &node{mode: fs.ModeDir})
+	f.submodules[mountPath] = commit
 
-func (b *blobs) node(mode, id, size string) *node {
-	n := &node{object: id, executable: mode == executableMode}
-	if mode == "120000" {
-		n.mode = fs.ModeSymlink
-	}
-	var err error
-	if n.size, err = strconv.ParseInt(size, 10, 64); err != nil {
-		n.size = 0 // The object is missing, which matters only if it is read.
-	}
-	n.read = func() ([]byte, error) { return b.read(id, n.size) }
-	return n
-}
-
-func (f *FS) addSubmodule(ctx context.Context, dir, commit, prefix string) error {
-	f.add(prefix, &node{mode: fs.ModeDir})
-	f.submodules[prefix] = commit
 	if !hasCommit(ctx, dir, commit) {
 		return nil
 	}
-	return f.addCommit(ctx, dir, commit, prefix)
+
+	return f.addCommit(ctx, dir, commit, mountPath)
 }
 
+// addNode adds a node and its missing parent directories. It does nothing if the path exists.
+func (f *FS) addNode(name string, entry *node) {
+	if f.nodes[name] != nil {
+		return
+	}
+
+	f.addNode(path.Dir(name), &node{mode: fs.ModeDir})
+
+	entry.name = path.Base(name)
+	f.nodes[name] = entry
+
+	parent := f.nodes[path.Dir(name)]
+	parent.children = append(parent.children, fs.FileInfoToDirEntry(entry))
+}
+
+// removeNode removes a node and the parent directories that become empty.
+func (f *FS) removeNode(name string) {
+	if f.nodes[name] == nil || name == "." {
+		return
+	}
+
+	delete(f.nodes, name)
+
+	parent := f.nodes[path.Dir(name)]
+	parent.children = slices.DeleteFunc(parent.children, func(child fs.DirEntry) bool {
+		return child.Name() == path.Base(name)
+	})
+	if len(parent.children) == 0 {
+		f.removeNode(path.Dir(name))
+	}
+}
+
+// treeEntry is a file, link or submodule in the output of "git ls-tree --long".
+type treeEntry struct {
+	name        string
+	mode        string
+	objectID    string
+	size        int64
+	isSubmodule bool
+}
+
+// parseTreeEntry parses "MODE TYPE OBJECT SIZE<tab>NAME". It rejects names that are not valid in an fs.FS.
+func parseTreeEntry(line string) (treeEntry, bool) {
+	const fieldCount = 4
+
+	header, name, _ := strings.Cut(line, "\t")
+	fields := strings.Fields(header)
+	if len(fields) != fieldCount || name == "." || !fs.ValidPath(name) {
+		return treeEntry{}, false
+	}
+
+	entry := treeEntry{name: name, mode: fields[0], isSubmodule: fields[1] == "commit", objectID: fields[2]}
+
+	// A submodule has no size. Neither has a missing object, which only matters if it is read.
+	if size, err := strconv.ParseInt(fields[3], 10, 64); err == nil {
+		entry.size = size
+	}
+
+	return entry, true
+}
+
+// newBlobNode returns the node of a file or link whose content is read from Git on demand.
+func newBlobNode(entry treeEntry, reader *blobReader) *node {
+	blob := &node{objectID: entry.objectID, size: entry.size, executable: entry.mode == modeExecutable}
+	blob.read = func() ([]byte, error) { return reader.read(blob.objectID, blob.size) }
+	if entry.mode == modeSymlink {
+		blob.mode = fs.ModeSymlink
+	}
+
+	return blob
+}
+
+// hasCommit reports whether dir is the root of a checkout that has a commit.
 func hasCommit(ctx context.Context, dir, commit string) bool {
 	if info, err := os.Lstat(dir); err != nil || !info.IsDir() {
 		return false
 	}
+
+	// Without .git, Git would answer for the repository above dir.
 	if _, err := os.Lstat(filepath.Join(dir, ".git")); err != nil {
 		return false
 	}
-	_, err := Resolve(ctx, dir, commit)
-	return err == nil
-}
 
-// add adds a node and its missing parents, unless the name is taken.
-func (f *FS) add(name string, n *node) {
-	if f.nodes[name] != nil {
-		return
-	}
-	parent := path.Dir(name)
-	f.add(parent, &node{mode: fs.ModeDir})
-	n.name, f.nodes[name] = path.Base(name), n
-	f.nodes[parent].children = append(f.nodes[parent].children, fs.FileInfoToDirEntry(n))
+	_, err := Resolve(ctx, dir, commit)
+
+	return err == nil
 }
