@@ -8,72 +8,99 @@ import (
 	"sync"
 )
 
-// Change holds the two revisions of the checkout that a run compares. It is safe for concurrent
-// use, and nil has no files.
+// Change holds the two revisions of the checkout that a run compares, and tells which files differ between them.
+// It is safe for concurrent use. A nil Change has no files.
 type Change struct {
-	Base, Head fs.FS
+	// Base holds the files before the change.
+	Base fs.FS
+	// Head holds the files after the change.
+	Head fs.FS
 
-	// lock guards the files below each folder, and whether each file is edited.
-	lock   sync.Mutex
-	listed map[string][]string
+	// mu guards the two caches below.
+	mu sync.Mutex
+	// filesByDir caches the sorted names of the files that either revision has below a folder.
+	filesByDir map[string][]string
+	// edited caches whether the content of a file differs between the revisions.
 	edited map[string]bool
 }
 
-// Glob returns the names that a pattern matches in either revision, sorted.
+// Glob returns the sorted names that match a pattern in either revision.
 func (c *Change) Glob(pattern string) []string {
 	if c == nil {
 		return nil
 	}
-	before, _ := fs.Glob(c.Base, pattern) // A malformed pattern matches nothing.
-	after, _ := fs.Glob(c.Head, pattern)
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(before, after))))
+
+	// Glob only fails for a malformed pattern, which matches nothing.
+	inBase, _ := fs.Glob(c.Base, pattern)
+	inHead, _ := fs.Glob(c.Head, pattern)
+
+	return sortedUnion(inBase, inHead)
 }
 
-// Edited returns the wanted files below a folder that the change adds, edits or deletes, sorted. It
-// skips hidden folders.
+// Edited returns the sorted names of the files below dir that the change adds, edits or deletes.
+// It only compares the files that wanted accepts, and skips hidden folders.
 func (c *Change) Edited(dir string, wanted func(name string) bool) []string {
 	if c == nil {
 		return nil
 	}
 
-	c.lock.Lock()
-	defer c.lock.Unlock()
-	if c.listed == nil {
-		c.listed = map[string][]string{}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	if c.filesByDir == nil {
+		c.filesByDir = map[string][]string{}
 		c.edited = map[string]bool{}
 	}
 
-	names, known := c.listed[dir]
-	if !known {
-		names = slices.Compact(
-			slices.Sorted(slices.Values(slices.Concat(filesBelow(c.Base, dir), filesBelow(c.Head, dir)))),
-		)
-		c.listed[dir] = names
+	names, cached := c.filesByDir[dir]
+	if !cached {
+		names = sortedUnion(listFiles(c.Base, dir), listFiles(c.Head, dir))
+		c.filesByDir[dir] = names
 	}
 
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !wanted(name) || !c.edits(name) })
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return !wanted(name) || !c.isEdited(name)
+	})
 }
 
-func (c *Change) edits(name string) bool {
-	if _, known := c.edited[name]; !known {
-		before, _ := fs.ReadFile(c.Base, name) // A missing file counts as empty.
-		after, _ := fs.ReadFile(c.Head, name)
-		c.edited[name] = !bytes.Equal(before, after)
+// isEdited reports whether the content of a file differs between the revisions. The caller must hold mu.
+func (c *Change) isEdited(name string) bool {
+	if edited, cached := c.edited[name]; cached {
+		return edited
 	}
+
+	// A missing file counts as empty.
+	before, _ := fs.ReadFile(c.Base, name)
+	after, _ := fs.ReadFile(c.Head, name)
+	c.edited[name] = !bytes.Equal(before, after)
+
 	return c.edited[name]
 }
 
-func filesBelow(files fs.FS, dir string) []string {
+// listFiles returns the files at any depth below dir. It skips hidden folders and folders that cannot be read.
+func listFiles(files fs.FS, dir string) []string {
 	var names []string
 	_ = fs.WalkDir(files, dir, func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil: // The folder may be in one revision only.
-		case !entry.IsDir():
+		if err != nil {
+			return nil //nolint:nilerr // The folder may exist in only one of the revisions.
+		}
+
+		isHidden := name != dir && strings.HasPrefix(entry.Name(), ".")
+		if !entry.IsDir() {
 			names = append(names, name)
-		case name != dir && strings.HasPrefix(entry.Name(), "."):
+		} else if isHidden {
 			return fs.SkipDir
 		}
-		return nil //nolint:nilerr // what cannot be listed has no files here
+
+		return nil
 	})
+
 	return names
+}
+
+func sortedUnion(a, b []string) []string {
+	names := slices.Concat(a, b)
+	slices.Sort(names)
+
+	return slices.Compact(names)
 }

@@ -6,70 +6,77 @@ import (
 	"strings"
 )
 
-// ReadElsewhere reports whether the resources that cannot read a path look for it in another
-// repository, so that an edit of the checkout does not reach them. An unknown address may be the
-// checkout's under another host or owner. It is not if it has another name, and the files know the
-// checkout by its own address.
-func (r *Resolver) ReadElsewhere(name string) bool {
-	if !r.knowsOwnAddress() {
-		return false
-	}
+// A URL that matches no remote of the checkout may still name the same repository, such as a mirror on another host.
+// The functions in this file rule that out, so that an edit of the checkout cannot affect a resource with that URL.
 
-	elsewhere := false
-	for _, use := range r.listUses() {
-		switch {
-		case r.Own.isOf(use.URL):
-		case use.FixedPath() != fixedPart(name):
-		case r.mayBeOwnUnderAnotherAddress(use.URL):
-			return false
-		default:
-			elsewhere = true
-		}
-	}
-
-	return elsewhere
+// IsOther reports whether a URL names another repository than the checkout, judging by the repository's name.
+// For a checkout of acme/fleet, it is true for acme/charts and false for mirror/fleet.
+// It is always false if the checkout has no remote.
+func (r *Resolver) IsOther(url string) bool {
+	return !r.MayBe(url) && len(r.Own.URLs) > 0 && !r.mayBeAliasOfOwn(url)
 }
 
-// IsElsewhere is IsOther, but also requires that the files know the checkout by its own address, as
-// they do not in a renamed fork. Without a remote, another address must be taken for the checkout,
-// which must have none of the paths that are read from this address.
+// IsElsewhere reports whether the manifests confirm that a URL names another repository than the checkout.
+// IsOther alone is wrong in a renamed fork, whose manifests still use the URL of the original.
 func (r *Resolver) IsElsewhere(url string) bool {
-	if r.knowsOwnAddress() {
+	if r.isOwnURLUsed() {
 		return r.IsOther(url)
 	}
-	isGuessed := slices.ContainsFunc(r.listUses(), func(use Use) bool { return r.MayBe(use.URL) })
-	if !isGuessed || r.MayBe(url) || r.mayBeOwnUnderAnotherAddress(url) {
+
+	// A checkout without a remote must have been matched to a different URL of its manifests.
+	hasGuessedURL := slices.ContainsFunc(r.listUses(), func(use Use) bool { return r.MayBe(use.URL) })
+	if !hasGuessedURL || r.MayBe(url) || r.mayBeAliasOfOwn(url) {
 		return false
 	}
-	ofURL, isUsed := r.evidence()[Key(url)]
-	return isUsed && len(ofURL.found) == 0
+
+	// The checkout must also have none of the paths that are read from this URL.
+	repository, isUsed := r.findCandidates()[Key(url)]
+
+	return isUsed && len(repository.localPaths) == 0
 }
 
-func (r *Resolver) knowsOwnAddress() bool {
-	return slices.ContainsFunc(r.listUses(), func(use Use) bool { return r.Own.isOf(use.URL) })
-}
+// ReadElsewhere reports whether the resources that read a path from a foreign URL all look for it in another
+// repository. It is false if there is no such resource, or if no manifest uses the checkout's own URL.
+func (r *Resolver) ReadElsewhere(name string) bool {
+	if !r.isOwnURLUsed() {
+		return false
+	}
 
-// listUses calls Uses once.
-func (r *Resolver) listUses() []Use {
-	r.listed.Do(func() {
-		if r.Uses != nil {
-			r.uses = r.Uses()
+	isReadElsewhere := false
+	for _, use := range r.listUses() {
+		if r.Own.hasRemote(use.URL) || use.FixedPath() != literalPrefix(name) {
+			continue
 		}
-	})
-	return r.uses
+		if r.mayBeAliasOfOwn(use.URL) {
+			return false
+		}
+
+		isReadElsewhere = true
+	}
+
+	return isReadElsewhere
 }
 
-func (r *Resolver) mayBeOwnUnderAnotherAddress(url string) bool {
-	key := Key(url)
-	if key == "" || !strings.Contains(url, ":") || strings.ContainsAny(url, "{$") {
+// isOwnURLUsed reports whether any manifest refers to the checkout by the URL of one of its remotes.
+func (r *Resolver) isOwnURLUsed() bool {
+	return slices.ContainsFunc(r.listUses(), func(use Use) bool { return r.Own.hasRemote(use.URL) })
+}
+
+// mayBeAliasOfOwn reports whether a URL may name the checkout's repository under another host or owner.
+func (r *Resolver) mayBeAliasOfOwn(url string) bool {
+	if !isLiteralRemoteURL(url) {
 		return true
 	}
-	return slices.ContainsFunc(r.Own.URLs, func(own string) bool { return path.Base(Key(own)) == path.Base(key) })
+
+	repositoryName := path.Base(Key(url))
+
+	return slices.ContainsFunc(r.Own.URLs, func(ownURL string) bool {
+		return path.Base(Key(ownURL)) == repositoryName
+	})
 }
 
-// IsOther reports whether an address has another name than the checkout's remote, and is not taken
-// for the checkout either.
-func (r *Resolver) IsOther(url string) bool {
-	found, _ := r.checkout(url)
-	return len(r.Own.URLs) > 0 && !r.mayBeOwnUnderAnotherAddress(url) && found != &r.Own
+// isLiteralRemoteURL reports whether a URL identifies a repository on a server. It is false for a local path and for
+// a URL with a variable or template parameter. A URL without a colon is a placeholder that an overlay replaces.
+func isLiteralRemoteURL(url string) bool {
+	return Key(url) != "" && strings.Contains(url, ":") && !strings.ContainsAny(url, "{$")
 }

@@ -9,20 +9,36 @@ import (
 	"github.com/fluxcd/pkg/sourceignore/gitignore"
 )
 
-// IgnoredByGit reports whether the .gitignore files of a revision match a path that it does not
-// have. A script may write that path, as a file or as a folder.
+// byteOrderMark may start a .gitignore file. Git skips it.
+const byteOrderMark = "\ufeff"
+
+// IgnoredByGit reports whether the .gitignore files of a revision match a path that the revision does not have.
+// Such a path may be missing on purpose, because a script writes it. For example, "*.env" matches apps/a.env.
 func IgnoredByGit(files fs.FS, name string) bool {
+	segments := strings.Split(name, "/")
+
 	var patterns []gitignore.Pattern
-	parts := strings.Split(name, "/")
-	for i := range parts {
-		text := readText(files, path.Join(path.Join(parts[:i]...), ".gitignore"))
-		text = strings.TrimPrefix(text, "\ufeff") // Git skips a byte-order mark.
-		patterns = append(patterns, sourceignore.ReadPatterns(strings.NewReader(text), parts[:i])...)
-		isFolder := i+1 < len(parts) || path.Ext(name) == ""
-		// Git does not look into a folder that it ignores, so no later pattern takes a file back.
-		if gitignore.NewMatcher(patterns).Match(parts[:i+1], isFolder) {
+	for i := range segments {
+		patterns = append(patterns, readGitignore(files, segments[:i])...)
+
+		// The path does not exist, so only its extension suggests whether it is a file or a folder.
+		isLast := i == len(segments)-1
+		isFolder := !isLast || path.Ext(name) == ""
+
+		// Git does not look into an ignored folder, so no deeper pattern can include the path again.
+		if gitignore.NewMatcher(patterns).Match(segments[:i+1], isFolder) {
 			return true
 		}
 	}
+
 	return false
+}
+
+// readGitignore returns the patterns of the .gitignore file in a folder, if it has one.
+func readGitignore(files fs.FS, folderSegments []string) []gitignore.Pattern {
+	folder := path.Join(folderSegments...)
+	text := readText(files, path.Join(folder, ".gitignore"))
+	text = strings.TrimPrefix(text, byteOrderMark)
+
+	return sourceignore.ReadPatterns(strings.NewReader(text), folderSegments)
 }

@@ -10,99 +10,134 @@ import (
 	"github.com/fluxcd/pkg/sourceignore/gitignore"
 )
 
-// Filter is what the spec of a Flux source says about the files to leave out.
+// Filter holds the settings of a Flux source that leave files out of its artifact.
 type Filter struct {
-	// Patterns is spec.ignore, and Sparse has one line for each folder of spec.sparseCheckout.
-	Patterns, Sparse string
+	// Patterns is spec.ignore, in the format of .gitignore.
+	Patterns string
+	// Sparse has one line for each folder of spec.sparseCheckout. If it is empty, all files are checked out.
+	Sparse string
 }
 
-// ChecksOut reports whether a file is among those of a sparse checkout. Flux compares plain
-// prefixes: apps/web has apps/webhook too.
+// ChecksOut reports whether the sparse checkout includes a file.
+// Flux compares plain prefixes, so the folder apps/web also includes apps/webhook/a.yaml.
 func (f Filter) ChecksOut(file string) bool {
-	return slices.ContainsFunc(strings.Split(f.Sparse, "\n"), func(dir string) bool {
-		return strings.HasPrefix(file, strings.TrimPrefix(dir, "./"))
+	return slices.ContainsFunc(f.sparseFolders(), func(folder string) bool {
+		return strings.HasPrefix(file, strings.TrimPrefix(folder, "./"))
 	})
 }
 
-// ChecksOutPartOf reports whether a folder exists in a sparse checkout.
+// ChecksOutPartOf reports whether the sparse checkout includes a folder or any folder below it.
 func (f Filter) ChecksOutPartOf(dir string) bool {
-	holds := func(sparse string) bool { return strings.HasPrefix(path.Clean(sparse), dir+"/") }
-	return dir == "." || f.ChecksOut(dir+"/") || slices.ContainsFunc(strings.Split(f.Sparse, "\n"), holds)
+	if dir == "." || f.ChecksOut(dir+"/") {
+		return true
+	}
+
+	return slices.ContainsFunc(f.sparseFolders(), func(folder string) bool {
+		return strings.HasPrefix(path.Clean(folder), dir+"/")
+	})
 }
 
-// Ignore tells which files Flux leaves out of a source. It is not safe for concurrent use.
+func (f Filter) sparseFolders() []string {
+	return strings.Split(f.Sparse, "\n")
+}
+
+// Ignore tells which files Flux leaves out of the artifact of a source. Such a file is in Git, but no build in the
+// cluster can read it. Ignore is not safe for concurrent use.
 type Ignore struct {
-	files    fs.FS
-	filter   Filter
-	spec     []gitignore.Pattern
+	files  fs.FS
+	filter Filter
+	// specPatterns are parsed from spec.ignore. They take precedence over .sourceignore files.
+	specPatterns []gitignore.Pattern
+	// defaults matches the files that Flux leaves out if the user sets no pattern.
 	defaults gitignore.Matcher
-	// inDir are the patterns of the .sourceignore files in and above a directory.
-	inDir map[string][]gitignore.Pattern
-	// byDefault has the answers of ExcludesByDefault: every build that uses a file asks again.
-	byDefault map[string]bool
+	// patternsByDir caches the results of sourceignorePatterns.
+	patternsByDir map[string][]gitignore.Pattern
+	// excludedByDefault caches the results of ExcludesByDefault, which every build that uses a file calls again.
+	excludedByDefault map[string]bool
 }
 
 // NewIgnore combines the .sourceignore files of a repository with the filter of its source.
 func NewIgnore(files fs.FS, filter Filter) *Ignore {
 	return &Ignore{
-		files:     files,
-		filter:    filter,
-		spec:      sourceignore.ReadPatterns(strings.NewReader(filter.Patterns), nil),
-		defaults:  sourceignore.NewDefaultMatcher(nil, nil),
-		inDir:     map[string][]gitignore.Pattern{},
-		byDefault: map[string]bool{},
+		files:             files,
+		filter:            filter,
+		specPatterns:      sourceignore.ReadPatterns(strings.NewReader(filter.Patterns), nil),
+		defaults:          sourceignore.NewDefaultMatcher(nil, nil),
+		patternsByDir:     map[string][]gitignore.Pattern{},
+		excludedByDefault: map[string]bool{},
 	}
 }
 
-// Excludes reports whether a setting of the user leaves a file out.
+// Excludes reports whether spec.sparseCheckout, spec.ignore or a .sourceignore file leaves a file out.
 func (i *Ignore) Excludes(file string) bool {
-	matcher := sourceignore.NewMatcher(slices.Concat(i.patterns(path.Dir(file)), i.spec))
-	return !i.filter.ChecksOut(file) || matcher.Match(strings.Split(file, "/"), false)
+	patterns := slices.Concat(i.sourceignorePatterns(path.Dir(file)), i.specPatterns)
+
+	return !i.filter.ChecksOut(file) || matchesFile(sourceignore.NewMatcher(patterns), file)
 }
 
-// ExcludesByDefault reports whether a file is one of the CI files, tool files, images and archives
-// that Flux leaves out by default.
+// ExcludesByDefault reports whether a file is among the CI files, tool files, images and archives that Flux leaves
+// out by default. UsesDefaults tells whether those defaults apply.
 func (i *Ignore) ExcludesByDefault(file string) bool {
-	excluded, known := i.byDefault[file]
-	if !known {
-		excluded = i.defaults.Match(strings.Split(file, "/"), false)
-		i.byDefault[file] = excluded
+	excluded, cached := i.excludedByDefault[file]
+	if !cached {
+		excluded = matchesFile(i.defaults, file)
+		i.excludedByDefault[file] = excluded
 	}
+
 	return excluded
 }
 
-// UsesDefaults reports whether the source has no pattern at all. A single one, in any directory,
-// replaces Flux's defaults.
+// UsesDefaults reports whether Flux's default exclusions apply.
+// A single pattern in spec.ignore or in any .sourceignore file replaces all of them.
 func (i *Ignore) UsesDefaults() bool {
-	found := len(i.spec) > 0
+	mayHavePatterns := len(i.specPatterns) > 0
+
+	// The walk cannot fail: a folder that cannot be read counts as one that may have patterns.
 	_ = fs.WalkDir(i.files, ".", func(name string, entry fs.DirEntry, err error) error {
-		found = found || err != nil || (entry.Name() == sourceignore.IgnoreFile && len(i.patterns(path.Dir(name))) > 0)
-		if found {
+		if mayHavePatterns || err != nil {
+			mayHavePatterns = true
 			return fs.SkipAll
 		}
+		if entry.Name() == sourceignore.IgnoreFile && len(i.sourceignorePatterns(path.Dir(name))) > 0 {
+			mayHavePatterns = true
+			return fs.SkipAll
+		}
+
 		return nil
 	})
-	return !found
+
+	return !mayHavePatterns
 }
 
-func (i *Ignore) patterns(dir string) []gitignore.Pattern {
-	found, known := i.inDir[dir]
-	if known {
-		return found
+// sourceignorePatterns returns the patterns of the .sourceignore files in and above a directory, outermost first.
+func (i *Ignore) sourceignorePatterns(dir string) []gitignore.Pattern {
+	patterns, cached := i.patternsByDir[dir]
+	if cached {
+		return patterns
 	}
 
+	// The domain limits patterns to the directory of their file. It is empty for the root.
 	var domain []string
-	if dir != path.Dir(dir) {
-		found, domain = i.patterns(path.Dir(dir)), strings.Split(dir, "/")
+	if parent := path.Dir(dir); parent != dir {
+		patterns = i.sourceignorePatterns(parent)
+		domain = strings.Split(dir, "/")
 	}
 
-	name := path.Join(dir, sourceignore.IgnoreFile)
-	if i.filter.ChecksOut(name) {
-		found = append(
-			slices.Clip(found),
-			sourceignore.ReadPatterns(strings.NewReader(readText(i.files, name)), domain)...)
+	// Flux does not see a .sourceignore file outside the sparse checkout.
+	ignoreFile := path.Join(dir, sourceignore.IgnoreFile)
+	if i.filter.ChecksOut(ignoreFile) {
+		text := readText(i.files, ignoreFile)
+		ownPatterns := sourceignore.ReadPatterns(strings.NewReader(text), domain)
+		patterns = append(slices.Clip(patterns), ownPatterns...) // Sibling directories share the parent's slice.
 	}
 
-	i.inDir[dir] = found
-	return found
+	i.patternsByDir[dir] = patterns
+
+	return patterns
+}
+
+func matchesFile(matcher gitignore.Matcher, file string) bool {
+	const isDir = false
+
+	return matcher.Match(strings.Split(file, "/"), isDir)
 }

@@ -1,5 +1,5 @@
-// Package remote finds the files behind a Git URL and revision: in the checkout that is being
-// checked, in another checkout, or in a clone. It starts no process itself.
+// Package remote finds the files that a Flux or Argo CD source names by a Git URL and a revision. They may be in the
+// checkout that is being checked, in another local checkout, or in a clone. The package starts no process itself.
 package remote
 
 import (
@@ -7,203 +7,223 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"path"
 	"slices"
-	"strings"
 	"sync"
 )
 
-// Git reads revisions. A ref is a branch, a tag, a commit or a version range over the tags.
+// Git reads revisions that no work tree has. A ref is a branch, a tag, a commit or a version range over the tags.
 type Git interface {
-	// Revision reads a ref of the checkout at dir.
+	// Revision reads a ref from the history of the checkout at dir.
 	Revision(dir, ref string) (fs.FS, error)
-	// Clone reads a ref of a repository. Stale says that it comes from the cache and may have moved since.
+	// Clone reads a ref of a remote repository. The files are stale if they are cached and the ref may have moved.
 	Clone(url, ref string) (files fs.FS, stale bool, err error)
 }
 
 var (
-	// ErrNotCloned says that a revision is not in the cache and downloads are off.
+	// ErrNotCloned means that a revision is not in the cache and downloads are off.
 	ErrNotCloned = errors.New("is not available locally")
-	// ErrNoFiles is the answer where no repository is ever read, as in the webhook.
+	// ErrNoFiles means that the program never reads repositories, as is the case for the webhook.
 	ErrNoFiles = errors.New("the files of Git repositories are not read here")
-	// ErrPinned is ErrNotCloned for a repository whose checkout has another revision.
+	// ErrPinned wraps ErrNotCloned for a repository that is checked out at another revision.
 	ErrPinned = fmt.Errorf("%w", ErrNotCloned)
-	// ErrNoRevision says that the repository answered and has no such branch or tag.
+	// ErrNoRevision means that the server answered and has no such branch or tag.
 	ErrNoRevision = errors.New("does not exist")
 )
 
-// Cause groups what is not checked because Open failed.
+// Cause is the heading under which a report counts the resources that were not checked because Open failed.
 const Cause = "Git repository not available"
 
-// The cause and the remedy of a path that a tree does not have, although the controller may find it.
-const (
-	CauseNotCheckedOut = "path not in the checkout"
-	RemedyCheckOut     = "check the path, the Git remote and the submodules of the checkout"
-)
-
-// Remedy returns what makes a repository available after Open failed.
+// Remedy tells the user how to make a repository available after Open returned err.
 func Remedy(err error) string {
 	if errors.Is(err, ErrNotCloned) {
 		return "use --pull, or list a local checkout with that revision under repositories in .portcullis.yaml"
 	}
+
 	return "check the access with git ls-remote, or list a local checkout under repositories in .portcullis.yaml"
 }
 
-// Tree is one revision of a repository.
-type Tree struct {
-	Files fs.FS
-	// Key and Ref name the revision. Both are empty for the work tree that is being checked.
-	Key, Ref string
-	// Assumed says that the controller may see other files than these.
-	Assumed bool
-	// Change is that of the work tree, and nil for any other tree.
-	Change *Change
-}
-
-// Label returns the name of a file in findings: its path in the work tree, or a URL in the form that Kustomize uses.
-func (t Tree) Label(file string) string {
-	if t.Key == "" {
-		return file
-	}
-	return strings.TrimSuffix("https://"+t.Key+"//"+file+"?ref="+t.Ref, "?ref=")
-}
-
-// Lacks reports whether the controller certainly does not find a path either.
-func (t Tree) Lacks(name string) bool {
-	_, err := fs.Stat(t.Files, name)
-	return errors.Is(err, fs.ErrNotExist) && !t.Assumed && EmptySubmodule(t.Files, name) == ""
-}
-
-// EmptySubmodule returns the submodule that holds a path and is not checked out, empty if there is none.
-func EmptySubmodule(files fs.FS, name string) string {
-	for _, dir := range settings(readText(files, ".gitmodules"), "submodule", "path") {
-		dir = path.Clean(dir)
-		if !strings.HasPrefix(name+"/", dir+"/") {
-			continue
-		}
-		if entries, _ := fs.ReadDir(files, dir); len(entries) == 0 {
-			return dir
-		}
-	}
-	return ""
-}
-
-// Resolver opens each revision once. It is safe for concurrent use.
+// Resolver finds the files of a Git URL and ref. It tries a local work tree, then the history of that checkout,
+// and then a clone. It caches each result, and is safe for concurrent use.
 type Resolver struct {
 	// Own is the checkout that is being checked.
 	Own Checkout
-	// Others are the checkouts that the user mapped.
+	// Others are the checkouts that the user has mapped to other repositories.
 	Others []Checkout
-	// Git is nil where only work trees can be read.
+	// Git reads histories and clones. If it is nil, only work trees can be read.
 	Git Git
-	// Uses returns what the files of Own read from repositories. It is seldom needed, and may be nil.
+	// Uses lists the paths that the manifests of Own read from Git. It is called on demand, and may be nil.
 	Uses func() []Use
 
-	opened  sync.Map
-	guessed sync.Once
-	mayBe   func(key string) bool
-	listed  sync.Once
-	uses    []Use
+	// opened maps each openRequest to a func() (Tree, error) that opens the revision once.
+	opened sync.Map
+
+	// fitsGuess caches the result of guessOwnRepository.
+	fitsGuess func(key string) bool
+	guessOnce sync.Once
+
+	// uses caches the result of Uses.
+	uses     []Use
+	usesOnce sync.Once
 }
 
-// Open returns a revision of a repository. The empty URL is the checkout that is being checked, and
-// the empty ref the default branch.
+// openRequest identifies a revision to open.
+type openRequest struct {
+	// key is the Key of the URL, so that all URLs of a repository share one result.
+	key string
+	ref string
+	// allowGuess lets a checkout without a remote stand in for the repository.
+	allowGuess bool
+}
+
+// Open returns a revision of a repository. An empty URL selects the checkout that is being checked, and an empty
+// ref selects the default branch.
 func (r *Resolver) Open(url, ref string) (Tree, error) {
-	return r.once(url, ref, true)
+	return r.openCached(url, openRequest{key: Key(url), ref: ref, allowGuess: true})
 }
 
-// OpenOther is Open without the guess that a checkout with no remote is the repository.
-func (r *Resolver) OpenOther(url, ref string) (Tree, error) { return r.once(url, ref, false) }
+// OpenOther is like Open, but never guesses that a checkout without a remote is the requested repository.
+func (r *Resolver) OpenOther(url, ref string) (Tree, error) {
+	return r.openCached(url, openRequest{key: Key(url), ref: ref})
+}
 
-func (r *Resolver) once(url, ref string, mayGuess bool) (Tree, error) {
+// Is reports whether a URL certainly names the checkout that is being checked.
+func (r *Resolver) Is(url string) bool {
+	checkout, guessed := r.findCheckout(url)
+
+	return checkout == &r.Own && !guessed
+}
+
+// MayBe reports whether a URL is known or guessed to name the checkout that is being checked. It opens no revision.
+func (r *Resolver) MayBe(url string) bool {
+	checkout, _ := r.findCheckout(url)
+
+	return checkout == &r.Own
+}
+
+// openCached opens a revision on the first request. Concurrent callers wait for that result.
+func (r *Resolver) openCached(url string, request openRequest) (Tree, error) {
 	if url == "" {
 		return Tree{Files: r.Own.Files, Assumed: r.Own.Sparse, Change: r.Own.Change}, nil
 	}
-	type request struct {
-		key, ref string
-		mayGuess bool
-	}
-	once, _ := r.opened.LoadOrStore(request{Key(url), ref, mayGuess}, sync.OnceValues(func() (Tree, error) {
-		return r.open(url, ref, mayGuess)
+
+	cached, _ := r.opened.LoadOrStore(request, sync.OnceValues(func() (Tree, error) {
+		return r.open(url, request)
 	}))
-	open, _ := once.(func() (Tree, error))
-	return open()
+	openOnce, _ := cached.(func() (Tree, error))
+
+	return openOnce()
 }
 
-func (r *Resolver) open(url, ref string, mayGuess bool) (Tree, error) {
-	tree := Tree{Key: cmp.Or(Key(url), "(local path)"), Ref: shortRef(ref)}
-	checkout, guessed := r.checkout(url)
-	switch {
-	case checkout == nil || (guessed && !mayGuess):
-	case checkout == &r.Own && checkout.follows(ref):
-		return Tree{Files: checkout.Files, Assumed: guessed || checkout.Sparse, Change: checkout.Change}, nil
-	case checkout != &r.Own && (checkout.follows(ref) || checkout.Dir == ""):
-		tree.Files, tree.Assumed = checkout.Files, checkout.Sparse || !checkout.follows(ref)
-		return tree, nil
-	case r.Git != nil && checkout.Dir != "":
-		if files, err := r.Git.Revision(checkout.Dir, ref); err == nil {
-			tree.Files = files
-			tree.Assumed = guessed
+// open reads a revision from a local checkout if possible, and from a clone otherwise.
+func (r *Resolver) open(url string, request openRequest) (Tree, error) {
+	checkout, guessed := r.findCheckout(url)
+	isAllowed := !guessed || request.allowGuess
+	if checkout != nil && isAllowed {
+		if tree, found := r.openLocal(checkout, request); found {
+			tree.Assumed = tree.Assumed || guessed
 			return tree, nil
 		}
 	}
 
-	err := ErrNotCloned
-	if r.Git != nil {
-		tree.Files, tree.Assumed, err = r.Git.Clone(url, ref)
-	}
-	if checkout != nil && errors.Is(err, ErrNotCloned) {
-		err = ErrPinned
+	files, stale, err := r.clone(url, request.ref)
+	if err != nil {
+		if checkout != nil && errors.Is(err, ErrNotCloned) {
+			err = ErrPinned
+		}
+
+		return Tree{}, request.wrapError(err)
 	}
 
-	switch {
-	case err == nil:
-		return tree, nil
-	case ref == "" || ref == "HEAD":
-		return Tree{}, fmt.Errorf("repository %s %w", tree.Key, err)
-	}
+	tree := request.newTree(files)
+	tree.Assumed = stale
 
-	return Tree{}, fmt.Errorf("revision %q of %s %w", tree.Ref, tree.Key, err)
+	return tree, nil
 }
 
-// checkout returns the checkout of a repository. For one without a remote, its files tell which repository it is.
-func (r *Resolver) checkout(url string) (found *Checkout, guessed bool) {
-	if r.Own.isOf(url) {
+// openLocal reads a revision from the work tree or the history of a checkout.
+func (r *Resolver) openLocal(checkout *Checkout, request openRequest) (Tree, bool) {
+	isCheckedOut := checkout.representsRef(request.ref)
+	hasHistory := checkout.Dir != ""
+
+	if checkout == &r.Own {
+		if isCheckedOut {
+			return Tree{Files: checkout.Files, Assumed: checkout.Sparse, Change: checkout.Change}, true
+		}
+	} else if isCheckedOut || !hasHistory {
+		// A mapped folder without a history is assumed to hold any requested revision.
+		tree := request.newTree(checkout.Files)
+		tree.Assumed = checkout.Sparse || !isCheckedOut
+
+		return tree, true
+	}
+
+	if r.Git == nil || !hasHistory {
+		return Tree{}, false
+	}
+
+	files, err := r.Git.Revision(checkout.Dir, request.ref)
+	if err != nil {
+		return Tree{}, false // A clone may still have the revision.
+	}
+
+	return request.newTree(files), true
+}
+
+func (r *Resolver) clone(url, ref string) (files fs.FS, stale bool, err error) {
+	if r.Git == nil {
+		return nil, false, ErrNotCloned
+	}
+
+	return r.Git.Clone(url, ref)
+}
+
+// findCheckout returns the local checkout of a repository, or nil if there is none.
+// If Own has no remote, its repository is guessed from its manifests.
+func (r *Resolver) findCheckout(url string) (checkout *Checkout, guessed bool) {
+	if r.Own.hasRemote(url) {
 		return &r.Own, false
 	}
-	if other := r.other(url); other != nil {
-		return other, false
+	if mapped := r.findMappedCheckout(url); mapped != nil {
+		return mapped, false
 	}
-	if slices.ContainsFunc(r.Own.URLs, func(own string) bool { return Key(own) != "" }) {
+
+	isOwnRepositoryKnown := slices.ContainsFunc(r.Own.URLs, func(ownURL string) bool { return Key(ownURL) != "" })
+	if isOwnRepositoryKnown {
 		return nil, false
 	}
 
-	r.guessed.Do(func() { r.mayBe = r.guess() })
-	if key := Key(url); key != "" && !r.mayBe(key) {
+	r.guessOnce.Do(func() { r.fitsGuess = r.guessOwnRepository() })
+	if key := Key(url); key != "" && !r.fitsGuess(key) {
 		return nil, false
 	}
 
 	return &r.Own, true
 }
 
-// other returns the checkout that the user mapped a repository to, nil for none.
-func (r *Resolver) other(url string) *Checkout {
+// findMappedCheckout returns the checkout that the user has mapped a repository to, or nil if there is none.
+func (r *Resolver) findMappedCheckout(url string) *Checkout {
 	for i := range r.Others {
-		if r.Others[i].isOf(url) {
+		if r.Others[i].hasRemote(url) {
 			return &r.Others[i]
 		}
 	}
+
 	return nil
 }
 
-// MayBe reports whether a URL is taken for that of the checkout that is being checked. It opens nothing.
-func (r *Resolver) MayBe(url string) bool {
-	found, _ := r.checkout(url)
-	return found == &r.Own
+func (o openRequest) newTree(files fs.FS) Tree {
+	return Tree{Files: files, Key: o.repositoryName(), Ref: shortRef(o.ref)}
 }
 
-// Is reports whether a URL is certainly that of the checkout that is being checked.
-func (r *Resolver) Is(url string) bool {
-	found, guessed := r.checkout(url)
-	return found == &r.Own && !guessed
+// wrapError makes a sentence of an error such as "does not exist", with the revision as its subject.
+func (o openRequest) wrapError(err error) error {
+	if o.ref == "" || o.ref == "HEAD" {
+		return fmt.Errorf("repository %s %w", o.repositoryName(), err)
+	}
+
+	return fmt.Errorf("revision %q of %s %w", shortRef(o.ref), o.repositoryName(), err)
+}
+
+func (o openRequest) repositoryName() string {
+	return cmp.Or(o.key, "(local path)")
 }

@@ -7,85 +7,132 @@ import (
 	"strings"
 )
 
-// Key reduces the URLs of one repository to its host and path, whatever the protocol, user and
-// port. It is empty for a local path.
+// Key reduces a Git URL to its host and path, so that all URLs of one repository compare equal. For example,
+// https://github.com/ACME/fleet.git and git@github.com:acme/fleet both become github.com/acme/fleet.
+// It returns "" for a local path.
 func Key(address string) string {
-	host, rest := splitHost(strings.ToLower(strings.TrimSpace(address)))
-	host = host[strings.LastIndex(host, "@")+1:]
-	if _, after, found := strings.Cut(host, "://"); found {
-		host = after
-	}
+	address = strings.ToLower(strings.TrimSpace(address))
+	hostPart, repoPath := splitAfterHost(address)
 
-	host, _, _ = strings.Cut(strings.TrimRight(host, "/"), ":")
+	host := hostname(hostPart)
 	if host == "" || strings.HasPrefix(host, ".") {
 		return ""
 	}
 
-	rest, _, _ = strings.Cut(rest, "?")
-	rest = strings.TrimSuffix(path.Clean("/"+rest), ".git")
-	// GitHub, GitLab and Azure DevOps have hosts of their own for SSH. Azure DevOps and Bitbucket Server also change the path.
-	host = strings.TrimPrefix(strings.TrimPrefix(strings.TrimPrefix(host, "www."), "ssh."), "altssh.")
-	switch {
-	case host == "dev.azure.com":
-		rest = strings.Replace(strings.TrimPrefix(rest, "/v3"), "/_git/", "/", 1)
-	case strings.HasPrefix(rest, "/scm/") && strings.Count(rest, "/") == 3:
-		rest = strings.TrimPrefix(rest, "/scm")
+	// GitHub, GitLab and Azure DevOps have separate host names for SSH.
+	for _, subdomain := range []string{"www.", "ssh.", "altssh."} {
+		host = strings.TrimPrefix(host, subdomain)
 	}
 
-	return host + rest
+	return host + normalizePath(host, repoPath)
 }
 
-// splitHost cuts an address after the separator that ends its host.
-func splitHost(address string) (host, rest string) {
-	start := 0
+// hostname removes the scheme, the user and the port from the first result of splitAfterHost.
+func hostname(hostPart string) string {
+	host := hostPart[strings.LastIndex(hostPart, "@")+1:]
+	if _, afterScheme, found := strings.Cut(host, "://"); found {
+		host = afterScheme
+	}
+
+	host = strings.TrimRight(host, "/")
+	host, _, _ = strings.Cut(host, ":")
+
+	return host
+}
+
+// normalizePath returns the same path for the HTTPS and the SSH URL of a repository, with a leading slash.
+func normalizePath(host, repoPath string) string {
+	repoPath, _, _ = strings.Cut(repoPath, "?")
+	repoPath = strings.TrimSuffix(path.Clean("/"+repoPath), ".git")
+
+	// Azure DevOps uses /v3/acme/ops/fleet for SSH, and /acme/ops/_git/fleet for HTTPS.
+	if host == "dev.azure.com" {
+		repoPath = strings.TrimPrefix(repoPath, "/v3")
+		return strings.Replace(repoPath, "/_git/", "/", 1)
+	}
+
+	// Bitbucket Server uses /ops/fleet for SSH, and /scm/ops/fleet for HTTPS.
+	const bitbucketSegments = 3
+	if strings.HasPrefix(repoPath, "/scm/") && strings.Count(repoPath, "/") == bitbucketSegments {
+		return strings.TrimPrefix(repoPath, "/scm")
+	}
+
+	return repoPath
+}
+
+// splitAfterHost cuts an address after the separator that ends its host. For example, git@example.com:a/b becomes
+// "git@example.com:" and "a/b".
+func splitAfterHost(address string) (hostPart, rest string) {
+	hostStart := 0
 	separators := ":/"
 	if i := strings.Index(address, "://"); i >= 0 {
-		start = i + len("://")
-		separators = "/"
+		hostStart = i + len("://")
+		separators = "/" // After a scheme, a colon starts the port or a password.
 	}
-	end := strings.IndexAny(address[start:], separators)
-	if end < 0 {
+
+	hostLength := strings.IndexAny(address[hostStart:], separators)
+	if hostLength < 0 {
 		return address, ""
 	}
-	return address[:start+end+1], address[start+end+1:]
+
+	pathStart := hostStart + hostLength + 1
+
+	return address[:pathStart], address[pathStart:]
 }
 
-// Base is a remote base or component of Kustomize.
-type Base struct{ URL, Dir, Ref string }
+// Base is a Kustomize base or component in a remote repository.
+type Base struct {
+	// URL is the address of the repository.
+	URL string
+	// Dir is the folder in the repository, or "." for its root.
+	Dir string
+	// Ref is the revision, or "" for the default branch.
+	Ref string
+}
 
-// ParseBase splits an entry of a kustomization file as Kustomize does.
+// ParseBase splits a remote entry of a kustomization file as Kustomize does. For example,
+// github.com/acme/base/deploy/crds?ref=v1 names the folder deploy/crds of the repository acme/base at v1.
 func ParseBase(entry string) Base {
-	entry, rawQuery, _ := strings.Cut(strings.TrimPrefix(entry, "git::"), "?")
+	entry = strings.TrimPrefix(entry, "git::")
+	address, rawQuery, _ := strings.Cut(entry, "?")
 	query, _ := url.ParseQuery(rawQuery) // Kustomize ignores a malformed query too.
-	host, rest := splitHost(entry)
-	if strings.EqualFold(strings.TrimRight(host, ":/"), "github.com") {
-		host = "https://github.com/"
+
+	hostPart, fullPath := splitAfterHost(address)
+	if strings.EqualFold(strings.TrimRight(hostPart, ":/"), "github.com") {
+		hostPart = "https://github.com/"
 	}
 
-	end := afterSegments(rest, 2)
-	if before, _, found := strings.Cut(rest, "_git/"); found {
-		end = afterSegments(rest, strings.Count(before, "/")+2)
-	} else if i := strings.Index(rest, "//"); i >= 0 {
-		end = i
-	} else if i := strings.Index(rest, ".git"); i >= 0 {
-		end = i + len(".git")
-	}
+	end := repositoryPathEnd(fullPath)
 
 	return Base{
-		URL: host + rest[:end],
-		Dir: path.Join(".", rest[end:]),
+		URL: hostPart + fullPath[:end],
+		Dir: path.Join(".", fullPath[end:]),
 		Ref: cmp.Or(query.Get("ref"), query.Get("version")),
 	}
 }
 
-func afterSegments(name string, count int) int {
-	segments := strings.Split(name, "/")
-	return len(strings.Join(segments[:min(count, len(segments))], "/"))
+// repositoryPathEnd returns the index at which the path of a repository ends and the folder inside it starts.
+func repositoryPathEnd(fullPath string) int {
+	// A repository is usually named by two segments: OWNER/NAME, or _git/NAME after an Azure DevOps project.
+	const nameSegments = 2
+
+	if project, _, found := strings.Cut(fullPath, "_git/"); found {
+		return lengthOfSegments(fullPath, strings.Count(project, "/")+nameSegments)
+	}
+	if i := strings.Index(fullPath, "//"); i >= 0 {
+		return i
+	}
+	if i := strings.Index(fullPath, ".git"); i >= 0 {
+		return i + len(".git")
+	}
+
+	return lengthOfSegments(fullPath, nameSegments)
 }
 
-// BranchPrefix starts the full name of a branch.
-const BranchPrefix = "refs/heads/"
+// lengthOfSegments returns the length in bytes of the first count segments of a path.
+func lengthOfSegments(name string, count int) int {
+	segments := strings.Split(name, "/")
+	count = min(count, len(segments))
 
-func shortRef(ref string) string {
-	return strings.TrimPrefix(strings.TrimPrefix(ref, BranchPrefix), "refs/tags/")
+	return len(strings.Join(segments[:count], "/"))
 }
