@@ -1,7 +1,6 @@
 package repo
 
 import (
-	"context"
 	"path"
 	"strings"
 	"sync"
@@ -12,180 +11,207 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// argoHelms says which Helm the Argo CD of each cluster has.
-type argoHelms struct {
-	// applied is from the objects that an owner sends to a cluster, and read from the files that those are made of.
-	applied, read map[string]argoinstall.Helm
-	// unapplied is from the other files, such as those of a bootstrap script, and all from every file.
-	unapplied, all argoinstall.Helm
-	// inFolder is from the unapplied files, by each name in their paths. A folder with the name of
-	// a cluster is for that one.
-	inFolder map[string]argoinstall.Helm
-	// withHelm3 counts the files that install a release with Helm 3, and upgraded says that the
-	// next revision has fewer.
-	withHelm3 int
-	upgraded  bool
+// helmVersions tells whether the Argo CD of each cluster renders charts with Helm 3 or Helm 4. Each release of
+// Argo CD bundles one Helm, so the evidence comes from the files that install Argo CD.
+//
+// An argoinstall.Helm is a bit set: it is zero without evidence, and has both bits if the evidence conflicts.
+type helmVersions struct {
+	// fromObjects is the evidence in the objects that are applied to a cluster, by cluster name.
+	fromObjects map[string]argoinstall.Helm
+	// fromInputs is the evidence in the files that those objects are built from, by cluster name.
+	fromInputs map[string]argoinstall.Helm
+	// fromUnapplied is the evidence in all other files, such as the values for a bootstrap script.
+	fromUnapplied argoinstall.Helm
+	// byPathSegment splits fromUnapplied by the names in each path: bootstrap/prod.yaml counts for the cluster prod.
+	byPathSegment map[string]argoinstall.Helm
+	// overall combines all files, or holds the version that the user has declared.
+	overall argoinstall.Helm
+
+	// helm3Files counts the files that install an Argo CD with Helm 3.
+	helm3Files int
+	// isUpgradedNext is true if the next revision has fewer such files.
+	isUpgradedNext bool
 }
 
-// of returns the most direct evidence that there is for a cluster.
-func (h argoHelms) of(cluster string) argoinstall.Helm {
-	for _, found := range []argoinstall.Helm{h.applied[cluster], h.read[cluster], h.inFolder[path.Base(cluster)], h.unapplied} {
-		if found != 0 {
-			return found
-		}
+// ArgoCDHasHelm3 reports whether the cluster's Argo CD is assumed to render charts with Helm 3.
+func (c *Cluster) ArgoCDHasHelm3() bool {
+	versions := c.snapshot.helmVersions()
+	if c.ArgoCDIsAmbiguous() {
+		return versions.isUpgradedNext
 	}
-	return h.all
+
+	return versions.forCluster(c.name) == argoinstall.Helm3
 }
 
-func (r *Snapshot) argoHelms(files []argoFile) argoHelms {
-	if declared := argoinstall.HelmOfRelease(r.options.ArgoCD.Version); declared != 0 {
-		return argoHelms{all: declared}
-	}
+// ArgoCDIsAmbiguous reports whether the files install Argo CD both with Helm 3 and with Helm 4, and do not show
+// which installation the cluster runs.
+func (c *Cluster) ArgoCDIsAmbiguous() bool {
+	versions := c.snapshot.helmVersions()
 
-	h := argoHelms{
-		applied:  map[string]argoinstall.Helm{},
-		read:     map[string]argoinstall.Helm{},
-		inFolder: map[string]argoinstall.Helm{},
-	}
-	inFile := map[string]argoinstall.Helm{}
-	isRead := map[string]bool{}
-	for _, file := range files {
-		for _, object := range file.objects {
-			inFile[file.name] |= argoinstall.HelmOf(object)
-		}
-	}
-
-	for _, d := range r.Documents {
-		by := d.AppliedBy()
-		if by == nil || by.APIServer() != "" {
-			continue
-		}
-		h.applied[d.Cluster] |= argoinstall.HelmOf(d.Object)
-		for _, name := range r.filesBehind(d) {
-			if found := inFile[name]; found != 0 {
-				h.read[d.Cluster], isRead[name] = h.read[d.Cluster]|found, true
-			}
-		}
-	}
-
-	for name, found := range inFile {
-		h.all |= found
-		if found&argoinstall.Helm3 != 0 {
-			h.withHelm3++
-		}
-		if isRead[name] {
-			continue
-		}
-		h.unapplied |= found
-		for folder := range strings.SplitSeq(strings.TrimSuffix(name, path.Ext(name)), "/") {
-			h.inFolder[folder] |= found
-		}
-	}
-
-	return h
+	return versions.forCluster(c.name) == argoinstall.Helm3|argoinstall.Helm4
 }
 
-// hasKustomize4 reports whether the declared Argo CD, or else each one that the files install, builds with Kustomize 4.
-func (r *Snapshot) hasKustomize4(files []argoFile) bool {
-	if declared := r.options.ArgoCD.Version; declared != "" {
-		return argoinstall.HasKustomize4(declared)
-	}
-
-	found := false
-	for _, file := range files {
-		for _, object := range file.objects {
-			if argoinstall.HelmOf(object) == 0 { // It installs none.
-				continue
-			}
-			found = argoinstall.InstallsKustomize4(object)
-			if !found {
-				return false
-			}
-		}
-	}
-
-	return found
-}
-
-// SetNextRevision tells the snapshot which revision it is compared with. If that upgrades one of
-// several installations of Argo CD, each cluster that may run it is taken to have Helm 3 here. It
-// must be called before the snapshot is shared.
+// SetNextRevision tells the snapshot which later revision it is compared with. If that revision upgrades one of
+// several installations of Argo CD to Helm 4, every ambiguous cluster is assumed to have Helm 3 before the change.
+// It must be called before the snapshot is shared.
 func (r *Snapshot) SetNextRevision(next *Snapshot) {
-	own := r.helms
-	r.helms = sync.OnceValue(func() argoHelms {
-		h := own()
-		h.upgraded = next.helms().withHelm3 < h.withHelm3
-		return h
+	detect := r.helmVersions
+	r.helmVersions = sync.OnceValue(func() helmVersions {
+		versions := detect()
+		versions.isUpgradedNext = next.helmVersions().helm3Files < versions.helm3Files
+
+		return versions
 	})
 }
 
-// filesBehind returns the files that a document is made of. An Application adds those that say what
-// its chart folders install.
-func (r *Snapshot) filesBehind(d *Document) []string {
-	name, _ := r.Inside(d.File)
-	names := []string{name}
-	if d.Built != nil {
-		names = append(names, d.Built.Inputs...)
+// detectHelmVersions collects the evidence of all clusters. A version that the user has declared replaces it.
+func (r *Snapshot) detectHelmVersions(files []argoFile) helmVersions {
+	if declared := argoinstall.HelmOfRelease(r.options.ArgoCD.Version); declared != 0 {
+		return helmVersions{overall: declared}
 	}
-	if deploy.KindOf(&d.Unstructured) != argocd.KindApplication ||
-		argocd.DestinationOf(&d.Unstructured).APIServer() != "" {
+
+	versions := helmVersions{
+		fromObjects:   map[string]argoinstall.Helm{},
+		fromInputs:    map[string]argoinstall.Helm{},
+		byPathSegment: map[string]argoinstall.Helm{},
+	}
+	helmByFile := detectHelmByFile(files)
+
+	appliedFiles := map[string]bool{}
+	for _, doc := range r.Documents {
+		// An object for a remote API server says nothing about the Argo CD of this cluster.
+		owner := doc.AppliedBy()
+		if owner == nil || owner.APIServer() != "" {
+			continue
+		}
+
+		versions.fromObjects[doc.Cluster] |= argoinstall.HelmOf(doc.Object)
+		for _, name := range r.inputFiles(doc) {
+			if helm := helmByFile[name]; helm != 0 {
+				versions.fromInputs[doc.Cluster] |= helm
+				appliedFiles[name] = true
+			}
+		}
+	}
+
+	for name, helm := range helmByFile {
+		versions.overall |= helm
+		if helm&argoinstall.Helm3 != 0 {
+			versions.helm3Files++
+		}
+		if !appliedFiles[name] {
+			versions.addUnappliedFile(name, helm)
+		}
+	}
+
+	return versions
+}
+
+func detectHelmByFile(files []argoFile) map[string]argoinstall.Helm {
+	helmByFile := map[string]argoinstall.Helm{}
+	for _, file := range files {
+		for _, object := range file.objects {
+			helmByFile[file.name] |= argoinstall.HelmOf(object)
+		}
+	}
+
+	return helmByFile
+}
+
+func (v *helmVersions) addUnappliedFile(name string, helm argoinstall.Helm) {
+	v.fromUnapplied |= helm
+
+	withoutExtension := strings.TrimSuffix(name, path.Ext(name))
+	for segment := range strings.SplitSeq(withoutExtension, "/") {
+		v.byPathSegment[segment] |= helm
+	}
+}
+
+// forCluster returns the most direct evidence that exists for a cluster.
+func (v *helmVersions) forCluster(cluster string) argoinstall.Helm {
+	mostDirectFirst := []argoinstall.Helm{
+		v.fromObjects[cluster],
+		v.fromInputs[cluster],
+		v.byPathSegment[path.Base(cluster)],
+		v.fromUnapplied,
+	}
+	for _, helm := range mostDirectFirst {
+		if helm != 0 {
+			return helm
+		}
+	}
+
+	return v.overall
+}
+
+// inputFiles returns the files that a document is built from. For an Application that deploys to its own cluster,
+// it adds the files in its source folders that may select a version of Argo CD.
+func (r *Snapshot) inputFiles(doc *Document) []string {
+	name, _ := r.Inside(doc.File)
+	names := []string{name}
+	if doc.Built != nil {
+		names = append(names, doc.Built.Inputs...)
+	}
+
+	isApplication := deploy.KindOf(&doc.Unstructured) == argocd.KindApplication
+	if !isApplication || argocd.DestinationOf(&doc.Unstructured).APIServer() != "" {
 		return names
 	}
 
-	source, _ := values.At(d.Object, "spec", "source").(map[string]any)
-	for _, source := range append(values.MapsAt(d.Object, "spec", "sources"), source) {
-		if dir := values.StringAt(source, "path"); dir != "" {
-			names = append(
-				names,
-				path.Join(dir, "Chart.yaml"),
-				path.Join(dir, "values.yaml"),
-				path.Join(dir, "kustomization.yaml"),
-			)
+	singleSource, _ := values.At(doc.Object, "spec", "source").(map[string]any)
+	sources := append(values.MapsAt(doc.Object, "spec", "sources"), singleSource)
+	for _, source := range sources {
+		dir := values.StringAt(source, "path")
+		if dir == "" {
+			continue
+		}
+
+		for _, file := range []string{"Chart.yaml", "values.yaml", "kustomization.yaml"} {
+			names = append(names, path.Join(dir, file))
 		}
 	}
 
 	return names
 }
 
-// ArgoCDHasHelm3 reports whether the Argo CD of the cluster is taken to render charts with Helm 3.
-func (c *Cluster) ArgoCDHasHelm3() bool {
-	if c.ArgoCDIsAmbiguous() {
-		return c.snapshot.helms().upgraded
+// hasKustomize4 reports whether Argo CD builds with Kustomize 4. Unless the user has declared a version, the files
+// must install Argo CD, and every installation must be that old.
+func (r *Snapshot) hasKustomize4(files []argoFile) bool {
+	if declared := r.options.ArgoCD.Version; declared != "" {
+		return argoinstall.HasKustomize4(declared)
 	}
-	return c.snapshot.helms().of(c.name) == argoinstall.Helm3
-}
 
-// ArgoCDIsAmbiguous reports whether the files have releases of Argo CD with either Helm, and do not
-// say which one the cluster runs.
-func (c *Cluster) ArgoCDIsAmbiguous() bool {
-	return c.snapshot.helms().of(c.name) == argoinstall.Helm3|argoinstall.Helm4
-}
-
-// kustomize returns that of the declared Argo CD, or else those of all that the files install.
-func (r *Snapshot) kustomize(files func() []argoFile) argoinstall.Kustomize {
-	found := argoinstall.KustomizeOfRelease(r.options.ArgoCD.Version)
-	if found != 0 {
-		return found
-	}
-	for _, file := range files() {
+	hasInstallation := false
+	for _, file := range files {
 		for _, object := range file.objects {
-			found |= argoinstall.KustomizeOf(object)
+			installsArgoCD := argoinstall.HelmOf(object) != 0
+			if !installsArgoCD {
+				continue
+			}
+			if !argoinstall.InstallsKustomize4(object) {
+				return false
+			}
+
+			hasInstallation = true
 		}
 	}
-	return found
+
+	return hasInstallation
 }
 
-// WithKustomize57 returns the snapshot as it is if that version builds the overlays in some
-// folders. It has no charts yet.
-func (r *Snapshot) WithKustomize57(ctx context.Context, roots []string) (*Snapshot, error) {
-	out, err := r.reload(ctx, Options{
-		rendered:    r.options.rendered,
-		formerRoots: r.options.formerRoots,
-		kustomize57: roots,
-	})
-	if err != nil {
-		return nil, err
+// detectKustomizeVersions returns the Kustomize of the Argo CD that the user has declared.
+// Without a declaration, it searches the files and combines the versions of all installations.
+func (r *Snapshot) detectKustomizeVersions(argoFiles func() []argoFile) argoinstall.Kustomize {
+	if declared := argoinstall.KustomizeOfRelease(r.options.ArgoCD.Version); declared != 0 {
+		return declared
 	}
-	out.followed = r.followed
-	return out, nil
+
+	var versions argoinstall.Kustomize
+	for _, file := range argoFiles() {
+		for _, object := range file.objects {
+			versions |= argoinstall.KustomizeOf(object)
+		}
+	}
+
+	return versions
 }

@@ -1,46 +1,54 @@
 package repo
 
 import (
-	"io/fs"
 	"path"
-	"path/filepath"
 	"slices"
 )
 
-// IsConsumedByBuild reports whether a file, named as in the output, went into a build that succeeded.
-func (r *Snapshot) IsConsumedByBuild(file string) bool {
-	name, _ := r.Inside(file)
-	return r.consumed[name] && !r.built.Ignored[name]
+// The methods in this file tell how a file of the repository was used. Callers need that to find changed files that
+// no check has covered. Paths are relative to the root of the repository unless a method says otherwise.
+
+// IsConsumedByBuild reports whether a file went into a successful build. The file is named as in the output.
+func (r *Snapshot) IsConsumedByBuild(displayPath string) bool {
+	name, _ := r.Inside(displayPath)
+
+	return r.isBuildInput(name)
 }
 
-// ReadByBuild reports whether a build that succeeded, or a generator of Applications, has read a
-// path of the repository.
+// ReadByBuild reports whether a successful build or the Git generator of an ApplicationSet has read a file.
 func (r *Snapshot) ReadByBuild(name string) bool {
-	return (r.consumed[name] && !r.built.Ignored[name]) || slices.Contains(r.built.GeneratorFiles, name)
+	return r.isBuildInput(name) || slices.Contains(r.built.GeneratorFiles, name)
 }
 
-// OpaqueFiles returns the paths that a build needs, and of which SOPS hides what they hold.
-func (r *Snapshot) OpaqueFiles() []string { return r.built.Opaque }
+// FilesOfOverlays returns the set of files that the overlays at or below a path read, including their bases.
+func (r *Snapshot) FilesOfOverlays(name string) map[string]bool {
+	return r.built.FilesOfOverlays(name)
+}
 
-// IsExcluded reports whether a path of the repository, or a folder above it, is checked only if something uses it.
+// OpaqueFiles returns the inputs of builds whose objects are unknown because SOPS has encrypted them.
+func (r *Snapshot) OpaqueFiles() []string {
+	return r.built.Opaque
+}
+
+// IsExcluded reports whether a path or any of its parent folders is excluded.
+// An excluded file is only checked if a build or a resource uses it.
 func (r *Snapshot) IsExcluded(name string) bool {
-	for ; name != "."; name = path.Dir(name) {
-		if r.excludes(name) {
+	for current := name; current != "."; current = path.Dir(current) {
+		if r.excludes(current) {
 			return true
 		}
 	}
+
 	return false
 }
 
-// LinkTarget returns what a symbolic link says, and nothing for another path.
-func (r *Snapshot) LinkTarget(name string) string {
-	files, ok := r.Files.(withoutGit)
-	if !ok {
-		return ""
-	}
-	target, _ := fs.ReadLink(files.FS, name) // It is no link.
-	return filepath.ToSlash(target)
+// IgnoredByGit returns the files and folders of the work tree that Git ignores.
+func (r *Snapshot) IgnoredByGit() []string {
+	return r.options.Ignored
 }
 
-// IgnoredByGit returns the files and folders of the work tree that no commit gets.
-func (r *Snapshot) IgnoredByGit() []string { return r.options.Ignored }
+// isBuildInput reports whether a successful build has read a file. The consumed set alone is not enough, because it
+// also has the files that .sourceignore or spec.ignore hides from Flux.
+func (r *Snapshot) isBuildInput(name string) bool {
+	return r.consumed[name] && !r.built.Ignored[name]
+}

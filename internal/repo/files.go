@@ -15,152 +15,186 @@ import (
 
 const (
 	gitFolder = ".git"
-	// maxLinks is how many links may lead on to each other.
+	// maxLinks limits the symbolic links that one path may pass through, which stops a cycle of links.
 	maxLinks = 20
 )
 
-// withoutGit hides what Git keeps for itself, such as the credentials of a pipeline: a chart could
-// print what it is given as a value. It lists each folder once, reads each manifest once, and
-// answers from those lists whether a file exists.
-type withoutGit struct {
+// visibleFS is a work tree without .git and without the files that Git ignores. The .git folder may hold the
+// credentials of a pipeline, which a chart could print if a manifest named such a file as its values.
+//
+// It lists each folder and reads each manifest only once, and uses the listings to tell whether a file exists.
+type visibleFS struct {
 	fs.FS
-	*listing
+	*listings
 }
 
-type listing struct {
-	listed memo.Results[string, []fs.DirEntry]
-	// hidden are further files and folders that do not exist.
+// listings is the state that all copies of a visibleFS share.
+type listings struct {
+	// entriesByDir caches the visible entries of each folder, sorted by name.
+	entriesByDir memo.Results[string, []fs.DirEntry]
+	// hidden is true for the paths to hide in addition to .git.
 	hidden map[string]bool
 }
 
-func hideGit(files fs.FS) withoutGit { return withoutGit{ReadOnce(files), &listing{}} }
-
-// hideIgnored sets the files of the snapshot. Charts that were downloaded into the work tree stay
-// readable, since the controllers download them too.
-func (r *Snapshot) hideIgnored(files fs.FS) {
-	visible := hideGit(files)
-	downloaded := map[string]bool{}
-	excluded := r.options.Exclude
-	visible.hidden = map[string]bool{}
-	for _, name := range r.options.Ignored {
-		downloaded[name] = hideAllButCharts(files, name, visible.hidden)
-	}
-	r.Files, r.options.Exclude = visible, func(name string) bool {
-		return downloaded[name] || (excluded != nil && excluded(name))
-	}
+func newVisibleFS(files fs.FS) visibleFS {
+	return visibleFS{FS: ReadOnce(files), listings: &listings{}}
 }
 
-// hideAllButCharts hides a file or folder, except the downloaded charts that it is or holds. It
-// reports whether there are any.
-func hideAllButCharts(files fs.FS, name string, hidden map[string]bool) (kept bool) {
-	if convention.IsDownloadedChart(name) {
-		if path.Ext(name) == ".tgz" || path.Base(name) == "Chart.lock" || build.IsChart(files, name) {
+// setFiles sets the files of the snapshot, and hides the paths that Git ignores.
+func (r *Snapshot) setFiles(files fs.FS) {
+	visible := newVisibleFS(files)
+	visible.hidden = map[string]bool{}
+
+	hasDownloadedChart := map[string]bool{}
+	for _, name := range r.options.Ignored {
+		hasDownloadedChart[name] = hideAllButCharts(files, name, visible.hidden)
+	}
+	r.Files = visible
+
+	// Downloaded charts stay readable, since the controllers download them too. They are not checked by themselves.
+	isExcludedByUser := r.options.Exclude
+	r.options.Exclude = func(name string) bool {
+		if hasDownloadedChart[name] {
 			return true
 		}
-		entries, _ := fs.ReadDir(files, name) // A file has none.
-		for _, entry := range entries {
-			kept = hideAllButCharts(files, path.Join(name, entry.Name()), hidden) || kept
+
+		return isExcludedByUser != nil && isExcludedByUser(name)
+	}
+}
+
+// hideAllButCharts adds a file or folder to hidden, but spares downloaded charts such as web/charts/redis-1.0.0.tgz.
+// It reports whether it has spared any.
+func hideAllButCharts(files fs.FS, name string, hidden map[string]bool) bool {
+	if !convention.IsDownloadedChart(name) {
+		hidden[name] = true
+		return false
+	}
+	if path.Ext(name) == ".tgz" || path.Base(name) == "Chart.lock" || build.IsChart(files, name) {
+		return true
+	}
+
+	hasChart := false
+	entries, _ := fs.ReadDir(files, name) // This fails for a file, which has no entries.
+	for _, entry := range entries {
+		if hideAllButCharts(files, path.Join(name, entry.Name()), hidden) {
+			hasChart = true
 		}
 	}
-	hidden[name] = !kept
-	return kept
+	hidden[name] = !hasChart
+
+	return hasChart
 }
 
-// ReadFile returns the content of a file, which the caller must not change.
-func (f withoutGit) ReadFile(name string) ([]byte, error) {
-	if _, err := f.find(name); err != nil {
+// Open implements fs.FS.
+func (f visibleFS) Open(name string) (fs.File, error) {
+	if _, err := f.lookup(name); err != nil {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
-	return fs.ReadFile(f.FS, name) //nolint:wrapcheck // as in Stat
+
+	return f.FS.Open(name) //nolint:wrapcheck // Callers expect the *fs.PathError itself.
 }
 
-// Stat describes a file without opening it.
-func (f withoutGit) Stat(name string) (fs.FileInfo, error) {
-	entry, err := f.find(name)
-	switch {
-	case err != nil:
+// ReadFile implements fs.ReadFileFS. The caller must not change the result, which may be cached.
+func (f visibleFS) ReadFile(name string) ([]byte, error) {
+	if _, err := f.lookup(name); err != nil {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
+	}
+
+	return fs.ReadFile(f.FS, name) //nolint:wrapcheck // Callers expect the *fs.PathError itself.
+}
+
+// Stat implements fs.StatFS.
+func (f visibleFS) Stat(name string) (fs.FileInfo, error) {
+	entry, err := f.lookup(name)
+	if err != nil {
 		return nil, &fs.PathError{Op: "stat", Path: name, Err: err}
-	case entry != nil:
-		return entry.Info() //nolint:wrapcheck // a file system returns the error of the one below it
 	}
-	return fs.Stat(f.FS, name) //nolint:wrapcheck // as above
+	if entry != nil {
+		return entry.Info() //nolint:wrapcheck // Callers expect the *fs.PathError itself.
+	}
+
+	return fs.Stat(f.FS, name) //nolint:wrapcheck // Callers expect the *fs.PathError itself.
 }
 
-// Open opens a file.
-func (f withoutGit) Open(name string) (fs.File, error) {
-	if _, err := f.find(name); err != nil {
+// ReadDir implements fs.ReadDirFS.
+func (f visibleFS) ReadDir(name string) ([]fs.DirEntry, error) {
+	if _, err := f.lookup(name); err != nil {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
-	return f.FS.Open(name) //nolint:wrapcheck // as in Stat
-}
 
-// ReadDir lists a folder.
-func (f withoutGit) ReadDir(name string) ([]fs.DirEntry, error) {
-	if _, err := f.find(name); err != nil {
-		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
-	}
-	entries, err := f.list(name)
+	entries, err := f.listVisible(name)
+
 	return slices.Clone(entries), err
 }
 
-func (f withoutGit) list(dir string) ([]fs.DirEntry, error) {
-	return f.listed.Get(dir, func() ([]fs.DirEntry, error) {
+// listVisible returns the cached entries of a folder. Like fs.ReadDir, it may return some entries with an error.
+func (f visibleFS) listVisible(dir string) ([]fs.DirEntry, error) {
+	return f.entriesByDir.Get(dir, func() ([]fs.DirEntry, error) {
 		entries, err := fs.ReadDir(f.FS, dir)
-		entries = slices.DeleteFunc(slices.Clone(entries), func(e fs.DirEntry) bool {
-			return strings.EqualFold(e.Name(), gitFolder) || f.hidden[path.Join(dir, e.Name())]
+		entries = slices.DeleteFunc(slices.Clone(entries), func(entry fs.DirEntry) bool {
+			return strings.EqualFold(entry.Name(), gitFolder) || f.hidden[path.Join(dir, entry.Name())]
 		})
 		slices.SortFunc(entries, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
-		return entries, err //nolint:wrapcheck // as in Stat
+
+		return entries, err //nolint:wrapcheck // Callers expect the *fs.PathError itself.
 	})
 }
 
-// find fails for a path that may not be read. It returns the entry of one that goes through no link.
-func (f withoutGit) find(name string) (fs.DirEntry, error) {
+// lookup finds a path in the cached listings, and fails if the path is missing or hidden.
+// If the listings cannot decide, as for a path with a link, it returns a nil entry and the result of checkLinks.
+func (f visibleFS) lookup(name string) (fs.DirEntry, error) {
 	var entry fs.DirEntry
-	at := "."
-	end := -1
-	for part := range strings.SplitSeq(name, "/") {
-		if (entry != nil && !entry.IsDir()) || part == "." || part == ".." || part == "" {
-			return nil, f.follow(name)
+	dir := "."
+	offset := 0
+
+	for segment := range strings.SplitSeq(name, "/") {
+		isBelowLinkOrFile := entry != nil && !entry.IsDir()
+		isUnlisted := segment == "." || segment == ".." || segment == ""
+		if isBelowLinkOrFile || isUnlisted {
+			return nil, f.checkLinks(name)
 		}
 
-		entries, err := f.list(at)
+		entries, err := f.listVisible(dir)
 		if err != nil {
-			return nil, f.follow(name)
+			return nil, f.checkLinks(name)
 		}
 
-		i, found := slices.BinarySearchFunc(entries, part, func(e fs.DirEntry, name string) int {
-			return strings.Compare(e.Name(), name)
+		i, found := slices.BinarySearchFunc(entries, segment, func(candidate fs.DirEntry, wanted string) int {
+			return strings.Compare(candidate.Name(), wanted)
 		})
 		if !found {
 			return nil, fs.ErrNotExist
 		}
 
-		end += 1 + len(part)
 		entry = entries[i]
-		at = name[:end]
+		dir = name[:offset+len(segment)] // Unlike path.Join, this does not allocate.
+		offset = len(dir) + len("/")
 	}
 
 	if entry.Type()&fs.ModeSymlink != 0 {
-		return nil, f.follow(name)
+		return nil, f.checkLinks(name)
 	}
 
 	return entry, nil
 }
 
-// follow fails for a path that leads into the folder of Git, by its names or by links, or whose links have no end.
-func (f withoutGit) follow(name string) error {
-	at := "."
-	links := 0
-	for parts := strings.Split(name, "/"); len(parts) > 0; {
-		next := path.Join(at, parts[0])
-		if strings.EqualFold(parts[0], gitFolder) {
+// checkLinks follows the symbolic links in a path. It fails if the path leads into .git or into a cycle of links.
+func (f visibleFS) checkLinks(name string) error {
+	resolved := "."
+	remaining := strings.Split(name, "/")
+	linksFollowed := 0
+
+	for len(remaining) > 0 {
+		segment := remaining[0]
+		remaining = remaining[1:]
+		if strings.EqualFold(segment, gitFolder) {
 			return fs.ErrNotExist
 		}
 
-		parts = parts[1:]
+		// A missing path is left for the underlying file system to report.
+		next := path.Join(resolved, segment)
 		if info, err := fs.Lstat(f.FS, next); err != nil || info.Mode()&fs.ModeSymlink == 0 {
-			at = next
+			resolved = next
 			continue
 		}
 
@@ -169,12 +203,12 @@ func (f withoutGit) follow(name string) error {
 			return fs.ErrNotExist
 		}
 
-		links++
-		if links > maxLinks {
+		linksFollowed++
+		if linksFollowed > maxLinks {
 			return fmt.Errorf("%w: %w", fs.ErrNotExist, build.ErrLinkCycle)
 		}
 
-		parts = append(strings.Split(filepath.ToSlash(target), "/"), parts...)
+		remaining = append(strings.Split(filepath.ToSlash(target), "/"), remaining...)
 	}
 
 	return nil

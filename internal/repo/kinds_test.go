@@ -40,7 +40,7 @@ func TestMistakenTypes(t *testing.T) {
 		{"helm.cattle.io/v1", "HelmChart", ""},
 		{"source.toolkit.fluxcd.io/v1beta2", "OCIRepository", ""},
 	} {
-		if got := mistakenType(c.apiVersion, c.kind); got.Field != c.field {
+		if got := checkGitOpsType(c.apiVersion, c.kind); got.Field != c.field {
 			t.Errorf("%v: %+v", c, got)
 		}
 	}

@@ -2,7 +2,6 @@ package repo
 
 import (
 	"cmp"
-	"maps"
 	"path"
 	"slices"
 
@@ -15,88 +14,193 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// UnappliedBuildNames returns the names under which the overlays and Flux Kustomizations are checked that no
-// cluster gets. An overlay is left over if anything else has an applier. A Kustomization may be
-// applied from outside the repository, so it must be switched off.
+// Repositories often keep overlays and Flux Kustomizations that are no longer deployed. Each of them is still built,
+// and checked as a cluster of its own. The functions in this file tell such leftovers from real clusters.
+
+// UnappliedBuildNames returns the sorted names of the clusters that consist only of leftovers.
 func (r *Snapshot) UnappliedBuildNames() []string {
-	leftovers := map[string]bool{}
-	clusters := map[string]bool{"": true}
-	for _, declared := range r.options.Clusters {
-		clusters[declared.Name] = true
+	if !r.usesGitOps() {
+		return nil
 	}
 
-	managed := false
-	listings := r.listingsOfFlux()
-	for _, d := range r.Documents {
-		leftovers[d.Cluster], managed = true, managed || d.AppliedBy() != nil
-		isOverlay := d.Built != nil && d.AppliedBy() == nil && !d.Built.AppliesOthers() &&
-			!r.built.MayGenerate(d.Built.BuiltBy)
-		if !clusters[d.Cluster] && !isOverlay && !r.isSwitchedOff(d, listings) {
-			clusters[d.Cluster] = true
+	// The unnamed cluster holds the files that belong to no build.
+	realClusters := map[string]bool{"": true}
+	for _, declared := range r.options.Clusters {
+		realClusters[declared.Name] = true
+	}
+
+	clusterByFolder := r.findFoldersBuiltByFlux()
+	for _, doc := range r.Documents {
+		if !realClusters[doc.Cluster] && !r.isFromUnappliedOverlay(doc) && !r.isSwitchedOff(doc, clusterByFolder) {
+			realClusters[doc.Cluster] = true
 		}
 	}
 
-	maps.DeleteFunc(leftovers, func(name string, _ bool) bool { return clusters[name] || !managed })
-	return slices.Sorted(maps.Keys(leftovers))
+	var names []string
+	for _, doc := range r.Documents {
+		if !realClusters[doc.Cluster] {
+			names = append(names, doc.Cluster)
+		}
+	}
+	slices.Sort(names)
+
+	return slices.Compact(names)
 }
 
-// listingsOfFlux returns, by folder, a cluster in which Flux builds the kustomization file of that folder.
-func (r *Snapshot) listingsOfFlux() map[string]string {
-	listings := map[string]string{}
-	seen := map[*build.Resource]bool{}
-	for _, d := range r.Documents {
-		by := d.AppliedBy()
-		if d.Built == nil || seen[by] || deploy.KindOf(by.Unstructured()) != flux.KindKustomization {
+// UnappliedFailures returns the sorted folders of the overlays that fail to build and that nothing applies.
+// An overlay at the root is named by its kustomization file, because its folder holds the whole repository.
+func (r *Snapshot) UnappliedFailures() []string {
+	if !r.usesGitOps() {
+		return nil
+	}
+
+	bootstrapped := r.findBootstrappedClusters()
+
+	var overlays []string
+	for _, problem := range r.built.Problems {
+		file := r.findKustomizationFile(problem.Name)
+		if file == "" || r.mayApplyFailedOverlay(problem.Name, bootstrapped) {
 			continue
 		}
-		seen[by] = true
-		for _, file := range d.Built.Inputs {
-			if slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(file)) {
-				listings[path.Dir(file)] = d.Cluster
-			}
+
+		if problem.Name == "." {
+			overlays = append(overlays, file)
+		} else {
+			overlays = append(overlays, problem.Name)
 		}
 	}
+	slices.Sort(overlays)
 
-	return listings
+	return slices.Compact(overlays)
 }
 
-// isSwitchedOff reports whether a document comes from a root of Flux that a kustomization file
-// above it, of another cluster, leaves out.
-func (r *Snapshot) isSwitchedOff(d *Document, listings map[string]string) bool {
-	if d.Built != nil && d.Built.Settled {
+// IsOfBareBase reports whether the document comes from a folder such as apps/base that was built on its own because
+// nothing else builds it. It is false for a base that the user has declared as a cluster.
+func (d *Document) IsOfBareBase() bool {
+	isFromUnownedBuild := d.Built != nil && d.snapshot != nil && d.AppliedBy() == nil
+	if !isFromUnownedBuild || !convention.Bases.In(d.Built.BuiltBy) {
 		return false
 	}
 
-	kind := deploy.KindOf(&d.Unstructured)
-	file, _ := r.Inside(d.File)
-	if resource := cmp.Or(d.Built, d.AppliedBy()); resource != nil {
+	isDeclared := slices.ContainsFunc(d.snapshot.options.Clusters, func(cluster build.Cluster) bool {
+		return cluster.Name == d.Cluster
+	})
+
+	return !isDeclared
+}
+
+// IsOfUnappliedBase is like IsOfBareBase, but is false if an ApplicationSet may apply the folder.
+func (d *Document) IsOfUnappliedBase() bool {
+	return d.IsOfBareBase() && !d.snapshot.built.MayGenerate(d.Built.BuiltBy)
+}
+
+// usesGitOps reports whether Flux or Argo CD applies any document. If not, every overlay may be applied by hand.
+func (r *Snapshot) usesGitOps() bool {
+	return slices.ContainsFunc(r.Documents, func(doc *Document) bool { return doc.AppliedBy() != nil })
+}
+
+// isFromUnappliedOverlay reports whether a document is an ordinary resource of an overlay that nothing may apply.
+func (r *Snapshot) isFromUnappliedOverlay(doc *Document) bool {
+	if doc.Built == nil || doc.AppliedBy() != nil {
+		return false
+	}
+
+	return !doc.Built.AppliesOthers() && !r.built.MayGenerate(doc.Built.BuiltBy)
+}
+
+// isSwitchedOff reports whether a document comes from a Flux Kustomization that was left out on purpose, as when
+// apps/kustomization.yaml no longer lists apps/web/ks.yaml. Without that evidence, the Flux Kustomization may be
+// applied from outside the repository.
+func (r *Snapshot) isSwitchedOff(doc *Document, clusterByFolder map[string]string) bool {
+	// For a settled resource, the repository shows how it reaches the cluster.
+	if doc.Built != nil && doc.Built.Settled {
+		return false
+	}
+
+	// Look at the outermost resource that leads to the document.
+	kind := deploy.KindOf(&doc.Unstructured)
+	file, _ := r.Inside(doc.File)
+	if resource := doc.resourceOrOwner(); resource != nil {
 		root := resource.Root()
-		kind, file = deploy.KindIn(root.Object), cmp.Or(root.Inputs...)
+		kind = deploy.KindIn(root.Object)
+		file = cmp.Or(root.Inputs...) // The first input, if there is any.
 	}
 	if kind == flux.KindInstance || argocd.IsOwner(kind) {
 		return false
 	}
 
+	// If the nearest kustomization file listed that resource, both would be in the same cluster.
 	for folder := path.Dir(file); folder != "." && folder != "/"; folder = path.Dir(folder) {
-		if cluster, listed := listings[folder]; listed {
-			return cluster != d.Cluster
+		if cluster, isBuilt := clusterByFolder[folder]; isBuilt {
+			return cluster != doc.Cluster
 		}
 	}
 
 	return false
 }
 
-// IsOfUnappliedBase is IsOfBareBase without the folders that an ApplicationSet may apply.
-func (d *Document) IsOfUnappliedBase() bool {
-	return d.IsOfBareBase() && !d.snapshot.built.MayGenerate(d.Built.BuiltBy)
+// findFoldersBuiltByFlux maps each folder whose kustomization file Flux builds to one cluster in which it does so.
+func (r *Snapshot) findFoldersBuiltByFlux() map[string]string {
+	clusterByFolder := map[string]string{}
+	seenOwners := map[*build.Resource]bool{}
+
+	for _, doc := range r.Documents {
+		// All documents of one Flux Kustomization have the same inputs.
+		owner := doc.AppliedBy()
+		if doc.Built == nil || seenOwners[owner] || deploy.KindOf(owner.Unstructured()) != flux.KindKustomization {
+			continue
+		}
+		seenOwners[owner] = true
+
+		for _, file := range doc.Built.Inputs {
+			if slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(file)) {
+				clusterByFolder[path.Dir(file)] = doc.Cluster
+			}
+		}
+	}
+
+	return clusterByFolder
 }
 
-// IsOfBareBase reports whether a document was built from a folder that is named like a base, only
-// because nothing else builds that folder. A base that the configuration lists as a cluster is
-// applied.
-func (d *Document) IsOfBareBase() bool {
-	if d.Built == nil || d.snapshot == nil || d.AppliedBy() != nil || !convention.Bases.In(d.Built.BuiltBy) {
-		return false
+// findBootstrappedClusters returns the clusters that use Flux or that the user has declared. Their first overlay is
+// applied even if it has no known owner, as happens when the overlay with the root of Flux fails to build.
+func (r *Snapshot) findBootstrappedClusters() map[string]bool {
+	clusters := map[string]bool{}
+	for _, doc := range r.Documents {
+		if owner := doc.AppliedBy(); owner != nil && !argocd.IsOwner(deploy.KindIn(owner.Object)) {
+			clusters[doc.Cluster] = true
+		}
 	}
-	return !slices.ContainsFunc(d.snapshot.options.Clusters, func(c build.Cluster) bool { return c.Name == d.Cluster })
+	for _, declared := range r.options.Clusters {
+		clusters[declared.Name] = true
+	}
+	delete(clusters, "")
+
+	return clusters
+}
+
+// mayApplyFailedOverlay reports whether any cluster may get an overlay that failed to build.
+// The failure leaves a gap in each cluster for which the overlay was built.
+func (r *Snapshot) mayApplyFailedOverlay(folder string, bootstrapped map[string]bool) bool {
+	return slices.ContainsFunc(r.built.Gaps, func(gap build.Gap) bool {
+		if gap.Name != folder {
+			return false
+		}
+
+		isApplied := gap.Owner != nil || bootstrapped[gap.Cluster]
+		mayBeGenerated := r.built.MayGenerate(folder) || r.built.MayGenerate(gap.Cluster)
+
+		return isApplied || mayBeGenerated
+	})
+}
+
+// findKustomizationFile returns the base name of the kustomization file in a folder, or "" if there is none.
+func (r *Snapshot) findKustomizationFile(folder string) string {
+	for _, name := range konfig.RecognizedKustomizationFileNames() {
+		if r.hasPath(path.Join(folder, name)) {
+			return name
+		}
+	}
+
+	return ""
 }

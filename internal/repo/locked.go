@@ -9,41 +9,59 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// AsGitCryptFault returns a fault as what it is if git-crypt has encrypted the file that causes it: not
-// checked. The cluster may have the key.
-func AsGitCryptFault(f finding.Fault, name string) finding.Fault {
-	why := finding.Because(name + " is encrypted with git-crypt")
-	f.Code = finding.NotBuilt
-	f.Unchecked = "file encrypted with git-crypt"
-	f.Lowered = why.Reason
-	f = f.WithText("not checked: " + why.Reason).Advise("run git-crypt unlock first")
-	return f.Lower(why)
+// AsGitCryptFault turns an error that an encrypted file causes into a warning that the file was not checked.
+// Until "git-crypt unlock" is run, the file looks like invalid YAML here, but the cluster may have the key.
+func AsGitCryptFault(fault finding.Fault, file string) finding.Fault {
+	cause := finding.Because(file + " is encrypted with git-crypt")
+
+	fault.Code = finding.NotBuilt
+	fault.Unchecked = "file encrypted with git-crypt"
+	fault.Lowered = cause.Reason
+	fault = fault.WithText("not checked: " + cause.Reason).Advise("run git-crypt unlock first")
+
+	return fault.Lower(cause)
 }
 
 // IsGitCryptEncrypted reports whether git-crypt has encrypted a file of the repository.
 func (r *Snapshot) IsGitCryptEncrypted(name string) bool {
 	text, err := fs.ReadFile(r.Files, name)
+
 	return err == nil && values.IsLocked(text)
 }
 
-func (r *Snapshot) isOtherBinary(name string) bool {
-	text, _ := fs.ReadFile(r.Files, name)
-	return !utf8.Valid(text) && !values.IsLocked(text)
-}
-
-// skipLocked applies Locked to the problems of files and builds.
-func (r *Snapshot) skipLocked() {
-	for _, d := range r.Documents {
-		if d.Problem == nil || d.Problem.Code != finding.ManifestInvalid {
+// lowerGitCryptProblems applies AsGitCryptFault to each parse or build error that an encrypted file causes.
+func (r *Snapshot) lowerGitCryptProblems() {
+	for _, doc := range r.Documents {
+		if doc.Problem == nil || doc.Problem.Code != finding.ManifestInvalid {
 			continue
 		}
-		name, _ := r.Inside(d.Problem.File)
-		causes := []string{name}
-		if d.ofEnvFile && !slices.ContainsFunc(d.Suspects, r.isOtherBinary) {
-			causes = d.Suspects
-		}
-		if i := slices.IndexFunc(causes, r.IsGitCryptEncrypted); i >= 0 {
-			d.Problem = &Located{d.Problem.Position, AsGitCryptFault(d.Problem.Fault, causes[i])}
+
+		for _, file := range r.possibleCauses(doc) {
+			if r.IsGitCryptEncrypted(file) {
+				warning := AsGitCryptFault(doc.Problem.Fault, file)
+				doc.Problem = &Located{Position: doc.Problem.Position, Fault: warning}
+
+				break
+			}
 		}
 	}
+}
+
+// possibleCauses returns the files whose encryption would explain the problem of a document.
+func (r *Snapshot) possibleCauses(doc *Document) []string {
+	// Kustomize does not say which env file is not UTF-8. An encrypted file is only to blame if no other is binary.
+	if doc.ofEnvFile && !slices.ContainsFunc(doc.Suspects, r.isUnencryptedBinary) {
+		return doc.Suspects
+	}
+
+	name, _ := r.Inside(doc.Problem.File)
+
+	return []string{name}
+}
+
+// isUnencryptedBinary reports whether a file is invalid UTF-8 for another reason than git-crypt.
+func (r *Snapshot) isUnencryptedBinary(name string) bool {
+	text, _ := fs.ReadFile(r.Files, name) // An unreadable file counts as empty text.
+
+	return !utf8.Valid(text) && !values.IsLocked(text)
 }

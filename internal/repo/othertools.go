@@ -12,96 +12,171 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// CauseOtherTool is the cause of releases that helmfile, Fleet or the Helm controller of k3s install.
+// CauseOtherTool marks the Helm releases that are not checked because helmfile, Fleet or k3s installs them.
 const CauseOtherTool finding.Cause = "release of another tool"
 
+// helmTemplateCommand is suggested for rendering the release of a tool other than helmfile.
+const helmTemplateCommand = "helm template CHART -f VALUES"
+
 var (
-	topLevelKind     = regexp.MustCompile(`(?m)^kind:`)
-	fleetChart       = regexp.MustCompile(`(?m)^helm:`)
+	// topLevelKind matches the key that tells a Kubernetes manifest from the configuration of a tool.
+	topLevelKind = regexp.MustCompile(`(?m)^kind:`)
+	// fleetHelmSection matches the section of fleet.yaml that configures a chart.
+	fleetHelmSection = regexp.MustCompile(`(?m)^helm:`)
+	// helmfileSettings matches the keys that identify a helmfile with an unusual file name.
 	helmfileSettings = regexp.MustCompile(`(?m)^(helmDefaults|repositories):`)
-	releaseField     = regexp.MustCompile(`^(?:- +\{? *)?(name|namespace): *["']?([\w.-]+)`)
+	// releaseField captures the key and the literal value in "- name: web", "- {name: web" or "namespace: shop".
+	releaseField = regexp.MustCompile(`^(?:- +\{? *)?(name|namespace): *["']?([\w.-]+)`)
 )
 
-func otherToolFault(what, command string) finding.Fault {
+// findOtherToolReleases returns a document with a warning for each Helm release in a file of helmfile or Fleet.
+// The checker cannot render these releases, and must not let them pass silently. It returns nil for any other file.
+func findOtherToolReleases(file source) []*Document {
+	text := string(file.text)
+
+	switch {
+	case isFleetFile(file.name, text):
+		return fleetDocuments(file.name, text)
+	case isHelmfile(file.name, text):
+		return helmfileDocuments(file.name, text)
+	default:
+		return nil
+	}
+}
+
+func isFleetFile(file, text string) bool {
+	base := path.Base(file)
+	hasFleetName := base == "fleet.yaml" || base == "fleet.yml"
+
+	return hasFleetName && !topLevelKind.MatchString(text)
+}
+
+func isHelmfile(file, text string) bool {
+	if !strings.Contains(text, "releases:") || topLevelKind.MatchString(text) {
+		return false
+	}
+
+	return convention.IsHelmfile(file) || helmfileSettings.MatchString(text)
+}
+
+// fleetDocuments returns the release of a fleet.yaml, named after its folder, or nil if the file has no chart.
+func fleetDocuments(file, text string) []*Document {
+	match := fleetHelmSection.FindStringIndex(text)
+	if match == nil {
+		return nil
+	}
+
+	line := 1 + strings.Count(text[:match[0]], "\n")
+	fault := otherToolFault("the Fleet release", helmTemplateCommand)
+
+	return []*Document{{
+		File:         file,
+		OtherRelease: &types.NamespacedName{Name: path.Base(path.Dir(file))},
+		Problem:      &Located{Position: startOfLine(file, line), Fault: fault},
+	}}
+}
+
+// helmfileDocuments returns the releases of a helmfile, or nil if it has none.
+func helmfileDocuments(file, text string) []*Document {
+	releases := scanHelmfileReleases(text)
+	if len(releases) == 0 {
+		return nil
+	}
+
+	docs := make([]*Document, len(releases))
+	for i, release := range releases {
+		subject := "helmfile release " + cmp.Or(release.name, "with a templated name")
+		fault := otherToolFault(subject, "helmfile template")
+
+		docs[i] = &Document{
+			File:         file,
+			OtherRelease: &types.NamespacedName{Namespace: release.namespace, Name: cmp.Or(release.name, "{{ name }}")},
+			Problem:      &Located{Position: startOfLine(file, release.line), Fault: fault},
+		}
+	}
+
+	return docs
+}
+
+// otherToolFault warns that a release is not checked, and suggests piping its manifests into the checker.
+func otherToolFault(subject, renderCommand string) finding.Fault {
 	return finding.Fault{
 		Severity:  finding.Warning,
 		Code:      finding.NotBuilt,
 		Unchecked: CauseOtherTool,
-		Message:   what + " is not checked",
-		Fixes:     []finding.Fix{{Do: "run:", Copy: command + " | portcullis validate -"}},
+		Message:   subject + " is not checked",
+		Fixes:     []finding.Fix{{Do: "run:", Copy: renderCommand + " | portcullis validate -"}},
 	}
 }
 
-// otherToolReleases returns a document for each release in a file of helmfile or Fleet. It reads
-// lines, since a helmfile may be a template.
-func otherToolReleases(s source) []*Document {
-	var out []*Document
-	add := func(line int, release types.NamespacedName, f finding.Fault) {
-		out = append(out, &Document{
-			File:         s.name,
-			OtherRelease: &release,
-			Problem:      &Located{Position{s.name, line, 1}, f},
-		})
-	}
-	switch base, text := path.Base(s.name), string(s.text); {
-	case (base == "fleet.yaml" || base == "fleet.yml") && !topLevelKind.MatchString(text):
-		if at := fleetChart.FindStringIndex(text); at != nil {
-			release := types.NamespacedName{Name: path.Base(path.Dir(s.name))}
-			add(
-				1+strings.Count(text[:at[0]], "\n"),
-				release,
-				otherToolFault("the Fleet release", "helm template CHART -f VALUES"),
-			)
-		}
-	case strings.Contains(text, "releases:") && !topLevelKind.MatchString(text) && (convention.IsHelmfile(s.name) || helmfileSettings.MatchString(text)):
-		for _, r := range helmfileReleases(text) {
-			release := types.NamespacedName{Namespace: r.namespace, Name: cmp.Or(r.name, "{{ name }}")}
-			add(
-				r.line,
-				release,
-				otherToolFault("helmfile release "+cmp.Or(r.name, "with a templated name"), "helmfile template"),
-			)
-		}
-	}
-
-	return out
-}
-
+// helmfileRelease is one release of a helmfile. Its name or namespace is empty if a template computes the value.
 type helmfileRelease struct {
-	name, namespace string
-	line            int
+	name      string
+	namespace string
+	line      int
 }
 
-// helmfileReleases returns the items of the top-level lists named releases.
-func helmfileReleases(text string) []helmfileRelease {
-	var out []helmfileRelease
-	inList := false
-	itemIndent := -1
+// scanHelmfileReleases returns the items of each top-level "releases" list. It goes by indentation, because a
+// helmfile may be a Go template that is not valid YAML:
+//
+//	releases:
+//	{{ if .Values.web }}
+//	  - name: web
+//	    namespace: shop
+//	{{ end }}
+func scanHelmfileReleases(text string) []helmfileRelease {
+	const noItem = -1
+
+	var releases []helmfileRelease
+	inReleases := false
+	itemIndent := noItem
+
 	for i, line := range strings.Split(text, "\n") {
 		content := strings.TrimSpace(line)
-		indent := len(line) - len(strings.TrimLeft(line, " "))
-		if content == "" || content[0] == '#' || strings.HasPrefix(content, "{{") {
+		if content == "" || strings.HasPrefix(content, "#") || strings.HasPrefix(content, "{{") {
 			continue
 		}
 
+		indent := len(line) - len(strings.TrimLeft(line, " "))
 		isItem := content == "-" || strings.HasPrefix(content, "- ")
+
+		// A top-level key starts or ends the list.
 		if indent == 0 && !isItem {
-			inList = strings.HasPrefix(content, "releases:")
-			itemIndent = -1
-		}
-		if inList && isItem && (itemIndent < 0 || indent == itemIndent) {
-			itemIndent, out = indent, append(out, helmfileRelease{line: i + 1})
+			inReleases = strings.HasPrefix(content, "releases:")
+			itemIndent = noItem
 		}
 
-		ownField := indent == itemIndent || (indent == itemIndent+2 && !isItem)
-		switch field := releaseField.FindStringSubmatch(content); {
-		case field == nil || itemIndent < 0 || !ownField:
-		case field[1] == "name":
-			out[len(out)-1].name = field[2]
-		default:
-			out[len(out)-1].namespace = field[2]
+		// The first item sets the indentation of the releases. Deeper items belong to nested lists.
+		isAtReleaseLevel := itemIndent == noItem || indent == itemIndent
+		if inReleases && isItem && isAtReleaseLevel {
+			itemIndent = indent
+			releases = append(releases, helmfileRelease{line: i + 1})
+		}
+		if itemIndent == noItem {
+			continue
+		}
+
+		isFirstField := indent == itemIndent
+		isLaterField := indent == itemIndent+len("- ") && !isItem
+		if isFirstField || isLaterField {
+			releases[len(releases)-1].readField(content)
 		}
 	}
 
-	return out
+	return releases
+}
+
+// readField sets the name or the namespace of the release if a line has one of them.
+func (h *helmfileRelease) readField(line string) {
+	match := releaseField.FindStringSubmatch(line)
+	if match == nil {
+		return
+	}
+
+	key, value := match[1], match[2]
+	if key == "name" {
+		h.name = value
+	} else {
+		h.namespace = value
+	}
 }

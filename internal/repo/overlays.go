@@ -1,245 +1,168 @@
 package repo
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"io/fs"
 	"maps"
-	"path"
 	"slices"
-	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/kustomize/api/konfig"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-// buildOverlays builds the Kustomize overlays and the Flux Kustomizations below the paths that are
-// directories. Of a path that is a kustomization file, it returns what has its charts.
-func (r *Snapshot) buildOverlays(ctx context.Context, paths []string, files func() []argoFile) (*build.Result, error) {
-	var dirs, single []string
-	for _, p := range paths {
-		name, ok := r.Inside(p)
-		switch {
-		case p == "-" || !ok || r.excludes(name):
-		case isDir(r.dir(p)):
-			dirs = append(dirs, name)
-		default:
-			single = append(single, name)
-		}
-	}
+// buildOverlays builds the Kustomize overlays, Flux Kustomizations and Argo CD Applications at the paths of the
+// command line. It only calls argoFiles if a build depends on the version of Kustomize that Argo CD bundles.
+func (r *Snapshot) buildOverlays(
+	ctx context.Context,
+	paths []string,
+	argoFiles func() []argoFile,
+) (*build.Result, error) {
+	dirs, files := r.splitPaths(paths)
+	r.loadedDirs = dirs
 
-	r.dirs = dirs
-	kustomize4 := sync.OnceValue(func() bool { return r.hasKustomize4(files()) })
-	installed := sync.OnceValue(func() argoinstall.Kustomize { return r.kustomize(files) })
-	kustomize57 := func(root string) (chosen, possible bool) {
-		return installed() == argoinstall.Kustomize57 ||
-			slices.Contains(r.options.kustomize57, root), installed() != argoinstall.Kustomize58
-	}
-	built, err := build.Build(ctx, r.Files, dirs, build.Options{
+	options := build.Options{
 		Repositories: r.options.Repositories,
 		Fetch:        r.options.Fetch,
 		Clusters:     r.options.Clusters,
 		Exclude:      r.options.Exclude,
-		Files:        single,
+		Files:        files,
 		Cache:        r.options.Cache,
-		ArgoCD:       r.controller,
-		Rendered:     r.options.rendered,
-		FormerRoots:  r.options.formerRoots,
-		Charts:       r.options.charts,
-		Kustomize57:  kustomize57,
-		Kustomize4:   kustomize4,
-	})
+		ArgoCD:       r.argoController,
+		Rendered:     r.options.extra.rendered,
+		FormerRoots:  r.options.extra.formerRoots,
+		Charts:       r.options.extra.charts,
+		Kustomize57:  r.newKustomize57Selector(argoFiles),
+		Kustomize4:   sync.OnceValue(func() bool { return r.hasKustomize4(argoFiles()) }),
+	}
+
+	built, err := build.Build(ctx, r.Files, dirs, options)
 	if err != nil {
 		return nil, fmt.Errorf("build the overlays: %w", err)
 	}
 
-	for _, name := range single {
-		if charted, ok := build.ReadKustomizationWithCharts(r.Files, name, build.Options{
-			Kustomize57: kustomize57,
-			Kustomize4:  kustomize4,
-		}); ok && !built.Consumed[name] {
-			built.Resources = append(built.Resources, charted)
+	// A kustomization file that is named on its own is not built, but its helmCharts are still checked.
+	versionOptions := build.Options{Kustomize57: options.Kustomize57, Kustomize4: options.Kustomize4}
+	for _, name := range files {
+		kustomization, hasCharts := build.ReadKustomizationWithCharts(r.Files, name, versionOptions)
+		if hasCharts && !built.Consumed[name] {
+			built.Resources = append(built.Resources, kustomization)
 			built.Consumed[name] = true
 		}
 	}
 
-	if ignored := slices.Sorted(maps.Keys(built.Ignored)); len(ignored) > 0 {
-		r.logf(
-			"skipped what .sourceignore or spec.ignore keeps from Flux: %q (%d in all)",
-			r.DisplayPath(ignored[0]),
-			len(ignored),
-		)
+	if len(built.Ignored) > 0 {
+		ignored := slices.Sorted(maps.Keys(built.Ignored))
+		example := r.DisplayPath(ignored[0])
+		r.logf("skipped what .sourceignore or spec.ignore keeps from Flux: %q (%d in all)", example, len(ignored))
 	}
 
 	return built, nil
 }
 
-// Gaps returns the parts of each cluster that were not built.
-func (r *Snapshot) Gaps() []build.Gap { return r.built.Gaps }
+// Gaps returns the parts of each cluster whose objects are unknown because they were not built.
+func (r *Snapshot) Gaps() []build.Gap {
+	return r.built.Gaps
+}
 
-// FilesOfOverlays returns all that the overlays at or below a path read.
-func (r *Snapshot) FilesOfOverlays(name string) map[string]bool { return r.built.FilesOfOverlays(name) }
-
-// MayGenerate reports whether an ApplicationSet may apply a folder, from parameters that are not known.
-func (r *Snapshot) MayGenerate(dir string) bool { return r.built.MayGenerate(dir) }
-
-// MayBeGenerated reports whether an ApplicationSet may apply a folder that holds a file, from
-// parameters that are not known.
-func (r *Snapshot) MayBeGenerated(file string) bool {
-	for dir := path.Dir(file); dir != "." && dir != "/"; dir = path.Dir(dir) {
-		if r.built.MayGenerate(dir) {
-			return true
+// splitPaths sorts the paths of the command line into folders and files, relative to the repository's root.
+// It drops standard input, excluded paths and paths outside the repository.
+func (r *Snapshot) splitPaths(paths []string) (dirs, files []string) {
+	for _, argument := range paths {
+		name, inside := r.Inside(argument)
+		if argument == "-" || !inside || r.excludes(name) {
+			continue
 		}
-	}
-	return false
-}
 
-// ApplicationNotIncluding returns an Application whose directory.include leaves out a file of its folder, or nil.
-func (r *Snapshot) ApplicationNotIncluding(name string) *build.Resource {
-	return r.built.NotIncluded[name]
-}
-
-// ApplicationWithoutRecurse returns an Application that would read a file with directory.recurse, and its folder. It
-// returns nil otherwise.
-func (r *Snapshot) ApplicationWithoutRecurse(name string) (application *build.Resource, dir string) {
-	return r.built.ApplicationWithoutRecurse(name)
-}
-
-// ClusterGuesses returns the Applications that may be in one cluster, and are not taken for that.
-func (r *Snapshot) ClusterGuesses() build.ClusterGuesses { return r.built.Guesses }
-
-// UnappliedFailures returns the overlays with an error that nothing applies, in a repository that
-// applies something else. One at the top is named by its kustomization file, since its folder holds
-// everything.
-func (r *Snapshot) UnappliedFailures() []string {
-	// clusters are those whose first overlay is applied: a root of Flux that does not build has no owner.
-	clusters := map[string]bool{}
-	managed := false
-	for _, d := range r.Documents {
-		if by := d.AppliedBy(); by != nil {
-			managed, clusters[d.Cluster] = true, clusters[d.Cluster] || !argocd.IsOwner(deploy.KindIn(by.Object))
+		if isDir(r.dir(argument)) {
+			dirs = append(dirs, name)
+		} else {
+			files = append(files, name)
 		}
 	}
 
-	if !managed {
-		return nil
-	}
-
-	for _, declared := range r.options.Clusters {
-		clusters[declared.Name] = true
-	}
-
-	delete(clusters, "")
-	var out []string
-	for _, p := range r.built.Problems {
-		applied := func(g build.Gap) bool {
-			if g.Name != p.Name {
-				return false
-			}
-			hasApplier := g.Owner != nil || clusters[g.Cluster]
-			mayBeGenerated := r.built.MayGenerate(p.Name) || r.built.MayGenerate(g.Cluster)
-			return hasApplier || mayBeGenerated
-		}
-		files := konfig.RecognizedKustomizationFileNames()
-		i := slices.IndexFunc(files, func(file string) bool {
-			_, err := fs.Stat(r.Files, path.Join(p.Name, file))
-			return err == nil
-		})
-		switch {
-		case i < 0 || slices.ContainsFunc(r.built.Gaps, applied):
-		case p.Name == ".":
-			out = append(out, files[i])
-		default:
-			out = append(out, p.Name)
-		}
-	}
-
-	slices.Sort(out)
-	return slices.Compact(out)
+	return dirs, files
 }
 
-// withoutBuilt leaves out the files that went into a build: what the cluster gets is its result.
-func (r *Snapshot) withoutBuilt(sources []source, built *build.Result) []source {
-	return slices.DeleteFunc(sources, func(s source) bool {
-		name, ok := r.Inside(s.name)
-		return ok && s.name != stdin && (built.Consumed[name] || r.excludes(name))
+// newKustomize57Selector returns a function that tells whether to build an overlay as Kustomize 5.7 does, and whether
+// the cluster may have that version. Kustomize 5.8 changed how the namespace of an overlay applies to its charts.
+func (r *Snapshot) newKustomize57Selector(argoFiles func() []argoFile) func(folder string) (chosen, possible bool) {
+	installed := sync.OnceValue(func() argoinstall.Kustomize { return r.detectKustomizeVersions(argoFiles) })
+
+	return func(folder string) (chosen, possible bool) {
+		chosen = installed() == argoinstall.Kustomize57 || slices.Contains(r.options.extra.kustomize57, folder)
+		possible = installed() != argoinstall.Kustomize58
+
+		return chosen, possible
+	}
+}
+
+// dropBuiltAndExcluded removes the files that are not checked by themselves. For a file that went into a build,
+// the cluster gets the result of the build instead.
+func (r *Snapshot) dropBuiltAndExcluded(files []source) []source {
+	return slices.DeleteFunc(files, func(file source) bool {
+		name, inside := r.Inside(file.name)
+		if !inside || file.name == stdin {
+			return false
+		}
+
+		return r.consumed[name] || r.excludes(name)
 	})
 }
 
-// builtDocuments returns the resources that were built, and a document for each part that was not.
-func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
-	out := make([]*Document, 0, len(built.Skipped)+len(built.Problems)+len(built.Resources))
-	failed := func(name, file string, line int, fault finding.Fault) {
-		out = append(out, &Document{
-			File:        r.DisplayPath(file),
-			Problem:     &Located{Position{r.DisplayPath(file), line, 1}, fault},
-			FailedBuild: name,
-			Suspects:    built.Suspects[build.Position{File: file, Line: line}],
-		})
-	}
-	for _, s := range built.Skipped {
+// builtDocuments converts the result of the builds to documents: a warning for each skipped build, an error for
+// each failed build, and then the built resources.
+func (r *Snapshot) builtDocuments() []*Document {
+	docs := make([]*Document, 0, len(r.built.Skipped)+len(r.built.Problems)+len(r.built.Resources))
+
+	for _, skipped := range r.built.Skipped {
 		fault := finding.Fault{
-			Severity: finding.Warning,
-			Code:     finding.NotBuilt,
-			Message:  s.Name + " is not checked: " + s.Reason,
+			Severity:  finding.Warning,
+			Code:      finding.NotBuilt,
+			Message:   skipped.Name + " is not checked: " + skipped.Reason,
+			Unchecked: finding.Cause(skipped.Cause),
+			Remedy:    skipped.Remedy,
 		}
-		fault.Unchecked = finding.Cause(s.Cause)
-		fault.Remedy = s.Remedy
-		failed(s.Name, s.File, s.Line, fault)
+		docs = append(docs, r.newUnbuiltDocument(skipped.Name, skipped.File, skipped.Line, fault))
 	}
 
-	for _, p := range built.Problems {
-		fault := finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message, Remedy: p.Remedy}
-		failed(p.Name, p.File, p.Line, fault)
-		out[len(out)-1].ofEnvFile = p.OfEnvFile
-		out[len(out)-1].OfEmptyBase = p.OfEmptyBase
-		out[len(out)-1].Problem.NotServed = p.NotServed
+	for _, problem := range r.built.Problems {
+		fault := finding.Fault{
+			Code:      finding.ManifestInvalid,
+			Message:   problem.Name + ": " + problem.Message,
+			Remedy:    problem.Remedy,
+			NotServed: problem.NotServed,
+		}
+		doc := r.newUnbuiltDocument(problem.Name, problem.File, problem.Line, fault)
+		doc.ofEnvFile = problem.OfEnvFile
+		doc.OfEmptyBase = problem.OfEmptyBase
+		docs = append(docs, doc)
 	}
 
-	for i := range built.Resources {
-		one := &built.Resources[i]
-		out = append(out, &Document{
-			Unstructured: unstructured.Unstructured{Object: one.Object},
-			Built:        one,
+	for i := range r.built.Resources {
+		resource := &r.built.Resources[i]
+		docs = append(docs, &Document{
+			Unstructured: unstructured.Unstructured{Object: resource.Object},
+			Built:        resource,
+			Cluster:      resource.Cluster,
 			snapshot:     r,
-			Cluster:      one.Cluster,
 		})
 	}
 
-	return out
+	return docs
 }
 
-// StartsFrom reports whether a name is that of a folder which is built for a document or for one of
-// its owners, or which holds its root. An ignore and --cluster may name a cluster by such a folder,
-// and so outlive a change in how the roots are sorted into clusters. The form "FOLDER
-// (APPLICATION)" chooses one of the Applications that build a folder.
-func (d *Document) StartsFrom(name string) bool {
-	for at := cmp.Or(d.Built, d.AppliedBy()); at != nil; at = at.AppliedBy {
-		folders := []string{at.Folder()}
-		if at.AppliedBy == nil && len(at.Inputs) == 1 {
-			folders = append(folders, path.Dir(at.Inputs[0]))
-		}
+// newUnbuiltDocument returns a document without a resource, which reports a skipped or failed build at a line.
+func (r *Snapshot) newUnbuiltDocument(buildName, file string, line int, fault finding.Fault) *Document {
+	displayPath := r.DisplayPath(file)
 
-		wanted := name
-		if at.AppliedBy != nil {
-			wanted = strings.TrimSuffix(name, " ("+at.AppliedBy.Unstructured().GetName()+")")
-		}
-
-		isNamed := func(folder string) bool {
-			return folder == wanted || (folder != "" && d.snapshot != nil && d.snapshot.built.ClusterNameOf(folder) == wanted)
-		}
-		if slices.ContainsFunc(folders, isNamed) {
-			return true
-		}
+	return &Document{
+		File:        displayPath,
+		Problem:     &Located{Position: startOfLine(displayPath, line), Fault: fault},
+		FailedBuild: buildName,
+		Suspects:    r.built.Suspects[build.Position{File: file, Line: line}],
 	}
-
-	return false
 }

@@ -8,63 +8,92 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-// Reapply returns a snapshot of one resource and all that it applies, built from the files of this
-// snapshot. The resource may be that of another revision. It refers to the held documents first,
-// and then to those of this snapshot. Calls must not overlap.
-func (r *Snapshot) Reapply(ctx context.Context, resource build.Resource, held []*Document) (*Snapshot, error) {
-	return r.reapply(ctx, resource, held, nil)
+// Reapply builds a single resource, such as a Flux Kustomization, from the files of this snapshot. It returns a
+// snapshot with that resource and the objects that it applies.
+//
+// The resource may come from another revision. That simulates the moment of a rollout in which a Kustomization
+// still has its old spec but already reads the new commit. The pinned documents are ConfigMaps and Secrets that
+// take precedence over their namesakes in this snapshot. Reapply is not safe for concurrent use.
+func (r *Snapshot) Reapply(ctx context.Context, resource build.Resource, pinned []*Document) (*Snapshot, error) {
+	return r.reapply(ctx, resource, pinned, nil)
 }
 
-// HasReapplied reports whether the resource given to Reapply is among the objects that it applies.
-func (r *Snapshot) HasReapplied() bool { return r.built.HasReapplied }
+// HasReapplied reports, for a result of Reapply, whether the resource applies its own manifest, as the
+// Kustomization flux-system does.
+func (r *Snapshot) HasReapplied() bool {
+	return r.built.HasReapplied
+}
 
+// reapply implements Reapply. It also builds the sources of the Applications in rendered, which come from charts.
 func (r *Snapshot) reapply(
 	ctx context.Context,
 	resource build.Resource,
-	held []*Document,
+	pinned []*Document,
 	rendered []build.Rendered,
 ) (*Snapshot, error) {
-	objects := make([]map[string]any, len(held))
-	for i, d := range held {
-		objects[i] = d.Object
+	pinnedObjects := make([]map[string]any, len(pinned))
+	for i, doc := range pinned {
+		pinnedObjects[i] = doc.Object
 	}
 
-	built, err := r.built.Reapply(ctx, resource, objects, rendered)
+	built, err := r.built.Reapply(ctx, resource, pinnedObjects, rendered)
 	if err != nil {
 		return nil, fmt.Errorf("build a resource from another revision: %w", err)
 	}
 
-	out := &Snapshot{
-		Location:    r.Location,
-		Files:       r.Files,
-		secrets:     r.secrets,
-		options:     r.options,
-		consumed:    built.Consumed,
-		sources:     r.sources,
-		appliers:    r.appliers,
-		built:       built,
-		helms:       r.helms,
-		controller:  r.controller,
-		terraformed: r.terraformed,
-	}
-	out.reload = func(ctx context.Context, next Options) (*Snapshot, error) {
-		return r.reapply(ctx, resource, held, next.rendered)
-	}
-	out.Documents = out.builtDocuments(built)
-	out.addRefused(built)
-	out.skipLocked()
-	out.indexApplications()
-	out.index()
-	out.generators = r.generators
-	heldByName := store{}
-	for _, d := range held {
-		heldByName.add(d)
+	partial := r.newPartialSnapshot(built)
+	partial.inheritReferences(r, pinned)
+	partial.reload = func(ctx context.Context, extra extraInputs) (*Snapshot, error) {
+		return r.reapply(ctx, resource, pinned, extra.rendered)
 	}
 
-	for name, c := range out.clusters {
-		around := r.Cluster(name)
-		c.shared = slices.Concat([]store{heldByName}, c.shared, []store{around.own}, around.shared)
+	return partial, nil
+}
+
+// newPartialSnapshot returns a snapshot with only the documents of one build result.
+// It shares the files of this snapshot, and all facts about the repository as a whole.
+func (r *Snapshot) newPartialSnapshot(built *build.Result) *Snapshot {
+	partial := &Snapshot{
+		built:    built,
+		consumed: built.Consumed,
+
+		Location:           r.Location,
+		Files:              r.Files,
+		options:            r.options,
+		secrets:            r.secrets,
+		fluxSources:        r.fluxSources,
+		fluxKustomizations: r.fluxKustomizations,
+		helmVersions:       r.helmVersions,
+		argoController:     r.argoController,
+		terraformObjects:   r.terraformObjects,
 	}
 
-	return out, nil
+	partial.Documents = partial.builtDocuments()
+	partial.reportRefusedFiles()
+	partial.lowerGitCryptProblems()
+	partial.indexApplications()
+	partial.indexClusters()
+
+	return partial
+}
+
+// inheritReferences lets a partial snapshot resolve references to objects outside its build.
+// The pinned documents are searched before the documents of the full snapshot.
+func (r *Snapshot) inheritReferences(full *Snapshot, pinned []*Document) {
+	r.generators = full.generators
+
+	pinnedStore := store{}
+	for _, doc := range pinned {
+		pinnedStore.add(doc)
+	}
+
+	for name, cluster := range r.clusters {
+		fullCluster := full.Cluster(name)
+		cluster.fallbacks = slices.Concat(
+			[]store{pinnedStore},
+			cluster.fallbacks,
+			[]store{fullCluster.own},
+			fullCluster.fallbacks,
+		)
+	}
 }

@@ -7,149 +7,234 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// RootFile is a file or an overlay that nothing applies, and that has Applications or ApplicationSets.
+// RootFile is an entry point of Argo CD: a file or an overlay that has Applications or ApplicationSets, and that
+// nothing in the repository applies.
 type RootFile struct {
-	// Name is that of the file, or of the overlay's kustomization file.
-	Name    string
+	// Name is the path of the file, or of the overlay's kustomization file.
+	Name string
+	// Cluster is the name of the cluster that the root was assigned to.
 	Cluster string
-	// Files are the file itself, or those that the overlay reads in its folder.
+	// Files lists the file itself, or the files that the overlay reads inside its own folder.
 	Files []string
 
-	objects []*Document
-	// isParent says that it leads to further Applications.
-	hasOwner, isOverlay, isParent bool
+	// docs are all documents of the file or overlay.
+	docs []*Document
+	// isOverlay is false for a plain file.
+	isOverlay bool
+	// isAppOfApps is true if the root leads to further Applications.
+	isAppOfApps bool
 }
 
-// RepeatedRoots returns the roots of Argo CD that only repeat others, and that nothing shows to be for another cluster.
+// Among roots with the same objects, the root with the lowest rank counts as the original.
+const (
+	rankNeverCopy = iota
+	rankBootstrap
+	rankOrdinary
+	rankNamedLikeCopy
+)
+
+// RepeatedRoots returns the roots that only duplicate other roots, such as backup/root.yaml next to
+// bootstrap/root.yaml. It leaves out a duplicate that seems to be meant for another cluster.
 func (r *Snapshot) RepeatedRoots() []RootFile {
-	roots := r.rootFiles()
-	rank := func(root RootFile) int {
-		switch {
-		case !r.mayBeCopy(root):
-			return 0
-		case convention.IsCopy(root.Name):
-			return 3
-		case convention.Bootstraps.In(root.Name):
-			return 1
-		}
-		return 2
-	}
+	// Visit likely originals first. Within a rank, larger roots come first, since a copy may be partial.
+	roots := r.findRootFiles()
 	slices.SortStableFunc(roots, func(a, b RootFile) int {
-		return cmp.Or(rank(a)-rank(b), len(b.objects)-len(a.objects))
+		return cmp.Or(cmp.Compare(r.rankRoot(a), r.rankRoot(b)), cmp.Compare(len(b.docs), len(a.docs)))
 	})
-	var applied RootFile
-	for _, d := range r.Documents {
-		if d.AppliedBy() != nil && argocd.IsOwner(deploy.KindOf(&d.Unstructured)) {
-			applied.objects = append(applied.objects, d)
-		}
-	}
+
+	childApplications := r.findChildApplications()
 
 	var copies, originals []RootFile
 	for _, root := range roots {
-		// If both are named so, "backup" is the name of an application.
-		isOriginal := func(other RootFile) bool { return !convention.IsCopy(other.Name) && root.repeats(other) }
-		repeats := func() bool {
-			return slices.ContainsFunc(originals, isOriginal) || (convention.IsCopy(root.Name) && root.repeats(applied))
-		}
-		if r.mayBeCopy(root) && repeats() {
+		if r.mayBeCopy(root) && root.duplicatesAny(originals, childApplications) {
 			copies = append(copies, root)
 		} else {
 			originals = append(originals, root)
 		}
 	}
 
-	// A cluster with roots of its own is another one.
-	return slices.DeleteFunc(copies, func(root RootFile) bool {
-		hasOriginal := slices.ContainsFunc(originals, func(other RootFile) bool {
-			return other.Cluster == root.Cluster && root.repeats(other)
-		})
-		hasOthers := slices.ContainsFunc(originals, func(other RootFile) bool { return other.Cluster == root.Cluster })
-		return hasOthers && !hasOriginal && !convention.IsCopy(root.Name)
-	})
+	return slices.DeleteFunc(copies, func(root RootFile) bool { return root.isForAnotherCluster(originals) })
 }
 
-// rootFiles returns them in the order of their names.
-func (r *Snapshot) rootFiles() []RootFile {
-	found := map[string]RootFile{}
-	parents := map[string]bool{}
-	for _, d := range r.Documents {
-		isOwner := argocd.IsOwner(deploy.KindOf(&d.Unstructured))
-		if by := d.AppliedBy(); by != nil {
-			if isOwner || by.AppliedBy != nil {
-				parents[by.EntryPoint()] = true
-			}
+// findRootFiles returns all roots, sorted by name.
+func (r *Snapshot) findRootFiles() []RootFile {
+	candidates := r.groupUnappliedDocuments()
+	appsOfApps := r.findAppsOfApps()
+
+	roots := make([]RootFile, 0, len(candidates))
+	for _, name := range slices.Sorted(maps.Keys(candidates)) {
+		root := candidates[name]
+		if !slices.ContainsFunc(root.docs, (*Document).isApplicationOrSet) {
 			continue
 		}
 
-		name, inside := r.Inside(d.File)
-		files := []string{name}
-		if d.Built != nil && len(d.Built.Inputs) > 0 {
-			name = d.Built.Inputs[0]
-			inside = true
-			files = d.Built.Inputs
+		root.isAppOfApps = appsOfApps[name]
+		root.Files = slices.DeleteFunc(slices.Clone(root.Files), func(file string) bool {
+			return !isWithin(file, path.Dir(name))
+		})
+		roots = append(roots, root)
+	}
+
+	return roots
+}
+
+// groupUnappliedDocuments groups the documents that nothing applies by their file or overlay.
+func (r *Snapshot) groupUnappliedDocuments() map[string]RootFile {
+	groups := map[string]RootFile{}
+	for _, doc := range r.Documents {
+		if doc.AppliedBy() != nil {
+			continue
 		}
+
+		name, inside := r.declaringFile(doc)
 		if !inside {
 			continue
 		}
 
-		root := found[name]
-		root.Name, root.Cluster, root.Files, root.objects = name, d.Cluster, files, append(root.objects, d)
-		root.hasOwner, root.isOverlay = root.hasOwner || isOwner, d.Built != nil && d.Built.Folder() != ""
-		found[name] = root
-	}
+		files := []string{name}
+		if doc.Built != nil && len(doc.Built.Inputs) > 0 {
+			files = doc.Built.Inputs
+		}
 
-	maps.DeleteFunc(found, func(_ string, root RootFile) bool { return !root.hasOwner })
-	out := make([]RootFile, 0, len(found))
-	for _, name := range slices.Sorted(maps.Keys(found)) {
-		root := found[name]
-		root.isParent = parents[name]
-		root.Files = slices.DeleteFunc(slices.Clone(root.Files), func(file string) bool {
-			return !isWithin(file, path.Dir(name))
-		})
-		out = append(out, root)
-	}
-
-	return out
-}
-
-// mayBeCopy is false for what people repeat on purpose, for each of their clusters: Applications of
-// workloads, overlays, and anything in the folder of an environment.
-func (r *Snapshot) mayBeCopy(root RootFile) bool {
-	if r.declares(root) {
-		return false
-	}
-	isEnvironment := len(convention.EnvironmentsOf([]string{strings.TrimSuffix(root.Name, path.Ext(root.Name))})) > 0
-	return !isEnvironment && (convention.IsCopy(root.Name) || (root.isParent && !root.isOverlay))
-}
-
-func (r *Snapshot) declares(root RootFile) bool {
-	for _, cluster := range r.options.Clusters {
-		if slices.ContainsFunc(cluster.Paths, func(entry string) bool {
-			return isWithin(root.Name, path.Clean(entry))
-		}) {
-			return true
+		groups[name] = RootFile{
+			Name:      name,
+			Cluster:   doc.Cluster,
+			Files:     files,
+			docs:      append(groups[name].docs, doc),
+			isOverlay: doc.Built != nil && doc.Built.Folder() != "",
 		}
 	}
+
+	return groups
+}
+
+// findAppsOfApps returns the paths of the roots that apply or generate further Applications.
+func (r *Snapshot) findAppsOfApps() map[string]bool {
+	paths := map[string]bool{}
+	for _, doc := range r.Documents {
+		owner := doc.AppliedBy()
+		if owner == nil {
+			continue
+		}
+		if doc.isApplicationOrSet() || owner.AppliedBy != nil {
+			paths[owner.EntryPoint()] = true
+		}
+	}
+
+	return paths
+}
+
+// findChildApplications returns the Applications and ApplicationSets that another resource applies.
+func (r *Snapshot) findChildApplications() []*Document {
+	var children []*Document
+	for _, doc := range r.Documents {
+		if doc.AppliedBy() != nil && doc.isApplicationOrSet() {
+			children = append(children, doc)
+		}
+	}
+
+	return children
+}
+
+func (r *Snapshot) rankRoot(root RootFile) int {
+	switch {
+	case !r.mayBeCopy(root):
+		return rankNeverCopy
+	case convention.IsCopy(root.Name):
+		return rankNamedLikeCopy
+	case convention.Bootstraps.In(root.Name):
+		return rankBootstrap
+	default:
+		return rankOrdinary
+	}
+}
+
+// mayBeCopy is false for the roots that people repeat on purpose, once for each of their clusters.
+func (r *Snapshot) mayBeCopy(root RootFile) bool {
+	if r.isInDeclaredCluster(root.Name) {
+		return false
+	}
+
+	// Both prod/root.yaml and root-prod.yaml belong to an environment.
+	withoutExtension := strings.TrimSuffix(root.Name, path.Ext(root.Name))
+	if len(convention.EnvironmentsOf([]string{withoutExtension})) > 0 {
+		return false
+	}
+
+	// Overlays and the Applications of workloads only count as copies if their name says so.
+	isPlainAppOfApps := root.isAppOfApps && !root.isOverlay
+
+	return isPlainAppOfApps || convention.IsCopy(root.Name)
+}
+
+// isInDeclaredCluster reports whether a file is within a path that the user has listed for a cluster.
+func (r *Snapshot) isInDeclaredCluster(file string) bool {
+	for _, cluster := range r.options.Clusters {
+		for _, clusterPath := range cluster.Paths {
+			if isWithin(file, path.Clean(clusterPath)) {
+				return true
+			}
+		}
+	}
+
 	return false
 }
 
-// repeats reports whether another root has all objects of this one.
-func (f RootFile) repeats(other RootFile) bool {
-	for _, d := range f.objects {
-		isEqual := func(o *Document) bool {
-			return o.GetName() == d.GetName() && memo.Sum(o.Object) == memo.Sum(d.Object)
+// duplicatesAny reports whether one of the originals has all objects of the root.
+// A root that is named like a copy may also duplicate child Applications.
+func (f RootFile) duplicatesAny(originals []RootFile, childApplications []*Document) bool {
+	for _, original := range originals {
+		// If the original is named like a copy too, a word such as "backup" is the name of an application.
+		if !convention.IsCopy(original.Name) && f.isSubsetOf(original.docs) {
+			return true
 		}
-		if d.Problem != nil || !slices.ContainsFunc(other.objects, isEqual) {
+	}
+
+	return convention.IsCopy(f.Name) && f.isSubsetOf(childApplications)
+}
+
+// isForAnotherCluster reports whether a duplicate belongs to a real second cluster: a cluster that has roots of its
+// own, none of which is the duplicate's original. It is false for a root that is named like a copy.
+func (f RootFile) isForAnotherCluster(originals []RootFile) bool {
+	if convention.IsCopy(f.Name) {
+		return false
+	}
+
+	hasOwnRoots := false
+	for _, original := range originals {
+		if original.Cluster != f.Cluster {
+			continue
+		}
+		if f.isSubsetOf(original.docs) {
+			return false
+		}
+
+		hasOwnRoots = true
+	}
+
+	return hasOwnRoots
+}
+
+// isSubsetOf reports whether every document of the root is readable and has an equal object among others.
+func (f RootFile) isSubsetOf(others []*Document) bool {
+	for _, doc := range f.docs {
+		// Comparing the names first avoids most of the hashing.
+		isEqual := func(other *Document) bool {
+			return other.GetName() == doc.GetName() && memo.Sum(other.Object) == memo.Sum(doc.Object)
+		}
+		if doc.Problem != nil || !slices.ContainsFunc(others, isEqual) {
 			return false
 		}
 	}
+
 	return true
 }
 
-func isWithin(name, dir string) bool { return dir == "." || strings.HasPrefix(name+"/", dir+"/") }
+// isWithin reports whether a path is dir itself or lies below dir.
+func isWithin(name, dir string) bool {
+	return dir == "." || strings.HasPrefix(name+"/", dir+"/")
+}

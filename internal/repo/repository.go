@@ -1,185 +1,119 @@
 package repo
 
 import (
-	"bytes"
 	"cmp"
 	"io/fs"
-	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/repo/build"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Location says where a repository is.
+// Location tells where a repository is on disk, and converts between two forms of a path. The code names a file
+// relative to the root, such as apps/web.yaml. A user whose working directory is apps types and sees web.yaml.
 type Location struct {
-	// Root is its directory, and WorkingDir the one that relative paths start from.
-	Root, WorkingDir string
-	// FullPaths makes the output name files by their whole path instead of relative to WorkingDir.
+	// Root is the top directory of the repository.
+	Root string
+	// WorkingDir is the directory that the user's relative paths start from.
+	WorkingDir string
+	// FullPaths makes the output show whole paths instead of paths relative to WorkingDir.
 	FullPaths bool
-	// IncludesOutside gives a name to every path, for a snapshot of single files that may lie anywhere.
+	// IncludesOutside makes Inside accept every path, for a snapshot of single files that may be anywhere on disk.
 	IncludesOutside bool
 }
 
-// Find returns the repository that the first of the paths lies in. Outside of any, the working directory counts as one.
+// Find locates the Git repository that contains the first path of the command line. Without a repository, the root
+// is the working directory, or the path itself if it is outside the working directory.
 func Find(paths []string, workingDir string, dirFS func(dir string) fs.FS) Location {
-	l := Location{Root: cmp.Or(workingDir, "."), WorkingDir: workingDir}
-	start := l.Root
-	if i := slices.IndexFunc(paths, func(p string) bool { return p != "-" }); i >= 0 {
-		start, l.FullPaths = l.absolute(paths[i]), filepath.IsAbs(paths[i])
-	}
+	location := Location{Root: cmp.Or(workingDir, "."), WorkingDir: workingDir}
 
-	for dir := start; ; dir = filepath.Dir(dir) {
-		if _, err := fs.Stat(dirFS(dir), gitFolder); err == nil {
-			l.Root = dir
-			return l
-		}
-		if dir == filepath.Dir(dir) {
+	start := location.Root
+	for _, userPath := range paths {
+		if userPath != "-" { // "-" is standard input.
+			start = location.resolve(userPath)
+			location.FullPaths = filepath.IsAbs(userPath)
+
 			break
 		}
 	}
 
-	if _, below := l.Inside(start); !below {
-		l.Root = start
+	if root, found := findGitRoot(start, dirFS); found {
+		location.Root = root
+	} else if _, inside := location.Inside(start); !inside {
+		location.Root = start
 	}
 
-	return l
+	return location
 }
 
-// absolute returns a path from the root of the file system, where the working directory is known.
-func (l Location) absolute(p string) string {
-	if filepath.IsAbs(p) {
-		return filepath.Clean(p)
+// Inside converts a path from the command line or the output to a name relative to the root.
+// It also reports whether the path is inside the repository.
+func (l Location) Inside(userPath string) (string, bool) {
+	fullPath := l.resolve(userPath)
+	relative, err := filepath.Rel(l.Root, fullPath)
+	inside := err == nil && filepath.IsLocal(relative)
+
+	if !inside && l.IncludesOutside {
+		return toOutsideName(fullPath), true
 	}
-	return filepath.Join(l.WorkingDir, p)
+
+	return filepath.ToSlash(relative), inside
 }
 
-// Inside returns a path of the command line or the output as a name in the repository, and false for one outside of it.
-func (l Location) Inside(p string) (string, bool) {
-	relative, err := filepath.Rel(l.Root, l.absolute(p))
-	if l.IncludesOutside && !filepath.IsLocal(relative) {
-		return outsideName(l.absolute(p)), true
-	}
-	return filepath.ToSlash(relative), err == nil && filepath.IsLocal(relative)
-}
-
-// DisplayPath returns a file of the repository as the output names it.
+// DisplayPath converts a name relative to the root to the path that the output shows. It is the reverse of Inside.
 func (l Location) DisplayPath(file string) string {
+	// A file of another repository is named by its URL.
 	if strings.Contains(file, "://") {
 		return finding.WithoutCredentials(file)
 	}
-	full := filepath.Join(l.Root, filepath.FromSlash(file))
+
 	if l.IncludesOutside {
-		if absolute, outside := outsidePath(file); outside {
-			return l.displayOutside(absolute)
+		if absolute, isOutside := fromOutsideName(file); isOutside {
+			return l.displayOutsidePath(absolute)
 		}
 	}
-	if relative, err := filepath.Rel(l.WorkingDir, full); !l.FullPaths && l.WorkingDir != "" && err == nil {
-		full = relative
+
+	fullPath := filepath.Join(l.Root, filepath.FromSlash(file))
+	if !l.FullPaths && l.WorkingDir != "" {
+		if relative, err := filepath.Rel(l.WorkingDir, fullPath); err == nil {
+			return filepath.ToSlash(relative)
+		}
 	}
-	return filepath.ToSlash(full)
+
+	return filepath.ToSlash(fullPath)
 }
 
-// findGroup reads the resources of an API group from all files.
-func (r *Snapshot) findGroup(group string) []*Document {
-	wanted := func(text []byte) bool { // Flux's own CRDs name the group too, and are large.
-		return bytes.Contains(text, []byte(group)) &&
-			!bytes.Contains(text, []byte("\nkind: CustomResourceDefinition\n"))
+// resolve joins a relative path to the working directory, and cleans an absolute path.
+func (l Location) resolve(userPath string) string {
+	if filepath.IsAbs(userPath) {
+		return filepath.Clean(userPath)
 	}
-	var out []*Document
-	r.eachYAML(func(name string, text []byte) {
-		if !bytes.Contains(build.UTF8(text), []byte(group)) {
-			return
-		}
-		for _, d := range documents(source{name: r.DisplayPath(name), text: text, wanted: wanted, cache: r.Memo()}) {
-			if GroupOf(d.GetAPIVersion()) == group {
-				out = append(out, d)
-			}
-		}
-	})
-	return out
+
+	return filepath.Join(l.WorkingDir, userPath)
 }
 
-// eachYAML visits the YAML files of the whole repository, except hidden and excluded folders and what cannot be read.
-func (r *Snapshot) eachYAML(visit func(name string, text []byte)) { r.eachFile(visit, ".yaml", ".yml") }
+// findGitRoot returns the nearest directory at or above dir that contains .git.
+func findGitRoot(dir string, dirFS func(dir string) fs.FS) (string, bool) {
+	for {
+		if _, err := fs.Stat(dirFS(dir), gitFolder); err == nil {
+			return dir, true
+		}
 
-func (r *Snapshot) eachFile(visit func(name string, text []byte), extensions ...string) {
-	_ = fs.WalkDir(r.Files, ".", func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return nil //nolint:nilerr // what cannot be read holds no resource
-		case entry.IsDir() && name != "." && (strings.HasPrefix(entry.Name(), ".") || r.excludes(name)):
-			return fs.SkipDir
-		case entry.IsDir() || !slices.Contains(extensions, path.Ext(name)):
-			return nil
+		parent := filepath.Dir(dir)
+		if parent == dir {
+			return "", false
 		}
-		if text, err := fs.ReadFile(r.Files, name); err == nil {
-			visit(name, text)
-		}
-		return nil
-	})
+		dir = parent
+	}
 }
 
-// chartSource returns a source of charts, nil for none. A file may leave the namespace to an overlay.
-func (r *Snapshot) chartSource(kind, namespace, name string) map[string]any {
-	for _, in := range []string{namespace, ""} {
-		for _, d := range r.sources() {
-			if d.GetKind() == kind && d.GetName() == name && d.GetNamespace() == in {
-				return d.Object
-			}
-		}
-	}
-	return nil
-}
-
-// position returns where a field of a file of the repository was written.
-func (r *Snapshot) position(file, field string) (Position, bool) {
-	found := slices.Clone(r.documentsOf(file))
-	if len(found) == 0 {
-		return Position{}, false
-	}
-	if i := slices.IndexFunc(found, func(d *Document) bool { return d.Problem != nil }); i >= 0 && field == "" {
-		return found[i].Problem.Position, true
-	}
-	if field != "" && !strings.Contains("/"+file, "/templates/") {
-		slices.Reverse(found) // In a values file the last document wins.
-	}
-
-	// A template may have several resources: the field is that of the one which has most of it.
-	deepest := slices.MaxFunc(found, func(a, b *Document) int {
-		return len(values.PathOf(a.Object, field)) - len(values.PathOf(b.Object, field))
-	})
-	return deepest.Position(field), true
-}
-
+// isDir reports whether a file system, which may be nil, is rooted at an existing directory.
 func isDir(dir fs.FS) bool {
 	if dir == nil {
 		return false
 	}
+
 	info, err := fs.Stat(dir, ".")
+
 	return err == nil && info.IsDir()
-}
-
-// documentsOf parses a values file or a template once.
-func (r *Snapshot) documentsOf(file string) []*Document {
-	known, _ := r.located.Load(file)
-	if found, ok := known.([]*Document); ok {
-		return found
-	}
-
-	text, err := fs.ReadFile(r.Files, file)
-	if err != nil {
-		return nil
-	}
-
-	found := documents(source{name: r.DisplayPath(file), text: text, cache: r.Memo()})
-	if slices.ContainsFunc(found, func(d *Document) bool { return d.Problem != nil }) {
-		found = documents(source{name: r.DisplayPath(file), text: values.Untemplated(text)})
-	}
-
-	r.located.Store(file, found)
-	return found
 }

@@ -16,7 +16,7 @@ func TestAnObjectOfManyClustersIsSearchedForCredentialsOnce(t *testing.T) {
 			r.Documents = append(r.Documents, &Document{Unstructured: unstructured.Unstructured{Object: object}})
 		}
 		return testing.AllocsPerRun(3, func() {
-			r.keepSecrets(nil)
+			r.initSecrets(nil)
 			if got := r.Secrets().Clean("tr0ub4dor-3x"); got != values.Mask {
 				t.Errorf("the password is printed as %q", got)
 			}

@@ -1,5 +1,6 @@
-// Package repo reads a repository into documents: its files, and what its Kustomize overlays and
-// Flux Kustomizations build. It knows files and positions, not charts.
+// Package repo reads a GitOps repository into documents: the resources in its files, and the resources that its
+// Kustomize overlays, Flux Kustomizations and Argo CD Applications build. It knows the file and line of each field.
+// It does not render charts.
 package repo
 
 import (
@@ -21,210 +22,245 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// Options are what Load cannot read from the files.
+// Options are the inputs of Load that do not come from the repository's files.
 type Options struct {
 	Location
-	// Fetch downloads a remote resource of a kustomization; nil leaves those out.
+	// Fetch downloads a remote resource of a kustomization. If it is nil, remote resources are left out.
 	Fetch func(url string) ([]byte, error)
-	// Repositories finds other repositories and revisions. The files of its own checkout are
-	// replaced by those given to Load.
+	// Repositories finds other repositories and revisions. The files given to Load replace its own checkout's files.
 	Repositories *remote.Resolver
-	// Clusters are those that the user declared.
+	// Clusters are the clusters that the user has declared.
 	Clusters []build.Cluster
-	// ArgoCD is what the user declared about it.
+	// ArgoCD holds the settings of Argo CD that the user has declared.
 	ArgoCD argoinstall.Settings
-	// Exclude names the paths of the repository that are not checked by themselves; nil excludes none.
+	// Exclude selects the paths that are only checked if something else uses them. It may be nil.
 	Exclude func(name string) bool
-	// Ignored are the files and folders of the work tree that are not part of the repository.
+	// Ignored are the files and folders of the work tree that Git ignores.
 	Ignored []string
 	// Stdin is read for the path "-".
 	Stdin io.Reader
-	// Outside opens a directory of the machine, for named files and for folders outside the
+	// Outside opens a directory on disk, to read files named on the command line and folders outside the
 	// repository. If it is nil, only the repository is read.
 	Outside func(dir string) fs.FS
-	// Cache may be nil.
+	// Cache shares builds and parsed documents between snapshots. It may be nil.
 	Cache *build.Cache
-	// Logf reports skipped files; nil discards that.
+	// Logf reports skipped files. It may be nil.
 	Logf func(format string, args ...any)
 
-	rendered []build.Rendered
-	// formerRoots are those that the base revision has and this one no longer shows.
-	formerRoots []*build.Resource
-	charts      []*build.Chart
-	// kustomize57 are the overlays that are built with that version, although the files do not say so.
-	kustomize57 []string
+	// extra is only set when a snapshot is reloaded.
+	extra extraInputs
 }
 
-// Snapshot is what some paths of a repository hold. It is safe for concurrent reads.
+// Snapshot holds the files of one revision of a repository, and the documents that were read or built from the
+// loaded paths. It is safe for concurrent reads.
 type Snapshot struct {
 	Location
-	// Files are those of the whole repository, without .git.
+	// Files holds the whole repository, without .git.
 	Files fs.FS
-	// Documents are those of the files that no build consumed, followed by what was built.
+	// Documents lists the documents of the files that no build has read, followed by the results of the builds.
 	Documents []*Document
 
 	options Options
-	// dirs are the loaded paths that are folders.
-	dirs []string
-	// reload makes the snapshot again with the unexported options of another one.
-	reload   func(ctx context.Context, next Options) (*Snapshot, error)
-	secrets  *secrets
-	followed map[memo.Digest]bool
-	built    *build.Result
-	clusters map[string]*Cluster
-	// helms is what Argo CD renders with, and controller what builds and checks expand ApplicationSets with.
-	helms      func() argoHelms
-	controller func(scope, namespace string) applicationset.Controller
-	// manifests are the documents that each Application applies.
-	manifests map[applicationKey][]sourced
-	// overridden are those that a later source of each of their Applications replaces.
-	overridden map[*Document]bool
-	// consumed are the files that builds have read.
+	// loadedDirs are the loaded paths that are folders.
+	loadedDirs []string
+	// reload creates the snapshot again with other extra inputs.
+	reload func(ctx context.Context, extra extraInputs) (*Snapshot, error)
+	// renderedDigests identifies the objects that were given to WithRendered.
+	renderedDigests map[memo.Digest]bool
+
+	// built is the result of all builds.
+	built *build.Result
+	// consumed is the set of files that went into a build.
 	consumed map[string]bool
-	// generators are the resources that a controller makes a Secret or ConfigMap from, by the name of that.
+	// clusters holds the resources of each cluster, by cluster name.
+	clusters map[string]*Cluster
+	// generators maps the name of a generated Secret or ConfigMap to its origin, such as an ExternalSecret.
 	generators map[string]*Document
-	// located holds the documents of each file that a finding points into.
-	located sync.Map
-	// terraformed is read on first use.
-	terraformed func() TerraformObjects
-	// sources are the chart sources of all files, and appliers their Flux Kustomizations.
-	sources, appliers func() []*Document
+	// multiSourceDocuments lists the documents of each Application that has several sources.
+	multiSourceDocuments map[applicationKey][]appliedDocument
+	// overridden is true for a document that a later source of its Application replaces.
+	overridden map[*Document]bool
+
+	// The remaining fields are computed on first use.
+
+	// secrets holds the credentials to mask in the output.
+	secrets *secrets
+	// helmVersions tells which Helm each cluster's Argo CD renders charts with.
+	helmVersions func() helmVersions
+	// argoController returns the settings with which Argo CD expands ApplicationSets.
+	argoController func(cluster, namespace string) applicationset.Controller
+	// terraformObjects returns the objects that Terraform files create.
+	terraformObjects func() TerraformObjects
+	// fluxSources returns the Flux sources of the whole repository.
+	fluxSources func() []*Document
+	// fluxKustomizations returns the Flux Kustomizations of the whole repository.
+	fluxKustomizations func() []*Document
+	// parsedFiles maps each values file or template that a finding points into to its []*Document.
+	parsedFiles sync.Map
 }
 
-// Load reads and builds the paths, which are written as on a command line. The error for a missing
-// path wraps fs.ErrNotExist.
+// Load reads and builds some paths of a repository, which are written as on a command line.
+// The error for a missing path wraps fs.ErrNotExist.
 func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*Snapshot, error) {
-	r := &Snapshot{Location: options.Location, options: options}
-	r.hideIgnored(files)
-	var input bytes.Buffer
-	r.options.Stdin = io.TeeReader(options.Stdin, &input)
-	r.reload = func(ctx context.Context, next Options) (*Snapshot, error) {
-		again := options
-		again.Stdin = bytes.NewReader(input.Bytes())
-		again.Logf = nil
-		again.rendered = next.rendered
-		again.formerRoots = next.formerRoots
-		again.charts = next.charts
-		again.kustomize57 = next.kustomize57
-		return Load(ctx, files, paths, again)
+	snapshot := newSnapshot(files, options)
+
+	// Standard input can only be read once, so keep a copy for reloads.
+	var stdinCopy bytes.Buffer
+	snapshot.options.Stdin = io.TeeReader(options.Stdin, &stdinCopy)
+	snapshot.reload = func(ctx context.Context, extra extraInputs) (*Snapshot, error) {
+		reloadOptions := options
+		reloadOptions.Stdin = bytes.NewReader(stdinCopy.Bytes())
+		reloadOptions.Logf = nil // The first load has reported the skipped files.
+		reloadOptions.extra = extra
+
+		return Load(ctx, files, paths, reloadOptions)
 	}
-	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupSource) })
-	r.appliers = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupKustomize) })
-	r.terraformed = sync.OnceValue(r.readTerraform)
-	r.options.Repositories = r.resolver()
+
+	if err := snapshot.loadDocuments(ctx, paths); err != nil {
+		return nil, err
+	}
+
+	snapshot.checkTypes()
+	snapshot.reportRefusedFiles()
+	snapshot.lowerGitCryptProblems()
+	snapshot.indexApplications()
+	snapshot.indexClusters()
+	snapshot.initSecrets(snapshot.built.SecretVariables)
+
+	return snapshot, nil
+}
+
+// Read returns the documents at some paths as they are written, without building anything.
+// It opens the paths with Options.Outside.
+func Read(paths []string, options Options) ([]*Document, error) {
+	snapshot := &Snapshot{options: options}
+	files, err := snapshot.read(paths)
+	if err != nil {
+		return nil, err
+	}
+
+	var docs []*Document //nolint:prealloc // A file may have any number of documents.
+	for _, file := range files {
+		docs = append(docs, snapshot.parseFile(file)...)
+	}
+
+	return docs, nil
+}
+
+// newSnapshot returns a snapshot that has its files but no documents yet.
+func newSnapshot(files fs.FS, options Options) *Snapshot {
+	snapshot := &Snapshot{Location: options.Location, options: options}
+	snapshot.setFiles(files)
+	snapshot.options.Repositories = snapshot.newResolver()
+
+	snapshot.fluxSources = sync.OnceValue(func() []*Document { return snapshot.findGroup(flux.GroupSource) })
+	snapshot.fluxKustomizations = sync.OnceValue(func() []*Document { return snapshot.findGroup(flux.GroupKustomize) })
+	snapshot.terraformObjects = sync.OnceValue(snapshot.readTerraform)
+
+	return snapshot
+}
+
+// newResolver copies the configured resolver, so that it reads the snapshot's files and no checkout's .git folder.
+func (r *Snapshot) newResolver() *remote.Resolver {
+	configured := cmp.Or(r.options.Repositories, &remote.Resolver{})
+	resolver := &remote.Resolver{
+		Own:    configured.Own,
+		Others: slices.Clone(configured.Others),
+		Git:    configured.Git,
+		Uses:   r.findGitUses,
+	}
+
+	resolver.Own.Files = r.Files
+	for i, checkout := range resolver.Others {
+		resolver.Others[i].Files = newVisibleFS(checkout.Files)
+	}
+
+	return resolver
+}
+
+// loadDocuments runs the builds below the paths, and then parses the files that no build has read.
+func (r *Snapshot) loadDocuments(ctx context.Context, paths []string) error {
 	built, err := r.buildWithArgoCD(ctx, paths)
 	if err != nil {
-		return nil, err
+		return err
 	}
+	r.built = built
+	r.consumed = built.Consumed
 
-	r.built, r.consumed = built, built.Consumed
-	sources, err := r.read(paths)
+	files, err := r.read(paths)
 	if err != nil {
-		return nil, err
-	}
-	if r.Documents, err = r.parse(ctx, r.withoutBuilt(sources, built)); err != nil {
-		return nil, err
+		return err
 	}
 
-	r.Documents = append(r.Documents, r.builtDocuments(built)...)
-	for _, d := range r.Documents {
-		d.snapshot = r
-	}
-
-	r.inspect(built)
-	r.addRefused(built)
-	r.skipLocked()
-	r.indexApplications()
-	r.index()
-	r.keepSecrets(built.SecretVariables)
-	return r, nil
-}
-
-// WithRendered returns the snapshot as it is if some Applications and ApplicationSets that charts
-// render are followed too.
-func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
-	out, err := r.reload(ctx, Options{rendered: rendered, formerRoots: r.options.formerRoots})
+	r.Documents, err = r.parseFiles(ctx, r.dropBuiltAndExcluded(files))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	out.followed = map[memo.Digest]bool{}
-	for _, one := range rendered {
-		out.followed[memo.Sum(one.Object)] = true
+	r.Documents = append(r.Documents, r.builtDocuments()...)
+
+	for _, doc := range r.Documents {
+		r.attach(doc)
 	}
-	return out, nil
+
+	return nil
 }
 
-// WithCharts returns the snapshot as it is if the objects of some charts are built together with those around them.
-func (r *Snapshot) WithCharts(ctx context.Context, charts []*build.Chart) (*Snapshot, error) {
-	out, err := r.reload(ctx, Options{
-		rendered:    r.options.rendered,
-		formerRoots: r.options.formerRoots,
-		charts:      charts,
-		kustomize57: r.options.kustomize57,
-	})
-	if err != nil {
-		return nil, err
+// attach links a document to the snapshot. If the document's file is applied without a build, the document also
+// gets the owner and the cluster of that file.
+func (r *Snapshot) attach(doc *Document) {
+	name, _ := r.Inside(doc.File)
+	file := r.built.Files[name]
+
+	doc.snapshot = r
+	doc.appliedBy = file.AppliedBy
+	doc.source = file.Source
+	if doc.Built == nil && doc.Problem == nil {
+		doc.Cluster = file.Cluster
 	}
-	out.followed = r.followed
-	return out, nil
 }
 
-// WithRootsOf returns the snapshot as it is if the roots of an earlier one still read their
-// folders, which the files alone may not tell. It is nil if that changes nothing.
-func (r *Snapshot) WithRootsOf(ctx context.Context, base *Snapshot) (*Snapshot, error) {
-	lost := r.built.FormerRoots(base.built)
-	if len(lost) == 0 {
-		return nil, nil
-	}
-	return r.reload(ctx, Options{formerRoots: lost})
-}
-
-// FollowsRendered reports whether a rendered object was given to WithRendered.
-func (r *Snapshot) FollowsRendered(object map[string]any) bool {
-	return len(r.followed) > 0 && r.followed[memo.Sum(object)]
-}
-
-// Read returns the documents of paths as they are written, without building anything. It reads through Options.Outside.
-func Read(paths []string, options Options) ([]*Document, error) {
-	r := &Snapshot{options: options}
-	sources, err := r.read(paths)
-	var out []*Document //nolint:prealloc // a source has any number of documents
-	for _, s := range sources {
-		out = append(out, r.documentsIn(s)...)
-	}
-	return out, err
-}
-
-func (r *Snapshot) parse(ctx context.Context, sources []source) ([]*Document, error) {
-	parsed := make([][]*Document, len(sources))
-	err := parallel.Each(ctx, len(sources), func(_ context.Context, i int) error {
-		parsed[i] = r.documentsIn(sources[i])
+// parseFiles parses files in parallel, and returns their documents in the order of the files.
+func (r *Snapshot) parseFiles(ctx context.Context, files []source) ([]*Document, error) {
+	docsByFile := make([][]*Document, len(files))
+	err := parallel.Each(ctx, len(files), func(_ context.Context, i int) error {
+		docsByFile[i] = r.parseFile(files[i])
 		return nil
 	})
-	return slices.Concat(parsed...), err
+
+	return slices.Concat(docsByFile...), err
 }
 
-func (r *Snapshot) documentsIn(s source) []*Document {
-	s.cache = r.Memo()
-	isTemplate := s.found && path.Ext(s.name) == ".gotmpl"
-	if releases := otherToolReleases(s); releases != nil || isTemplate {
+// parseFile returns the documents of a manifest, a Chart.yaml, or a file of helmfile or Fleet.
+func (r *Snapshot) parseFile(file source) []*Document {
+	if releases := findOtherToolReleases(file); releases != nil {
 		return releases
 	}
-	if s.chart {
-		return r.chartFolder(s.name, documents(s))
-	}
-	return documents(s)
-}
 
-// chartFolder marks the document of a Chart.yaml. One that cannot be read is reported by the
-// releases that install the chart.
-func (r *Snapshot) chartFolder(file string, found []*Document) []*Document {
-	folder, ok := r.Inside(path.Dir(file))
-	if len(found) != 1 || found[0].Object == nil || !ok {
+	// A template that was found in a folder is only read for helmfile releases.
+	if file.found && path.Ext(file.name) == ".gotmpl" {
 		return nil
 	}
-	found[0].ChartFolder = folder
-	return found
+
+	file.cache = r.Memo()
+	if file.chart {
+		return r.parseChartFile(file)
+	}
+
+	return documents(file)
+}
+
+// parseChartFile returns the document of a Chart.yaml, marked with the chart's folder.
+// It skips an invalid file, which is reported for the releases that install the chart.
+func (r *Snapshot) parseChartFile(file source) []*Document {
+	docs := documents(file)
+	folder, inside := r.Inside(path.Dir(file.name))
+	if !inside || len(docs) != 1 || docs[0].Object == nil {
+		return nil
+	}
+
+	docs[0].ChartFolder = folder
+
+	return docs
 }
 
 func (r *Snapshot) logf(format string, args ...any) {
@@ -233,17 +269,7 @@ func (r *Snapshot) logf(format string, args ...any) {
 	}
 }
 
-// resolver returns one that reads the files of the snapshot, and the .git folder of no checkout.
-func (r *Snapshot) resolver() *remote.Resolver {
-	given := cmp.Or(r.options.Repositories, &remote.Resolver{})
-	out := &remote.Resolver{Own: given.Own, Others: slices.Clone(given.Others), Git: given.Git, Uses: r.uses}
-	out.Own.Files = r.Files
-	for i, other := range out.Others {
-		out.Others[i].Files = hideGit(other.Files)
-	}
-	return out
-}
-
+// excludes reports whether Options.Exclude selects the path itself. IsExcluded also looks at its parent folders.
 func (r *Snapshot) excludes(name string) bool {
 	return r.options.Exclude != nil && r.options.Exclude(name)
 }

@@ -5,43 +5,82 @@ import (
 	"strings"
 )
 
-// TerraformObjects are the objects that Terraform or OpenTofu files make under a literal name, for any
-// cluster and namespace.
-type TerraformObjects map[terraformObject]bool
-
-// terraformObject has its kind in lower case.
-type terraformObject struct{ kind, name string }
-
-// Has reports whether a file makes an object of a kind and name.
-func (t TerraformObjects) Has(kind, name string) bool {
-	return t[terraformObject{strings.ToLower(kind), name}]
-}
-
+// These patterns find Kubernetes objects in Terraform files without parsing HCL. For example, this block declares
+// the ConfigMap "settings":
+//
+//	resource "kubernetes_config_map_v1" "main" {
+//	  metadata {
+//	    name = "settings"
+//	  }
+//	}
 var (
-	// A block ends at the first brace that starts a line, as terraform fmt writes it.
+	// terraformResource captures the type without provider and version ("config_map"), and the rest of the block.
+	// The block ends at the first brace that starts a line, as "terraform fmt" writes it.
 	terraformResource = regexp.MustCompile(`(?ms)^resource\s+"(?:kubernetes|kubectl)_(\w+?)(?:_v\d\w*)?"(.*?)^\}`)
-	terraformKind     = regexp.MustCompile(`\bkind"?\s*[=:]\s*"?(\w+)`)
-	terraformName     = regexp.MustCompile(`(?ms)\bmetadata\b.*?[\s{,]"?name"?\s*(?:=\s*"|:\s*"?)([\w.-]*)(.?)`)
+	// terraformKind captures the kind of an embedded manifest, in HCL (kind = "Secret") or YAML (kind: Secret).
+	terraformKind = regexp.MustCompile(`\bkind"?\s*[=:]\s*"?(\w+)`)
+	// terraformName captures the first name after "metadata", in HCL or YAML, and the character after that name.
+	terraformName = regexp.MustCompile(`(?ms)\bmetadata\b.*?[\s{,]"?name"?\s*(?:=\s*"|:\s*"?)([\w.-]*)(.?)`)
 )
 
-// TerraformObjects returns what the Terraform files of the whole repository make.
-func (r *Snapshot) TerraformObjects() TerraformObjects { return r.terraformed() }
+// TerraformObjects is the set of Kubernetes objects that Terraform or OpenTofu files create with a literal name.
+// Such an object exists although no manifest declares it. Its cluster and namespace are not recorded.
+type TerraformObjects map[terraformObject]bool
 
-func (r *Snapshot) readTerraform() TerraformObjects {
-	out := TerraformObjects{}
-	r.eachFile(func(_ string, text []byte) { out.add(string(text)) }, ".tf", ".tofu")
-	return out
+type terraformObject struct {
+	// kind is in lower case, such as "configmap".
+	kind string
+	name string
 }
 
-func (t TerraformObjects) add(text string) {
-	for _, resource := range terraformResource.FindAllStringSubmatch(text, -1) {
-		kind := strings.ReplaceAll(resource[1], "_", "")
-		body := resource[2]
-		if written := terraformKind.FindStringSubmatch(body); kind == "manifest" && written != nil {
-			kind = strings.ToLower(written[1])
+// Has reports whether a Terraform file creates an object with a kind and a name.
+func (t TerraformObjects) Has(kind, name string) bool {
+	return t[terraformObject{kind: strings.ToLower(kind), name: name}]
+}
+
+// TerraformObjects returns the objects that the Terraform files of the whole repository create.
+// The files are read on first use.
+func (r *Snapshot) TerraformObjects() TerraformObjects {
+	return r.terraformObjects()
+}
+
+func (r *Snapshot) readTerraform() TerraformObjects {
+	objects := TerraformObjects{}
+	r.forEachFile([]string{".tf", ".tofu"}, func(_ string, text []byte) {
+		for _, match := range terraformResource.FindAllStringSubmatch(string(text), -1) {
+			resourceType, body := match[1], match[2]
+			if name, found := parseTerraformName(body); found {
+				objects[terraformObject{kind: parseTerraformKind(resourceType, body), name: name}] = true
+			}
 		}
-		if name := terraformName.FindStringSubmatch(body); name != nil && name[2] != "$" {
-			t[terraformObject{kind, name[1]}] = true
+	})
+
+	return objects
+}
+
+// parseTerraformKind returns the lower-case kind of the object that a resource block creates.
+func parseTerraformKind(resourceType, body string) string {
+	kind := strings.ReplaceAll(resourceType, "_", "")
+
+	// The types kubernetes_manifest and kubectl_manifest can hold any kind.
+	if kind == "manifest" {
+		if match := terraformKind.FindStringSubmatch(body); match != nil {
+			return strings.ToLower(match[1])
 		}
 	}
+
+	return kind
+}
+
+// parseTerraformName returns the metadata.name of a resource block.
+// It returns false if the name is missing or interpolated, as in "db-${var.env}".
+func parseTerraformName(body string) (string, bool) {
+	match := terraformName.FindStringSubmatch(body)
+	if match == nil {
+		return "", false
+	}
+
+	name, nextCharacter := match[1], match[2]
+
+	return name, nextCharacter != "$"
 }

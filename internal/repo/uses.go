@@ -12,127 +12,165 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// uses returns what the resources of Flux and Argo CD read from Git, as they are written. It
-// searches the whole repository, so that a run on one folder takes the checkout for the same
-// repository as a run on all.
-func (r *Snapshot) uses() []remote.Use {
-	var out []remote.Use
-	for _, d := range r.withoutSamples(r.findGroup(argocd.Group)) {
-		out = append(out, argoUses(d.Object["spec"])...)
+// findGitUses returns the URL and the path of everything that the Flux and Argo CD resources read from Git.
+// The resolver compares these uses with the local files to tell which URL names the checkout.
+// The whole repository is searched, so that the answer does not depend on which folder is checked.
+func (r *Snapshot) findGitUses() []remote.Use {
+	var uses []remote.Use
+	for _, doc := range r.dropSamples(r.findGroup(argocd.Group)) {
+		uses = append(uses, findArgoUses(doc.Object["spec"])...)
 	}
 
-	sources := slices.DeleteFunc(r.withoutSamples(r.sources()), func(d *Document) bool {
-		return d.GetKind() != "GitRepository"
+	gitRepositories := slices.DeleteFunc(r.dropSamples(r.fluxSources()), func(doc *Document) bool {
+		return doc.GetKind() != "GitRepository"
 	})
-	if len(sources) == 0 {
-		return out
+	if len(gitRepositories) == 0 {
+		return uses
 	}
 
-	for _, d := range r.withoutSamples(r.appliers()) {
-		out = append(out, fluxUses(sources, d.Object["spec"], "path")...)
+	for _, kustomization := range r.dropSamples(r.fluxKustomizations()) {
+		uses = append(uses, findFluxUses(gitRepositories, kustomization.Object["spec"], "path")...)
 	}
 
-	for _, d := range r.withoutSamples(r.findGroup(flux.GroupHelm)) {
-		out = append(out, fluxUses(sources, values.At(d.Object, "spec", "chart", "spec"), "chart")...)
+	for _, release := range r.dropSamples(r.findGroup(flux.GroupHelm)) {
+		chartSpec := values.At(release.Object, "spec", "chart", "spec")
+		uses = append(uses, findFluxUses(gitRepositories, chartSpec, "chart")...)
 	}
 
-	return out
+	return uses
 }
 
-// UnavailablePaths returns the files and folders that the spec of an Application or ApplicationSet
-// names in repositories that are not available. One of those may be the checkout under another
-// address.
+// ReadByArgoCD reports whether the spec of an Application or ApplicationSet reads any path from this repository.
+func (r *Snapshot) ReadByArgoCD(spec any) bool {
+	return slices.ContainsFunc(findArgoUses(spec), func(use remote.Use) bool {
+		return r.options.Repositories.MayBe(use.URL)
+	})
+}
+
+// UnavailablePaths returns the paths that the spec of an Application or ApplicationSet reads from repositories that
+// cannot be opened. Such a repository may be the checkout itself under another URL.
 func (r *Snapshot) UnavailablePaths(spec any) []string {
-	var out []string
-	for _, use := range argoUses(spec) {
+	var paths []string
+	for _, use := range findArgoUses(spec) {
 		if _, err := r.options.Repositories.Open(use.URL, ""); err != nil {
-			out = append(out, use.FixedPath())
-		}
-	}
-	return out
-}
-
-// withoutSamples returns the documents that are neither examples nor excluded.
-func (r *Snapshot) withoutSamples(documents []*Document) []*Document {
-	return slices.DeleteFunc(slices.Clone(documents), func(d *Document) bool {
-		file, _ := r.Inside(d.File)
-		return convention.Samples.In(path.Dir(file)) || r.excludes(file)
-	})
-}
-
-// fluxUses returns the path in a field of a spec for each source that its sourceRef may name.
-// Namespaces are often set by an overlay.
-func fluxUses(sources []*Document, spec any, field string) []remote.Use {
-	var out []remote.Use
-	for _, source := range sources {
-		if values.StringAt(spec, "sourceRef", "kind") == source.GetKind() &&
-			values.StringAt(spec, "sourceRef", "name") == source.GetName() {
-			out = append(out, remote.Use{
-				URL:  remote.ReadGitRepository(source.Object).URL,
-				Path: values.StringAt(spec, field),
-			})
-		}
-	}
-	return out
-}
-
-// argoUses returns the paths of the Git sources and Git generators at any depth of a spec.
-func argoUses(node any) []remote.Use {
-	var out []remote.Use
-	switch node := node.(type) {
-	case []any:
-		for _, item := range node {
-			out = append(out, argoUses(item)...)
-		}
-	case map[string]any:
-		url := values.StringAt(node, "repoURL")
-		if url == "" {
-			for _, below := range node {
-				out = append(out, argoUses(below)...)
-			}
-			return append(out, valueFileUses(values.MapsAt(node, "sources"))...)
-		}
-		for _, entry := range slices.Concat([]map[string]any{node}, values.MapsAt(node, "directories"), values.MapsAt(node, "files")) {
-			name := values.StringAt(entry, "path")
-			if name != "" && values.StringAt(node, "chart") == "" && !strings.HasPrefix(url, "oci://") {
-				out = append(out, remote.Use{URL: url, Path: name})
-			}
+			paths = append(paths, use.FixedPath())
 		}
 	}
 
-	return out
+	return paths
 }
 
-// valueFileUses returns the value files that the sources of an Application read from each other.
-func valueFileUses(sources []map[string]any) []remote.Use {
-	urls := map[string]string{}
-	for _, source := range sources {
-		urls["$"+values.StringAt(source, "ref")] = values.StringAt(source, "repoURL")
-	}
-
-	var out []remote.Use
-	for _, source := range sources {
-		files, _ := values.At(source, "helm", "valueFiles").([]any)
-		for _, file := range files {
-			name, _ := file.(string)
-			if ref, below, _ := strings.Cut(name, "/"); urls[ref] != "" {
-				out = append(out, remote.Use{URL: urls[ref], Path: below})
-			}
-		}
-	}
-
-	return out
-}
-
-// IsPathInOtherRepository reports whether a path that is not available is certainly one of another repository.
+// IsPathInOtherRepository reports whether an unavailable path certainly belongs to another repository.
 func (r *Snapshot) IsPathInOtherRepository(name string) bool {
 	return r.options.Repositories.ReadElsewhere(name)
 }
 
-// IsOtherRepository is remote.Resolver.IsOther.
-func (r *Snapshot) IsOtherRepository(url string) bool { return r.options.Repositories.IsOther(url) }
+// IsOtherRepository reports whether the repository at a URL has another name than the checkout's remotes.
+func (r *Snapshot) IsOtherRepository(url string) bool {
+	return r.options.Repositories.IsOther(url)
+}
 
-// IsElsewhere is remote.Resolver.IsElsewhere. It is false for an address with a placeholder.
+// IsElsewhere reports whether the manifests confirm that a URL names another repository than the checkout.
+// Unlike IsOtherRepository, it is not misled by a renamed fork. It is false for a URL with an unresolved variable.
 func (r *Snapshot) IsElsewhere(url string) bool {
 	return !values.Unknown(url) && r.options.Repositories.IsElsewhere(url)
+}
+
+// dropSamples returns a copy of docs without the documents of sample files and excluded files.
+func (r *Snapshot) dropSamples(docs []*Document) []*Document {
+	return slices.DeleteFunc(slices.Clone(docs), func(doc *Document) bool {
+		file, _ := r.Inside(doc.File)
+		return r.isSampleOrExcluded(file)
+	})
+}
+
+// isSampleOrExcluded reports whether a file is in a folder such as examples/, or is excluded.
+func (r *Snapshot) isSampleOrExcluded(file string) bool {
+	return convention.Samples.In(path.Dir(file)) || r.excludes(file)
+}
+
+// findFluxUses pairs the path in spec[pathField] with each GitRepository that spec.sourceRef may name.
+// It ignores namespaces, because an overlay often sets them.
+func findFluxUses(gitRepositories []*Document, spec any, pathField string) []remote.Use {
+	sourceKind := values.StringAt(spec, "sourceRef", "kind")
+	sourceName := values.StringAt(spec, "sourceRef", "name")
+
+	var uses []remote.Use
+	for _, repository := range gitRepositories {
+		if repository.GetKind() == sourceKind && repository.GetName() == sourceName {
+			uses = append(uses, remote.Use{
+				URL:  remote.ReadGitRepository(repository.Object).URL,
+				Path: values.StringAt(spec, pathField),
+			})
+		}
+	}
+
+	return uses
+}
+
+// findArgoUses returns the paths that an Argo CD spec reads from Git. It looks for a repoURL at any depth, because
+// ApplicationSets nest their generators and templates.
+func findArgoUses(node any) []remote.Use {
+	var uses []remote.Use
+
+	switch node := node.(type) {
+	case []any:
+		for _, item := range node {
+			uses = append(uses, findArgoUses(item)...)
+		}
+	case map[string]any:
+		if url := values.StringAt(node, "repoURL"); url != "" {
+			return findSourceUses(url, node)
+		}
+
+		for _, child := range node {
+			uses = append(uses, findArgoUses(child)...)
+		}
+		uses = append(uses, findValueFileUses(values.MapsAt(node, "sources"))...)
+	}
+
+	return uses
+}
+
+// findSourceUses returns the path of an Application's source, or the directories and files of a Git generator.
+func findSourceUses(url string, source map[string]any) []remote.Use {
+	isGit := values.StringAt(source, "chart") == "" && !strings.HasPrefix(url, "oci://")
+	if !isGit {
+		return nil
+	}
+
+	directories := values.MapsAt(source, "directories")
+	files := values.MapsAt(source, "files")
+
+	var uses []remote.Use
+	for _, entry := range slices.Concat([]map[string]any{source}, directories, files) {
+		if name := values.StringAt(entry, "path"); name != "" {
+			uses = append(uses, remote.Use{URL: url, Path: name})
+		}
+	}
+
+	return uses
+}
+
+// findValueFileUses returns the value files that the sources of an Application read from each other.
+// For example, $values/web/prod.yaml is the file web/prod.yaml of the source with "ref: values".
+func findValueFileUses(sources []map[string]any) []remote.Use {
+	urlByRef := map[string]string{}
+	for _, source := range sources {
+		urlByRef["$"+values.StringAt(source, "ref")] = values.StringAt(source, "repoURL")
+	}
+
+	var uses []remote.Use
+	for _, source := range sources {
+		valueFiles, _ := values.At(source, "helm", "valueFiles").([]any)
+		for _, item := range valueFiles {
+			valueFile, _ := item.(string)
+			ref, name, _ := strings.Cut(valueFile, "/")
+			if url := urlByRef[ref]; url != "" {
+				uses = append(uses, remote.Use{URL: url, Path: name})
+			}
+		}
+	}
+
+	return uses
 }
