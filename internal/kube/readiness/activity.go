@@ -7,17 +7,26 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Activity reports whether the main container of a Job runs in one of its pods, and whether it ever
-// has. A sidecar that runs beside a main container that cannot start is neither.
-func Activity(job *unstructured.Unstructured, pods []corev1.Pod) (working, started bool) {
-	main := mainContainers(job)
+// Activity reports whether the main container of a Job is running in one of its pods, and whether it has ever
+// started. Sidecars are ignored, since a proxy can run while the container that does the work cannot start.
+func Activity(job *unstructured.Unstructured, pods []corev1.Pod) (running, started bool) {
+	mainNames := mainContainerNames(job)
+
 	for _, pod := range pods {
-		for _, s := range pod.Status.ContainerStatuses {
-			if slices.Contains(main, s.Name) {
-				working = working || s.State.Running != nil
-				started = started || s.State.Running != nil || s.State.Terminated != nil || s.RestartCount > 0
+		for _, container := range pod.Status.ContainerStatuses {
+			if !slices.Contains(mainNames, container.Name) {
+				continue
+			}
+
+			if container.State.Running != nil {
+				return true, true
+			}
+			// A container that waits for its next restart has run before.
+			if container.State.Terminated != nil || container.RestartCount > 0 {
+				started = true
 			}
 		}
 	}
-	return working, started
+
+	return false, started
 }

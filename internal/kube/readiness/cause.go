@@ -1,7 +1,6 @@
 package readiness
 
 import (
-	"cmp"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -9,24 +8,26 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 )
 
-// Diagnosis says why a workload or a Job is stuck. The zero value says that nothing is stuck.
+// Diagnosis explains why a workload or a Job is stuck. The zero value means that no failure was found.
 type Diagnosis struct {
-	// Cause starts with the kubelet's reason, because the condition Ready shows only the start of a message.
+	// Cause is a message such as "ImagePullBackOff: container sidekiq of pod a".
+	// The reason comes first, because the Ready condition shows only the start of a long message.
 	// It never quotes the output of a container or a probe, which may hold secrets.
 	Cause string
 	// Pod is the name of the pod that shows the cause, if there is one.
 	Pod string
 	// Container is the container whose log can tell more. It is empty if there is no log to read.
 	Container string
-	// PreviousLog says that the container has restarted, so that kubectl logs needs --previous.
+	// PreviousLog is true if the container has restarted, so that kubectl logs needs --previous.
 	PreviousLog bool
-	// OutOfMemory says that the kernel has killed the container.
+	// OutOfMemory is true if the kernel has killed the container.
 	OutOfMemory bool
 	// LostNode is the name of a node that has stopped reporting.
 	LostNode string
 }
 
-// MaxEvents is how many events of one object are read. Controllers join similar ones, but anybody may write events.
+// MaxEvents limits how many events are read for one object.
+// Controllers aggregate similar events, but other clients can write any number of them.
 const MaxEvents = 50
 
 // ListEvents returns the events that match a field selector, and none if they cannot be read.
@@ -36,28 +37,34 @@ type ListEvents func(selector fields.Set) []corev1.Event
 type PodFacts struct {
 	// Pods belong to one workload or Job.
 	Pods []corev1.Pod
-	// Now may be zero. No pod is then blamed for taking too long.
+	// Now is the current time. If it is zero, no pod is reported for taking too long.
 	Now time.Time
 	// Events is called only if the status of a pod does not show the cause. It may be nil.
 	Events ListEvents
 }
 
-// Cause names the failure that the status of the pods shows. It is empty when nothing is stuck.
+// Cause describes a failure from the status of the pods alone, without events. It returns "" if there is none.
 func Cause(pods []corev1.Pod) string {
 	return PodFacts{Pods: pods}.DiagnosePods().Cause
 }
 
 // Diagnose finds out why a Deployment, StatefulSet, Job or Pod is stuck.
 func (f PodFacts) Diagnose(workload *unstructured.Unstructured) Diagnosis {
-	if cause := cmp.Or(Refused(workload), StuckTerminating(workload, f.Pods, f.Now)); cause != "" {
+	if cause := Refused(workload); cause != "" {
 		return Diagnosis{Cause: cause}
 	}
-
-	diagnosis := f.DiagnosePods()
-	if diagnosis.Cause != "" || !TooFewPods(workload, len(Current(f.Pods))) {
+	if cause := StuckTerminating(workload, f.Pods, f.Now); cause != "" {
+		return Diagnosis{Cause: cause}
+	}
+	if diagnosis := f.DiagnosePods(); diagnosis.Cause != "" {
 		return diagnosis
 	}
 
+	if !TooFewPods(workload, len(Current(f.Pods))) {
+		return Diagnosis{}
+	}
+
+	// StatefulSets and Jobs report only in events that the API server refuses their pods.
 	refusals := f.listEvents(fields.Set{
 		"involvedObject.uid": string(workload.GetUID()),
 		"reason":             "FailedCreate",
@@ -66,19 +73,22 @@ func (f PodFacts) Diagnose(workload *unstructured.Unstructured) Diagnosis {
 	return Diagnosis{Cause: RefusedPods(refusals)}
 }
 
-// DiagnosePods returns the failure that explains most. For example, a lost node also makes its pods unready, and a
-// full disk evicts one pod and then keeps its successor from being scheduled.
+// DiagnosePods returns the most likely root cause among the failures of the pods.
 func (f PodFacts) DiagnosePods() Diagnosis {
+	// Causes come before their symptoms. For example, a lost node also makes its pods unready, and a full disk
+	// first evicts a pod and then keeps its replacement from being scheduled.
+	checks := []func(active []corev1.Pod) Diagnosis{
+		inAnyPod(diagnoseLostNode),
+		inAnyPod(f.diagnoseContainers),
+		f.diagnoseSetup,
+		f.diagnoseEviction,
+		inAnyPod(diagnoseScheduling),
+		inAnyPod(f.diagnoseReadiness),
+		f.diagnoseFailedJobPod,
+	}
+
 	active := activePods(f.Pods)
-	for _, check := range []func(active []corev1.Pod) Diagnosis{
-		inAnyPod(lostNode),
-		inAnyPod(f.failingContainer),
-		f.setUpFailure,
-		f.latestEviction,
-		inAnyPod(unscheduled),
-		inAnyPod(f.unreadyContainer),
-		f.failedAttempt,
-	} {
+	for _, check := range checks {
 		if diagnosis := check(active); diagnosis.Cause != "" {
 			return diagnosis
 		}
@@ -87,6 +97,7 @@ func (f PodFacts) DiagnosePods() Diagnosis {
 	return Diagnosis{}
 }
 
+// inAnyPod turns a check of one pod into a check that returns the first failure in a list of pods.
 func inAnyPod(check func(*corev1.Pod) Diagnosis) func([]corev1.Pod) Diagnosis {
 	return func(pods []corev1.Pod) Diagnosis {
 		for i := range pods {

@@ -14,25 +14,32 @@ const (
 	reasonCrashLoop = "CrashLoopBackOff"
 	reasonOOMKilled = "OOMKilled"
 
-	// containerStart is how long a new container may run before it has to be ready.
-	containerStart = 5 * time.Minute
-	// statusDelay is how long a kubelet may take to mark a pod unready after a container has ended.
-	statusDelay = 30 * time.Second
+	// startupGracePeriod is how long a new container may run before it has to be ready.
+	startupGracePeriod = 5 * time.Minute
+	// maxStatusDelay is how long a kubelet may take to mark a pod unready after a container has ended.
+	maxStatusDelay = 30 * time.Second
 )
 
-// failingContainer names the first container that cannot start or keeps ending, init containers first.
-func (f PodFacts) failingContainer(pod *corev1.Pod) Diagnosis {
+// The exit code of a process that a signal has ended is 128 plus the number of the signal.
+const (
+	exitCodeSIGKILL = 137
+	exitCodeSIGTERM = 143
+)
+
+// diagnoseContainers reports the first container of a pod that cannot start or has crashed.
+// Init containers are checked first, since the other containers wait for them.
+func (f PodFacts) diagnoseContainers(pod *corev1.Pod) Diagnosis {
 	for _, container := range containerStatuses(pod) {
 		if cannotStart(container) {
 			waiting := container.State.Waiting
-			cause := quote(waiting.Reason, shortenPullError(waiting.Message), containerOf(pod, container))
+			cause := formatCause(waiting.Reason, shortenPullError(waiting.Message), describeContainer(pod, container))
 			return Diagnosis{Cause: cause, Pod: pod.Name}
 		}
 		if exit := unresolvedExit(pod, container); exit != nil {
-			return f.describeExit(pod, container, exit)
+			return f.diagnoseExit(pod, container, exit)
 		}
-		if backsOff(container) {
-			cause := quote(reasonCrashLoop, "", containerOf(pod, container))
+		if isInCrashLoop(container) {
+			cause := formatCause(reasonCrashLoop, "", describeContainer(pod, container))
 			return Diagnosis{Cause: cause, Pod: pod.Name, Container: container.Name, PreviousLog: true}
 		}
 	}
@@ -40,26 +47,39 @@ func (f PodFacts) failingContainer(pod *corev1.Pod) Diagnosis {
 	return Diagnosis{}
 }
 
+// cannotStart reports whether a container is waiting because of an error such as ImagePullBackOff.
+// A container in a crash loop does start, so it does not count.
 func cannotStart(container corev1.ContainerStatus) bool {
-	waiting := container.State.Waiting
-	otherReasons := []string{"", "ContainerCreating", "PodInitializing", reasonCrashLoop}
-	return waiting != nil && !slices.Contains(otherReasons, waiting.Reason)
+	if container.State.Waiting == nil {
+		return false
+	}
+
+	switch container.State.Waiting.Reason {
+	case "", "ContainerCreating", "PodInitializing", reasonCrashLoop:
+		return false
+	}
+	return true
 }
 
-func backsOff(container corev1.ContainerStatus) bool {
+func isInCrashLoop(container corev1.ContainerStatus) bool {
 	return container.State.Waiting != nil && container.State.Waiting.Reason == reasonCrashLoop
 }
 
-// pullPreamble matches the words before the cause of a failed pull, which repeat the image up to three times.
-var pullPreamble = regexp.MustCompile(
+// pullErrorPattern captures the image and the cause in the message of a failed image pull.
+var pullErrorPattern = regexp.MustCompile(
 	`^.*failed to (?:pull and unpack image|resolve reference) ("[^"]*"): (?:failed to do request: \w+ "[^"]*": )?(.*)$`)
 
+// shortenPullError moves the cause of a failed pull to the front, and names the image once instead of up to three
+// times. Other messages stay unchanged.
+//
+//	before: failed to pull and unpack image "a:1": failed to resolve reference "a:1": pull access denied
+//	after:  pull access denied, for image "a:1"
 func shortenPullError(text string) string {
-	return pullPreamble.ReplaceAllString(text, "$2, for image $1")
+	return pullErrorPattern.ReplaceAllString(text, "$2, for image $1")
 }
 
-// unresolvedExit returns the exit that a container has not recovered from, or nil. In a crash loop, the container is
-// running, terminated and waiting in turn.
+// unresolvedExit returns the exit that a container has not recovered from, or nil.
+// It also looks at the previous run, because a crashing container is running, terminated and waiting in turn.
 func unresolvedExit(pod *corev1.Pod, container corev1.ContainerStatus) *corev1.ContainerStateTerminated {
 	if exit := container.State.Terminated; exit != nil {
 		mayComplete := runsToCompletion(pod) || isInitContainer(pod, container)
@@ -70,23 +90,32 @@ func unresolvedExit(pod *corev1.Pod, container corev1.ContainerStatus) *corev1.C
 	}
 
 	exit := container.LastTerminationState.Terminated
-	if exit == nil || backsOff(container) {
+	if exit == nil || isInCrashLoop(container) {
 		return exit
 	}
 
-	unreadySince := podCondition(pod, corev1.PodReady).LastTransitionTime
-	recovered := container.Ready || lostReadiness(pod, container) ||
-		unreadySince.Sub(exit.FinishedAt.Time) > statusDelay
 	nodeRebooted := exit.Reason == "Unknown"
-	completed := exit.ExitCode == 0 && isInitContainer(pod, container)
-	if recovered || nodeRebooted || completed {
+	initCompleted := exit.ExitCode == 0 && isInitContainer(pod, container)
+	if nodeRebooted || initCompleted || hasRecovered(pod, container, exit) {
 		return nil
 	}
 
 	return exit
 }
 
-func (f PodFacts) describeExit(
+// hasRecovered reports whether a container has been ready at some time after an exit.
+func hasRecovered(pod *corev1.Pod, container corev1.ContainerStatus, exit *corev1.ContainerStateTerminated) bool {
+	if container.Ready || hasLostReadiness(pod, container) {
+		return true
+	}
+
+	// If the pod became unready long after the exit, it was ready in between.
+	unreadySince := podCondition(pod, corev1.PodReady).LastTransitionTime
+	return unreadySince.Sub(exit.FinishedAt.Time) > maxStatusDelay
+}
+
+// diagnoseExit explains why a container ended, and says which log can tell more.
+func (f PodFacts) diagnoseExit(
 	pod *corev1.Pod, container corev1.ContainerStatus, exit *corev1.ContainerStateTerminated,
 ) Diagnosis {
 	diagnosis := Diagnosis{Pod: pod.Name, OutOfMemory: exit.Reason == reasonOOMKilled}
@@ -95,8 +124,8 @@ func (f PodFacts) describeExit(
 		diagnosis.PreviousLog = container.State.Terminated == nil
 	}
 
-	subject := containerOf(pod, container)
-	if probe := f.killingProbe(pod, container, exit); probe != "" {
+	subject := describeContainer(pod, container)
+	if probe := f.findKillingProbe(pod, container, exit); probe != "" {
 		diagnosis.Cause = fmt.Sprintf("Unhealthy: %s fails its %s probe, restart count %d",
 			subject, probe, container.RestartCount)
 		return diagnosis
@@ -104,7 +133,7 @@ func (f PodFacts) describeExit(
 
 	reason := cmp.Or(exit.Reason, "Error")
 	onlyRepeatsExitCode := reason == "Error" || reason == "Completed"
-	if onlyRepeatsExitCode && backsOff(container) {
+	if onlyRepeatsExitCode && isInCrashLoop(container) {
 		reason = reasonCrashLoop
 	}
 
@@ -119,21 +148,21 @@ func hasLog(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) bool {
 	return !neverRan && !removed
 }
 
-// killingProbe returns "liveness" or "startup" if the kubelet has stopped a container for that probe. Only an event
-// says so.
-func (f PodFacts) killingProbe(
+// findKillingProbe returns "liveness" or "startup" if the kubelet stopped a container because that probe failed,
+// and "" otherwise. Only the events of the pod have this information.
+func (f PodFacts) findKillingProbe(
 	pod *corev1.Pod, container corev1.ContainerStatus, exit *corev1.ContainerStateTerminated,
 ) string {
-	const cleanStop, sigkill, sigterm = 0, 137, 143
-	mayBeStopped := slices.Contains([]int32{cleanStop, sigkill, sigterm}, exit.ExitCode)
+	// Listing events costs an API call, so first rule out the exits that have another explanation.
+	mayBeStopped := exit.ExitCode == 0 || exit.ExitCode == exitCodeSIGKILL || exit.ExitCode == exitCodeSIGTERM
 	if !mayBeStopped || exit.Reason == reasonOOMKilled || runsToCompletion(pod) {
 		return ""
 	}
 
 	events := f.eventsOf(pod)
 	for _, probe := range []string{"liveness", "startup"} {
-		killed := fmt.Sprintf("Container %s failed %s probe, will be restarted", container.Name, probe)
-		if slices.ContainsFunc(events, func(event corev1.Event) bool { return event.Message == killed }) {
+		killMessage := fmt.Sprintf("Container %s failed %s probe, will be restarted", container.Name, probe)
+		if slices.ContainsFunc(events, func(event corev1.Event) bool { return event.Message == killMessage }) {
 			return probe
 		}
 	}
@@ -141,8 +170,8 @@ func (f PodFacts) killingProbe(
 	return ""
 }
 
-// unreadyContainer names a running container that is no longer ready, or that takes too long to become ready.
-func (f PodFacts) unreadyContainer(pod *corev1.Pod) Diagnosis {
+// diagnoseReadiness reports a running container that is no longer ready, or that takes too long to become ready.
+func (f PodFacts) diagnoseReadiness(pod *corev1.Pod) Diagnosis {
 	if runsToCompletion(pod) || PodReady(pod) {
 		return Diagnosis{}
 	}
@@ -154,9 +183,9 @@ func (f PodFacts) unreadyContainer(pod *corev1.Pod) Diagnosis {
 		}
 
 		since := running.StartedAt.Time
-		if lostReadiness(pod, container) {
+		if hasLostReadiness(pod, container) {
 			since = podCondition(pod, corev1.PodReady).LastTransitionTime.Time
-		} else if f.Now.Sub(since) < containerStart {
+		} else if f.Now.Sub(since) < startupGracePeriod {
 			continue
 		}
 
@@ -168,7 +197,7 @@ func (f PodFacts) unreadyContainer(pod *corev1.Pod) Diagnosis {
 }
 
 func describeUnready(pod *corev1.Pod, container corev1.ContainerStatus) string {
-	subject := containerOf(pod, container)
+	subject := describeContainer(pod, container)
 	switch {
 	case isInitContainer(pod, container):
 		return "PodInitializing: " + subject + " has been running"
@@ -178,18 +207,22 @@ func describeUnready(pod *corev1.Pod, container corev1.ContainerStatus) string {
 	return "Unhealthy: " + subject + " fails its readiness probe"
 }
 
-// lostReadiness reports whether a pod became unready while this container was running. A pod that was never ready has
-// been unready since before its containers started.
-func lostReadiness(pod *corev1.Pod, container corev1.ContainerStatus) bool {
+// hasLostReadiness reports whether a pod became unready while this container was running.
+// It is false for a pod that was never ready, whose Ready condition is older than its containers.
+func hasLostReadiness(pod *corev1.Pod, container corev1.ContainerStatus) bool {
 	running := container.State.Running
+	if running == nil {
+		return false
+	}
+
 	ready := podCondition(pod, corev1.PodReady)
-	return running != nil && ready.Status == corev1.ConditionFalse &&
-		ready.LastTransitionTime.After(running.StartedAt.Time)
+	return ready.Status == corev1.ConditionFalse && ready.LastTransitionTime.After(running.StartedAt.Time)
 }
 
+// wasReady reports whether an unready pod was ready earlier in the current run of one of its containers.
 func wasReady(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(container corev1.ContainerStatus) bool {
-		return lostReadiness(pod, container)
+		return hasLostReadiness(pod, container)
 	})
 }
 
@@ -199,6 +232,6 @@ func isInitContainer(pod *corev1.Pod, container corev1.ContainerStatus) bool {
 	})
 }
 
-func containerOf(pod *corev1.Pod, container corev1.ContainerStatus) string {
+func describeContainer(pod *corev1.Pod, container corev1.ContainerStatus) string {
 	return "container " + container.Name + " of pod " + pod.Name
 }

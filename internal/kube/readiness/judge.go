@@ -1,7 +1,6 @@
 package readiness
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -10,139 +9,145 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// AnnotationSucceeded has the time at which the main container of a Job succeeded, on a Job that
-// Kubernetes does not call complete.
+// AnnotationSucceeded records when the main container of a Job succeeded.
+// It is set on a Job that Kubernetes does not consider complete, for example because a sidecar still runs.
 const AnnotationSucceeded = "operator.gitlab.com/succeeded-at"
 
-// JobResult is how far a Job has come.
+// JobResult is the state of a Job, as JudgeJob derives it from the Job and its pods.
 type JobResult struct {
 	State State
-	// Message says why it is not complete.
+	// Message explains why the Job is not complete.
 	Message string
-	// Evicted says that its last pod was evicted or preempted. A Job that has failed for that
-	// reason can be replaced at once.
+	// Evicted is true if the newest pod was evicted or preempted.
+	// A Job that has failed for this reason can be replaced at once.
 	Evicted bool
-	// Pod is the one that decides, and Exit how its main container ended. Both may be nil.
-	Pod  *corev1.Pod
+	// Pod is the pod on which the result is based, or nil.
+	Pod *corev1.Pod
+	// Exit describes how the main container of that pod ended, or is nil.
 	Exit *corev1.ContainerStateTerminated
-	// Stop is a JSON merge patch for a Job that has succeeded although Kubernetes does not say so,
-	// nil for any other. See StopPatch.
+	// Stop is the StopPatch for a Job that has succeeded although Kubernetes does not say so. Otherwise it is nil.
 	Stop []byte
 }
 
-// JudgeJob judges a Job by its main container. Kubernetes waits for all containers, so a proxy or a
-// mesh would keep the Job running for ever, or fail it on its way out.
+// JudgeJob determines the state of a Job from its main container. Kubernetes waits for all containers, so a sidecar
+// such as a service mesh proxy could keep the Job running forever, or fail the Job when it exits.
 func JudgeJob(job *unstructured.Unstructured, pods []corev1.Pod) JobResult {
 	state, message := CheckJob(job)
-	out := JobResult{State: state, Message: message}
+	result := JobResult{State: state, Message: message}
+
+	// A single pod cannot decide a Job that needs several completions.
 	if len(pods) == 0 || number(job, 1, "spec", "completions") > 1 {
-		return out
+		return result
 	}
 
-	main := mainContainers(job)
-	pods = slices.SortedFunc(slices.Values(pods), func(a, b corev1.Pod) int {
-		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
-	})
+	mainNames := mainContainerNames(job)
+	pods = slices.SortedFunc(slices.Values(pods), compareNewestFirst)
 	for i := range pods {
-		if exit := exitOf(&pods[i], main); exit != nil && exit.ExitCode == 0 {
-			out = JobResult{State: Complete, Pod: &pods[i], Exit: exit}
-			if state != Complete && slices.ContainsFunc(pods[i].Status.ContainerStatuses, notSucceeded) {
-				out.Stop = StopPatch(exit.FinishedAt.Time, nil)
-			}
-			return out
+		exit := combinedExit(&pods[i], mainNames)
+		if exit != nil && exit.ExitCode == 0 {
+			return succeededResult(state, &pods[i], exit)
 		}
 	}
 
 	if state == Complete {
-		return out
+		return result
 	}
 
-	last := &pods[0]
-	out.Pod, out.Exit, out.Evicted = last, exitOf(last, main), disrupted(last)
+	newest := &pods[0]
+	result.Pod = newest
+	result.Exit = combinedExit(newest, mainNames)
+	result.Evicted = isDisrupted(newest)
+
+	mainContainerFailed := result.Exit != nil && newest.DeletionTimestamp == nil
 	switch {
-	case out.Evicted || last.Status.Reason == "Evicted":
-		out.Message += fmt.Sprintf(
-			"; pod %s was evicted%s",
-			last.Name,
-			reasonAndMessage(nil, oneLine(last.Status.Message)),
-		)
-	case state == Running && out.Exit != nil && last.DeletionTimestamp == nil && !triesAgain(job, last):
-		out.State, out.Message = Failed, fmt.Sprintf("Job %s failed", job.GetName())
+	case PodEvicted(newest):
+		details := reasonAndMessage(nil, oneLine(newest.Status.Message))
+		result.Message += fmt.Sprintf("; pod %s was evicted%s", newest.Name, details)
+	case state == Running && mainContainerFailed && !mayRetry(job, newest):
+		result.State = Failed
+		result.Message = fmt.Sprintf("Job %s failed", job.GetName())
 	}
 
-	return out
+	return result
 }
 
-// StopPatch records on a Job that it has succeeded, which CheckJob reads, and suspends it, so that
-// Kubernetes deletes a pod that still runs and starts no other. The annotations keep what else is
-// needed of that pod.
-func StopPatch(at time.Time, annotations map[string]string) []byte {
-	all := map[string]string{AnnotationSucceeded: at.UTC().Format(time.RFC3339)}
-	maps.Copy(all, annotations)
-	encoded, _ := json.Marshal(all) // Strings always encode.
+// succeededResult returns the result for a Job whose main container has succeeded in a pod.
+func succeededResult(jobState State, pod *corev1.Pod, exit *corev1.ContainerStateTerminated) JobResult {
+	result := JobResult{State: Complete, Pod: pod, Exit: exit}
+
+	blockedBySidecar := slices.ContainsFunc(pod.Status.ContainerStatuses, func(container corev1.ContainerStatus) bool {
+		return container.State.Terminated == nil || container.State.Terminated.ExitCode != 0
+	})
+	if jobState != Complete && blockedBySidecar {
+		result.Stop = StopPatch(exit.FinishedAt.Time, nil)
+	}
+	return result
+}
+
+// StopPatch returns a JSON merge patch that marks a Job as succeeded for CheckJob, and suspends it. Kubernetes then
+// deletes a pod that still runs and starts no other. extraAnnotations can preserve information from that pod.
+func StopPatch(succeededAt time.Time, extraAnnotations map[string]string) []byte {
+	annotations := map[string]string{AnnotationSucceeded: succeededAt.UTC().Format(time.RFC3339)}
+	maps.Copy(annotations, extraAnnotations)
+
+	encoded, _ := json.Marshal(annotations) // Encoding a map of strings cannot fail.
 	return fmt.Appendf(nil, `{"metadata":{"annotations":%s},"spec":{"suspend":true}}`, encoded)
 }
 
-// mainContainers names the containers that do the work of a Job. GitLab's charts put the user's
-// containers beside one of a known name. In any other Job, only a container that was injected into
-// the pod is known to be a sidecar.
-func mainContainers(job *unstructured.Unstructured) []string {
-	written, _, _ := unstructured.NestedFieldNoCopy(job.Object, "spec", "template", "spec", "containers")
-	containers, _ := written.([]any)
-	names := make([]string, 0, len(containers))
-	for _, entry := range containers {
-		container, _ := entry.(map[string]any)
-		name, _ := container["name"].(string)
-		names = append(names, name)
+// mainContainerNames returns the containers that do the work of a Job, as opposed to its sidecars.
+func mainContainerNames(job *unstructured.Unstructured) []string {
+	containers := values.MapsAt(job.Object, "spec", "template", "spec", "containers")
+	names := make([]string, len(containers))
+	for i, container := range containers {
+		names[i] = values.StringAt(container, "name")
 	}
 
-	for _, known := range []string{"migrations", "toolbox"} {
-		if slices.Contains(names, known) {
-			return []string{known}
+	// GitLab's charts add the user's sidecars to a main container with a known name.
+	for _, knownName := range []string{"migrations", "toolbox"} {
+		if slices.Contains(names, knownName) {
+			return []string{knownName}
 		}
 	}
 
+	// In any other Job, only a container that was injected into the pod is known to be a sidecar.
 	return names
 }
 
-// exitOf returns how the named containers ended, a failure first. It is nil until all of them have.
-func exitOf(pod *corev1.Pod, names []string) *corev1.ContainerStateTerminated {
+// combinedExit returns the exit of the first named container that failed, or of the last one if all succeeded.
+// It returns nil until all of them have ended.
+func combinedExit(pod *corev1.Pod, containerNames []string) *corev1.ContainerStateTerminated {
+	statuses := pod.Status.ContainerStatuses
+
 	var exit *corev1.ContainerStateTerminated
-	for _, name := range names {
-		at := slices.IndexFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-			return s.Name == name
-		})
-		if at < 0 || pod.Status.ContainerStatuses[at].State.Terminated == nil {
+	for _, name := range containerNames {
+		i := slices.IndexFunc(statuses, func(container corev1.ContainerStatus) bool { return container.Name == name })
+		if i < 0 || statuses[i].State.Terminated == nil {
 			return nil
 		}
+
 		if exit == nil || exit.ExitCode == 0 {
-			exit = pod.Status.ContainerStatuses[at].State.Terminated
+			exit = statuses[i].State.Terminated
 		}
 	}
 	return exit
 }
 
-func notSucceeded(s corev1.ContainerStatus) bool {
-	return s.State.Terminated == nil || s.State.Terminated.ExitCode != 0
-}
-
-func disrupted(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue
-	})
-}
-
-// triesAgain reports whether Kubernetes may repeat a main container that failed. It replaces a pod
-// only once all of it has ended.
-func triesAgain(job *unstructured.Unstructured, pod *corev1.Pod) bool {
-	policy, _, _ := unstructured.NestedString(job.Object, "spec", "template", "spec", "restartPolicy")
-	if policy != string(corev1.RestartPolicyNever) {
+// mayRetry reports whether Kubernetes may run the failed main container of a pod again.
+func mayRetry(job *unstructured.Unstructured, pod *corev1.Pod) bool {
+	restartPolicy := values.StringAt(job.Object, "spec", "template", "spec", "restartPolicy")
+	if restartPolicy != string(corev1.RestartPolicyNever) {
 		return true
 	}
-	lingers := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-		return s.State.Terminated == nil
-	})
-	return !lingers && number(job, defaultBackoffLimit, "spec", "backoffLimit") > 0
+
+	// The Job controller replaces a pod only after all of its containers have ended.
+	for _, container := range pod.Status.ContainerStatuses {
+		if container.State.Terminated == nil {
+			return false
+		}
+	}
+	return number(job, defaultBackoffLimit, "spec", "backoffLimit") > 0
 }

@@ -14,20 +14,22 @@ import (
 const (
 	reasonEvicted = "Evicted"
 
-	// recentEviction is how long an eviction explains a missing pod.
-	recentEviction = 10 * time.Minute
-	// maxQuoted is how much of a message from Kubernetes is repeated, in characters.
-	maxQuoted = 400
+	// maxEvictionAge is how long an eviction explains a missing pod.
+	maxEvictionAge = 10 * time.Minute
+	// maxQuotedLength is how much of a message from Kubernetes is repeated, in characters.
+	maxQuotedLength = 400
 )
 
-// lostNode needs no right to read nodes. When a node stops reporting, Kubernetes sets the condition Ready of its pods
-// to False, and leaves the rest of their status as the kubelet last wrote it.
-func lostNode(pod *corev1.Pod) Diagnosis {
+// diagnoseLostNode detects a pod whose node has stopped reporting, without needing permission to read nodes.
+// Kubernetes sets Ready to False on such a pod, but leaves ContainersReady as the kubelet last wrote it.
+func diagnoseLostNode(pod *corev1.Pod) Diagnosis {
 	ready := podCondition(pod, corev1.PodReady)
 	containersReady := podCondition(pod, corev1.ContainersReady).Status == corev1.ConditionTrue
 	if !containersReady || ready.Status != corev1.ConditionFalse {
 		return Diagnosis{}
 	}
+
+	// A readiness gate causes the same combination of conditions on a healthy node.
 	if ready.Reason == "ReadinessGatesNotReady" {
 		return Diagnosis{}
 	}
@@ -39,83 +41,99 @@ func lostNode(pod *corev1.Pod) Diagnosis {
 	}
 }
 
-func unscheduled(pod *corev1.Pod) Diagnosis {
+// diagnoseScheduling reports a pod that has not been scheduled, with the scheduler's explanation.
+func diagnoseScheduling(pod *corev1.Pod) Diagnosis {
 	scheduled := podCondition(pod, corev1.PodScheduled)
 	if scheduled.Status != corev1.ConditionFalse {
 		return Diagnosis{}
 	}
-	return podFailure(pod, cmp.Or(scheduled.Reason, corev1.PodReasonUnschedulable), scheduled.Message)
+	return newPodDiagnosis(pod, cmp.Or(scheduled.Reason, corev1.PodReasonUnschedulable), scheduled.Message)
 }
 
-// latestEviction names the pod that the kubelet has stopped last, until the successor of that pod is ready.
-func (f PodFacts) latestEviction(active []corev1.Pod) Diagnosis {
-	pod := lastEnded(f.Pods)
-	if pod == nil || runsToCompletion(pod) || f.Now.Sub(endTime(pod)) > recentEviction {
+// diagnoseEviction reports the pod that was evicted last, until its replacement has become ready.
+// The active pods are the pods that have not ended. Pods of Jobs are left to diagnoseFailedJobPod.
+func (f PodFacts) diagnoseEviction(active []corev1.Pod) Diagnosis {
+	pod := lastEndedPod(f.Pods)
+	if pod == nil || runsToCompletion(pod) || f.Now.Sub(endTime(pod)) > maxEvictionAge {
 		return Diagnosis{}
 	}
 
-	successorStarts := slices.ContainsFunc(active, func(other corev1.Pod) bool {
-		const templateHash = appsv1.DefaultDeploymentUniqueLabelKey
-		sameTemplate := other.Labels[templateHash] == pod.Labels[templateHash]
-		return sameTemplate && !PodReady(&other) && !wasReady(&other)
+	if len(active) > 0 && !hasStartingReplacement(pod, active) {
+		return Diagnosis{}
+	}
+	return f.diagnoseStoppedPod(pod)
+}
+
+// hasStartingReplacement reports whether an active pod has the template of an ended pod and has not been ready yet.
+func hasStartingReplacement(ended *corev1.Pod, active []corev1.Pod) bool {
+	const templateHashLabel = appsv1.DefaultDeploymentUniqueLabelKey
+
+	return slices.ContainsFunc(active, func(pod corev1.Pod) bool {
+		sameTemplate := pod.Labels[templateHashLabel] == ended.Labels[templateHashLabel]
+		return sameTemplate && !PodReady(&pod) && !wasReady(&pod)
 	})
-	if len(active) > 0 && !successorStarts {
-		return Diagnosis{}
-	}
-
-	return f.stoppedByKubelet(pod)
 }
 
-func (f PodFacts) stoppedByKubelet(pod *corev1.Pod) Diagnosis {
+// diagnoseStoppedPod explains why Kubernetes stopped a pod, from its status or else from its events.
+func (f PodFacts) diagnoseStoppedPod(pod *corev1.Pod) Diagnosis {
 	if pod.Status.Reason != "" {
-		return podFailure(pod, pod.Status.Reason, pod.Status.Message)
+		return newPodDiagnosis(pod, pod.Status.Reason, pod.Status.Message)
 	}
 	if disruption := podCondition(pod, corev1.DisruptionTarget); disruption.Status == corev1.ConditionTrue {
-		return podFailure(pod, reasonEvicted, disruption.Message)
+		return newPodDiagnosis(pod, reasonEvicted, disruption.Message)
 	}
 
 	// An evicted pod that stops cleanly has the phase Succeeded and no reason.
 	for _, event := range f.eventsOf(pod) {
 		if event.Reason == reasonEvicted {
-			return podFailure(pod, reasonEvicted, event.Message)
+			return newPodDiagnosis(pod, reasonEvicted, event.Message)
 		}
 	}
 
 	return Diagnosis{}
 }
 
-// failedAttempt says how the last pod of a Job failed. A drained pod is no failure once its successor exists.
-func (f PodFacts) failedAttempt(active []corev1.Pod) Diagnosis {
-	pod := lastEnded(f.Pods)
+// diagnoseFailedJobPod explains how the last pod of a Job failed.
+func (f PodFacts) diagnoseFailedJobPod(active []corev1.Pod) Diagnosis {
+	pod := lastEndedPod(f.Pods)
 	if pod == nil || !runsToCompletion(pod) || pod.Status.Phase != corev1.PodFailed {
 		return Diagnosis{}
 	}
 
 	switch {
-	case disrupted(pod) && len(active) > 0:
+	case isDisrupted(pod) && len(active) > 0:
+		// A pod that was drained from its node no longer matters once it has a replacement.
 		return Diagnosis{}
-	case disrupted(pod) || pod.Status.Reason != "":
-		return f.stoppedByKubelet(pod)
+	case isDisrupted(pod) || pod.Status.Reason != "":
+		return f.diagnoseStoppedPod(pod)
 	}
-	return f.failingContainer(pod)
+	return f.diagnoseContainers(pod)
 }
 
 // PodEvicted reports whether a pod was evicted or preempted. The logs of such a pod are gone.
 func PodEvicted(pod *corev1.Pod) bool {
-	return pod.Status.Reason == reasonEvicted || disrupted(pod)
+	return pod.Status.Reason == reasonEvicted || isDisrupted(pod)
 }
 
-func podFailure(pod *corev1.Pod, reason, message string) Diagnosis {
-	return Diagnosis{Cause: quote(reason, message, "pod "+pod.Name), Pod: pod.Name}
+// isDisrupted reports whether Kubernetes has marked a pod for termination, as in a node drain or a preemption.
+func isDisrupted(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(condition corev1.PodCondition) bool {
+		return condition.Type == corev1.DisruptionTarget && condition.Status == corev1.ConditionTrue
+	})
 }
 
-// quote repeats a reason and a message of Kubernetes. The long names of the subject come last.
-func quote(reason, message, subject string) string {
+func newPodDiagnosis(pod *corev1.Pod, reason, message string) Diagnosis {
+	return Diagnosis{Cause: formatCause(reason, message, "pod "+pod.Name), Pod: pod.Name}
+}
+
+// formatCause builds a text such as "Evicted: The node was low on resource: memory (pod p)".
+// The subject comes last, because pod names are long and the text may be truncated.
+func formatCause(reason, message, subject string) string {
 	message = strings.TrimSuffix(oneLine(message), ".")
 	if message == "" {
 		return reason + ": " + subject
 	}
-	return fmt.Sprintf("%s: %.*s (%s)", reason, maxQuoted, message, subject)
+	return fmt.Sprintf("%s: %.*s (%s)", reason, maxQuotedLength, message, subject)
 }
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// OwnPods leaves out the pods of Jobs that a Deployment or a StatefulSet happens to select. The pod of a backup, for
-// example, has the labels of the toolbox.
+// OwnPods filters the pods that match the selector of a workload. For a Deployment or a StatefulSet, it removes the
+// pods of Jobs. For example, the pod of a GitLab backup has the same labels as the toolbox Deployment.
 func OwnPods(workload *unstructured.Unstructured, selected []corev1.Pod) []corev1.Pod {
 	if workload.GroupVersionKind().Group != "apps" {
 		return selected
@@ -18,8 +18,8 @@ func OwnPods(workload *unstructured.Unstructured, selected []corev1.Pod) []corev
 	return slices.DeleteFunc(slices.Clone(selected), func(pod corev1.Pod) bool { return runsToCompletion(&pod) })
 }
 
-// Current leaves out the ended pods of a Deployment or a StatefulSet. An evicted pod remains long after its successor
-// has started. The failed pod of a Job stays, since it tells why the Job is tried again.
+// Current removes the ended pods of a Deployment or a StatefulSet, since an evicted pod remains long after it has
+// been replaced. It keeps the ended pods of a Job, which show why the Job is being retried.
 func Current(pods []corev1.Pod) []corev1.Pod {
 	return slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
 		return hasEnded(&pod) && !runsToCompletion(&pod)
@@ -37,14 +37,20 @@ func activePods(pods []corev1.Pod) []corev1.Pod {
 	active := slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
 		return hasEnded(&pod) || pod.DeletionTimestamp != nil
 	})
-	slices.SortFunc(active, func(a, b corev1.Pod) int {
-		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
-	})
+	slices.SortFunc(active, compareNewestFirst)
 	return active
 }
 
-// lastEnded returns the pod that ended last, or nil.
-func lastEnded(pods []corev1.Pod) *corev1.Pod {
+// compareNewestFirst orders pods by descending creation time, and pods of the same age by name.
+func compareNewestFirst(a, b corev1.Pod) int {
+	if order := b.CreationTimestamp.Compare(a.CreationTimestamp.Time); order != 0 {
+		return order
+	}
+	return cmp.Compare(a.Name, b.Name)
+}
+
+// lastEndedPod returns the pod that ended most recently, or nil. It ignores pods that are being deleted.
+func lastEndedPod(pods []corev1.Pod) *corev1.Pod {
 	var last *corev1.Pod
 	for i := range pods {
 		pod := &pods[i]
@@ -58,7 +64,8 @@ func lastEnded(pods []corev1.Pod) *corev1.Pod {
 	return last
 }
 
-// endTime is the last change of a pod's conditions. The containers of an evicted pod may have no time of their end.
+// endTime estimates when a pod ended from the last change of its conditions.
+// The container statuses are not used, because an evicted pod may have no finish times there.
 func endTime(pod *corev1.Pod) time.Time {
 	latest := pod.CreationTimestamp.Time
 	for _, condition := range pod.Status.Conditions {
@@ -73,13 +80,14 @@ func hasEnded(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 }
 
-// runsToCompletion is true for the pod of a Job. Deployments and StatefulSets allow only the restart policy Always.
+// runsToCompletion reports whether a pod is meant to end, like the pod of a Job.
+// Deployments and StatefulSets allow only the restart policy Always.
 func runsToCompletion(pod *corev1.Pod) bool {
 	policy := pod.Spec.RestartPolicy
 	return policy == corev1.RestartPolicyNever || policy == corev1.RestartPolicyOnFailure
 }
 
-// podCondition returns the zero value for a condition that the pod does not have.
+// podCondition returns a condition of a pod, or the zero value if the pod does not have it.
 func podCondition(pod *corev1.Pod, conditionType corev1.PodConditionType) corev1.PodCondition {
 	for _, condition := range pod.Status.Conditions {
 		if condition.Type == conditionType {
@@ -89,6 +97,7 @@ func podCondition(pod *corev1.Pod, conditionType corev1.PodConditionType) corev1
 	return corev1.PodCondition{}
 }
 
+// containerStatuses returns the statuses of all containers, starting with the init containers.
 func containerStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	return slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
 }

@@ -2,7 +2,8 @@ package readiness
 
 import "fmt"
 
-// WithRerun adds to the failure of a Job the command that makes the operator create it again.
-func WithRerun(failure, namespace, job string) string {
-	return fmt.Sprintf("%s. To run it again: kubectl delete job -n %s %s", failure, namespace, job)
+// WithRerun appends the command for a retry to the failure message of a Job.
+// Kubernetes cannot restart a failed Job, but the operator recreates a Job that is deleted.
+func WithRerun(message, namespace, jobName string) string {
+	return fmt.Sprintf("%s. To run it again: kubectl delete job -n %s %s", message, namespace, jobName)
 }

@@ -7,50 +7,70 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// setUpFailure says why the oldest of the pods that have a node and no container is stuck. Its status says only
-// ContainerCreating while a volume does not attach or a Secret is missing; the cause is in its events.
-func (f PodFacts) setUpFailure(active []corev1.Pod) Diagnosis {
-	pods := slices.DeleteFunc(slices.Clone(active), func(pod corev1.Pod) bool { return !beingSetUp(&pod) })
-	if len(pods) == 0 {
+// diagnoseSetup explains why a scheduled pod starts no container, for example because a volume does not attach or a
+// Secret is missing. The status of such a pod says only ContainerCreating, so the cause comes from its events.
+// The active pods must be sorted newest first.
+func (f PodFacts) diagnoseSetup(active []corev1.Pod) Diagnosis {
+	pod := oldestPodInSetup(active)
+	if pod == nil {
 		return Diagnosis{}
 	}
 
-	oldest := &pods[len(pods)-1]
-	failure := lastSetUpFailure(f.eventsOf(oldest))
+	failure := lastSetupFailure(f.eventsOf(pod))
 	if failure == nil {
 		return Diagnosis{}
 	}
-	return podFailure(oldest, failure.Reason, failure.Message)
+	return newPodDiagnosis(pod, failure.Reason, failure.Message)
 }
 
-func beingSetUp(pod *corev1.Pod) bool {
-	started := slices.ContainsFunc(containerStatuses(pod), func(s corev1.ContainerStatus) bool {
-		return s.State.Running != nil || s.State.Terminated != nil
+func oldestPodInSetup(newestFirst []corev1.Pod) *corev1.Pod {
+	for i := range slices.Backward(newestFirst) {
+		if pod := &newestFirst[i]; isInSetup(pod) {
+			return pod
+		}
+	}
+	return nil
+}
+
+// isInSetup reports whether a pod has a node and is waiting for its first container to start.
+func isInSetup(pod *corev1.Pod) bool {
+	isPendingOnNode := pod.Status.Phase == corev1.PodPending && pod.Spec.NodeName != ""
+	if !isPendingOnNode || pod.DeletionTimestamp != nil {
+		return false
+	}
+
+	hasStarted := slices.ContainsFunc(containerStatuses(pod), func(container corev1.ContainerStatus) bool {
+		return container.State.Running != nil || container.State.Terminated != nil
 	})
-	return pod.Status.Phase == corev1.PodPending && pod.Spec.NodeName != "" && pod.DeletionTimestamp == nil && !started
+	return !hasStarted
 }
 
-// lastSetUpFailure returns the latest event about a volume or a sandbox that still holds, nil for none.
-func lastSetUpFailure(events []corev1.Event) *corev1.Event {
+// lastSetupFailure returns the latest event about a failed volume or pod sandbox.
+// It returns nil if there is no such event, or if other events show that the failure is resolved.
+func lastSetupFailure(events []corev1.Event) *corev1.Event {
 	events = slices.Clone(events)
 	slices.SortStableFunc(events, func(a, b corev1.Event) int { return lastSeen(&a).Compare(lastSeen(&b)) })
+
 	var failure *corev1.Event
 	for i := range events {
-		switch event := &events[i]; event.Reason {
-		case "Pulling", "Pulled": // The kubelet gets to the images only after the volumes and the sandbox.
-			return nil
+		event := &events[i]
+		switch event.Reason {
+		case "FailedAttachVolume", "FailedMount", "FailedMapVolume", "FailedCreatePodSandBox":
+			failure = event
 		case "SuccessfulAttachVolume":
 			if failure != nil && failure.Reason == "FailedAttachVolume" {
 				failure = nil
 			}
-		case "FailedAttachVolume", "FailedMount", "FailedMapVolume", "FailedCreatePodSandBox":
-			failure = event
+		case "Pulling", "Pulled":
+			// The kubelet pulls images only after the volumes and the sandbox are ready.
+			return nil
 		}
 	}
 
 	return failure
 }
 
+// lastSeen returns the time of an event. Clients of the events.k8s.io API set EventTime instead of LastTimestamp.
 func lastSeen(event *corev1.Event) time.Time {
 	if event.LastTimestamp.IsZero() {
 		return event.EventTime.Time
