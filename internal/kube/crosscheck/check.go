@@ -3,8 +3,6 @@ package crosscheck
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -14,48 +12,60 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Problem is a field of an object that does not fit the rest of the cluster.
+// maxProblems limits the number of problems that are reported for one object.
+const maxProblems = 20
+
+// Problem describes a field that is valid by itself but does not fit the other objects of the cluster,
+// such as a reference to a Secret that does not exist.
 type Problem struct {
+	// Object is the manifest that has the field.
 	Object *unstructured.Unstructured
-	Code   finding.Code
-	// Path leads to the field, which may be missing.
+	// Code classifies the problem.
+	Code finding.Code
+	// Path leads to the field, which need not be set.
 	Path values.Path
-	// Rule says what is wrong, as a predicate of the field, and Remedy what to do.
-	Rule, Remedy string
-	// Fixes are further ways out, after the Remedy.
+
+	// Rule is the message that follows the path, such as "never allows evicting a pod, so node drains hang".
+	Rule string
+	// Remedy says how to fix the problem.
+	Remedy string
+	// Fixes are alternatives to the Remedy.
 	Fixes []finding.Fix
-	// Suggestion is the name that was probably meant, if the Remedy only asks whether it was.
+	// Suggestion is the proposed name if the Remedy is a "did you mean" question.
 	Suggestion string
-	// Unless is a clause that may be true of the running cluster, and would make the Rule void.
+	// Unless is a condition in the live cluster under which there is no problem, such as "the cluster has it already".
 	Unless string
-	// Subject tells it from the other problems of its object. It holds no position in a list, and
-	// no name of the object itself.
+
+	// Subject distinguishes the problems of one object, such as "port 80".
+	// It contains neither a list index nor the name of the object itself.
 	Subject string
-	// Other is the object that it does not fit, or the one that was probably meant. It may be nil.
+	// Other is the object that the field conflicts with or was probably meant to name. It may be nil.
 	Other *unstructured.Unstructured
-	// Missing is the object that nothing provides, if that is the problem.
+	// Missing identifies the object that does not exist, if that is the problem.
 	Missing object.ID
-	// Effect is what happens while that object is missing, as the Rule says it.
+	// Effect is the consequence of the missing object, in the same words as in the Rule.
 	Effect string
 	// Key is the key that Other does not have, if that is the problem.
 	Key string
-	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of
-	// your own. Other then has at most a similar name, or other ports.
+
+	// Unproven is true if the manifests do not show that this is a mistake, for example because Other merely has a
+	// similar name. Callers should report the problem only if they have further evidence.
 	Unproven bool
-	// Gap may have the object that resolves it. Only Input.OnHiddenByGap gets such a problem.
+	// Gap is an unrendered release or unbuilt source that may resolve the problem.
+	// It is set only on the problems that are passed to Input.OnHiddenByGap.
 	Gap *references.Gap
-	// IsUnusedSidePort says that it is about a port for a side purpose, such as metrics, which nothing is known to use.
+	// IsUnusedSidePort is true for an auxiliary Service port, such as a metrics port, that has no known user.
 	IsUnusedSidePort bool
-	// Used says that it is about a port of a Service that something routes to or scrapes.
+	// Used is true for a Service port that another object routes to or scrapes.
 	Used bool
 }
 
-// RemedyText returns all ways out on one line.
+// RemedyText returns the Remedy and the Fixes on one line.
 func (p Problem) RemedyText() string {
 	return finding.Fault{Remedy: p.Remedy, Fixes: p.Fixes}.RemedyText()
 }
 
-// Needed names what would resolve the problem.
+// Needed describes the object whose existence would resolve the problem.
 func (p Problem) Needed() string {
 	if p.Missing.Name != "" {
 		return p.Missing.String()
@@ -63,108 +73,66 @@ func (p Problem) Needed() string {
 	return fmt.Sprintf("what %s of %s refers to", p.Path, object.RefOf(p.Object))
 }
 
-// maxProblems is how many problems of one object are returned, and maxListed how many names a message lists.
-const (
-	maxProblems = 20
-	maxListed   = 5
-)
-
-// Check returns the problems of an object of the cluster, one for each subject.
-func (c *Cluster) Check(u *unstructured.Unstructured) []Problem {
-	n := c.nodes[u]
-	if n == nil || unknown(n.id.Namespace) {
+// Check returns the problems of one of the cluster's manifests, at most one for each code and subject.
+// Problems that a gap may resolve are passed to Input.OnHiddenByGap instead.
+func (c *Cluster) Check(manifest *unstructured.Unstructured) []Problem {
+	obj := c.byManifest[manifest]
+	if obj == nil || hasPlaceholder(obj.id.Namespace) {
 		return nil
 	}
 
-	var out []Problem
-	for _, check := range []func(*node) []Problem{
-		c.missingNamespace, c.references, c.subPaths, c.runsAsRoot, c.singleWriter, c.limitRanges, c.quotas, c.quotaTotals,
-		c.service, c.parents, c.grants, c.monitor, c.budget, scaleTargetKind,
-	} {
-		for _, p := range check(n) {
-			repeated := slices.ContainsFunc(out, func(old Problem) bool {
-				return old.Code == p.Code && old.Subject == p.Subject
-			})
-			switch p.Object = u; {
-			case p.Gap != nil && c.input.OnHiddenByGap != nil:
-				c.input.OnHiddenByGap(p)
-			case p.Gap == nil && !repeated && len(out) < maxProblems:
-				out = append(out, p)
+	// Each check ignores the kinds that it does not apply to.
+	checks := []func(*node) []Problem{
+		c.checkNamespace,
+		c.checkReferences,
+		c.checkSubPaths,
+		checkRunAsNonRoot,
+		c.checkExclusiveClaims,
+		c.checkLimitRanges,
+		c.checkQuotas,
+		c.checkQuotaTotals,
+		c.checkService,
+		c.checkParentRefs,
+		c.checkReferenceGrants,
+		c.checkMonitor,
+		c.checkDisruptionBudget,
+		checkScaleTargetKind,
+	}
+
+	var problems []Problem
+	for _, check := range checks {
+		for _, problem := range check(obj) {
+			problem.Object = manifest
+			if problem.Gap != nil {
+				c.notifyHiddenByGap(problem)
+				continue
+			}
+
+			if len(problems) < maxProblems && !slices.ContainsFunc(problems, problem.isDuplicateOf) {
+				problems = append(problems, problem)
 			}
 		}
 	}
 
-	return out
+	return problems
 }
 
-// is reports whether the object has a kind, given as Kind.group.
-func (n *node) is(kind string) bool {
-	name, group, _ := strings.Cut(kind, ".")
-	return n.id.Kind == name && n.id.Group == group
+func (c *Cluster) notifyHiddenByGap(problem Problem) {
+	if c.input.OnHiddenByGap != nil {
+		c.input.OnHiddenByGap(problem)
+	}
 }
 
-func (n *node) at(path ...string) any { return values.At(n.Object.Object, path...) }
-
-// String returns `Kind "name"`.
-func (n *node) String() string { return fmt.Sprintf("%s %q", n.id.Kind, n.id.Name) }
-
-// item is a map in a list.
-type item struct {
-	path   values.Path
-	fields map[string]any
+func (p Problem) isDuplicateOf(other Problem) bool {
+	return p.Code == other.Code && p.Subject == other.Subject
 }
 
-func (i item) text(path ...string) string { return references.Text(values.At(i.fields, path...)) }
-
-func (i item) at(field ...string) values.Path { return slices.Concat(i.path, field) }
-
-// items returns the maps of the list at a path of the object.
-func (n *node) items(path ...string) []item {
-	list, _ := n.at(path...).([]any)
-	out := make([]item, 0, len(list))
-	for i, value := range list {
-		if fields, ok := value.(map[string]any); ok {
-			out = append(out, item{append(slices.Clip(path), strconv.Itoa(i)), fields})
+// withGap sets the gap, which may be nil, on each problem that has none yet.
+func withGap(problems []Problem, gap *references.Gap) []Problem {
+	for i := range problems {
+		if problems[i].Gap == nil {
+			problems[i].Gap = gap
 		}
 	}
-	return out
-}
-
-// unknown reports whether a text has a placeholder, also one of a tool that the repository does not describe.
-func unknown(text string) bool { return references.HasPlaceholder(text) }
-
-func isNumber(text string) bool { return strings.Trim(text, "0123456789") == "" }
-
-// quoted lists some names, sorted and each once.
-func quoted(names []string) string {
-	names = slices.Compact(slices.Sorted(slices.Values(names)))
-	for i, name := range names {
-		if !isNumber(name) {
-			names[i] = strconv.Quote(name)
-		}
-	}
-	return finding.List(names, maxListed)
-}
-
-// choose returns the remedy for a name that is not among some others, and the one of them that it suggests, if any.
-func choose(wrong string, names []string, otherwise string) (remedy, suggestion string) {
-	if meant := nearest(wrong, names); meant != "" {
-		return finding.DidYouMean(meant), meant
-	}
-	if len(names) == 0 {
-		return otherwise, ""
-	}
-	return "use one that it has: " + quoted(names), ""
-}
-
-// nearest returns the name that a wrong one is a slip of, if any.
-func nearest(wrong string, names []string) string {
-	names = slices.Sorted(slices.Values(names))
-	for most := 1; most <= min(references.MaxEdits, len(wrong)/3) && !isNumber(wrong); most++ {
-		i := slices.IndexFunc(names, func(name string) bool { return references.EditDistance(wrong, name) <= most })
-		if i >= 0 {
-			return names[i]
-		}
-	}
-	return ""
+	return problems
 }

@@ -11,142 +11,158 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// singleWriter reports a workload whose pods wait for a volume that another of its pods has.
-func (c *Cluster) singleWriter(n *node) []Problem {
-	replicas, known := c.replicas(n)
+// checkExclusiveClaims reports a workload whose pods compete for a PersistentVolumeClaim that only one pod or one
+// node can mount. In a rolling update, the new pod then waits for the volume while the old pod waits for the new pod.
+func (c *Cluster) checkExclusiveClaims(workload *node) []Problem {
+	replicas, known := c.minReplicas(workload)
 	if !known {
 		return nil
 	}
 
-	for _, need := range n.needs {
-		if need.Kind != "PersistentVolumeClaim" {
+	for _, reference := range workload.needs {
+		if reference.Kind != "PersistentVolumeClaim" {
 			continue
 		}
 
-		claims := c.written(need.ID)
+		claims := c.findManifests(reference.ID)
 		if len(claims) == 0 {
 			continue
 		}
 
-		modes, _ := claims[0].at("spec", "accessModes").([]any)
-		if len(modes) != 1 {
-			continue
+		if problem, found := c.checkAccessMode(workload, replicas, claims[0]); found {
+			problem.Path = reference.Path
+			return []Problem{problem}
 		}
-
-		onePod := modes[0] == "ReadWriteOncePod"
-		oneNode := modes[0] == "ReadWriteOnce"
-		var effect string
-		unproven := false
-		remedy := "use the strategy Recreate"
-		var fixes []finding.Fix
-		switch {
-		case onePod && replicas > 1:
-			effect = fmt.Sprintf("only one of the %d pods can start", replicas)
-			remedy = "run one replica"
-			fixes = []finding.Fix{{Do: "give each pod a claim of its own"}}
-		case !keepsOldPods(n, replicas):
-			continue
-		case onePod:
-			effect = "a rolling update hangs: the new pod cannot mount it while the old pod runs"
-		case oneNode && !onOneNode(n.pod) && !c.needsNoAttachment(claims[0]):
-			unproven = !c.isNetworkDisk(claims[0])
-			effect = "a rolling update hangs if the new pod is scheduled on another node"
-		default:
-			continue
-		}
-
-		return []Problem{{
-			Code:     finding.RolloutBlocked,
-			Path:     need.Path,
-			Subject:  need.Name,
-			Other:    claims[0].Unstructured,
-			Unproven: unproven,
-			Rule:     fmt.Sprintf("names the %s claim %q, so %s", modes[0], need.Name, effect),
-			Remedy:   remedy,
-			Fixes:    fixes,
-		}}
 	}
 
 	return nil
 }
 
-// keepsOldPods reports whether an update keeps an old pod until a new one is ready.
-func keepsOldPods(n *node, replicas int) bool {
-	if !n.is("Deployment.apps") || cmp.Or[any](n.at("spec", "strategy", "type"), "RollingUpdate") != "RollingUpdate" {
-		return false
+// checkAccessMode reports a claim whose only access mode does not suit the replicas or the update strategy.
+func (c *Cluster) checkAccessMode(workload *node, replicas int, claim *node) (Problem, bool) {
+	accessModes, _ := claim.valueAt("spec", "accessModes").([]any)
+	if len(accessModes) != 1 {
+		return Problem{}, false
 	}
-	setting := func(field string) any {
-		return cmp.Or(references.Text(n.at("spec", "strategy", "rollingUpdate", field)), "25%")
+
+	mode := accessModes[0]
+	problem := Problem{Code: finding.RolloutBlocked, Subject: claim.id.Name, Other: claim.Unstructured}
+
+	const useRecreate = "use the strategy Recreate"
+	var effect string
+	switch {
+	case mode == "ReadWriteOncePod" && replicas > 1:
+		effect = fmt.Sprintf("only one of the %d pods can start", replicas)
+		problem.Remedy = "run one replica"
+		problem.Fixes = []finding.Fix{{Do: "give each pod a claim of its own"}}
+	case !keepsOldPodDuringUpdate(workload, replicas):
+		return Problem{}, false
+	case mode == "ReadWriteOncePod":
+		effect = "a rolling update hangs: the new pod cannot mount it while the old pod runs"
+		problem.Remedy = useRecreate
+	case mode == "ReadWriteOnce" && !isPinnedToNode(workload.pod) && !c.mayBeLocalOrShared(claim):
+		effect = "a rolling update hangs if the new pod is scheduled on another node"
+		problem.Remedy = useRecreate
+		// Manifests do not say how many nodes there are. Only a network disk suggests that there are several.
+		problem.Unproven = !c.isNetworkDisk(claim)
+	default:
+		return Problem{}, false
 	}
-	unavailable, unavailableKnown := scaled(setting("maxUnavailable"), replicas, false)
-	surge, surgeKnown := scaled(setting("maxSurge"), replicas, true)
-	return unavailableKnown && surgeKnown && surge > 0 && unavailable < replicas
+
+	problem.Rule = fmt.Sprintf("names the %s claim %q, so %s", mode, claim.id.Name, effect)
+	return problem, true
 }
 
-func onOneNode(pod references.Pod) bool {
-	const hostname = "kubernetes.io/hostname"
-	affinity := []any{
+// keepsOldPodDuringUpdate reports whether a workload is a Deployment that keeps an old pod until a new pod is ready.
+func keepsOldPodDuringUpdate(workload *node, replicas int) bool {
+	strategy := workload.valueAt("spec", "strategy", "type")
+	isRollingUpdate := strategy == nil || strategy == "RollingUpdate"
+	if !workload.isKind("Deployment.apps") || !isRollingUpdate {
+		return false
+	}
+
+	const kubernetesDefault = "25%"
+	maxUnavailable := cmp.Or(workload.textAt("spec", "strategy", "rollingUpdate", "maxUnavailable"), kubernetesDefault)
+	maxSurge := cmp.Or(workload.textAt("spec", "strategy", "rollingUpdate", "maxSurge"), kubernetesDefault)
+
+	unavailable, ok := resolveIntOrPercent(maxUnavailable, replicas, roundDown)
+	if !ok || unavailable >= replicas {
+		return false
+	}
+
+	surge, ok := resolveIntOrPercent(maxSurge, replicas, roundUp)
+	return ok && surge > 0
+}
+
+// isPinnedToNode guesses whether all pods of a template run on the same node.
+func isPinnedToNode(pod references.Pod) bool {
+	if pod.Spec["nodeName"] != nil {
+		return true
+	}
+
+	constraints := []any{
 		values.At(pod.Spec, "affinity", "nodeAffinity"),
 		values.At(pod.Spec, "affinity", "podAffinity"),
 		pod.Spec["nodeSelector"],
 	}
-	return pod.Spec["nodeName"] != nil || values.AnyString(affinity, func(text string) bool {
-		return text == hostname ||
-			strings.HasPrefix(text, "feature.node.kubernetes.io/") // A device is often in one node only.
+	return values.AnyString(constraints, func(label string) bool {
+		// A feature label selects a device, which often only one node has.
+		return label == "kubernetes.io/hostname" || strings.HasPrefix(label, "feature.node.kubernetes.io/")
 	})
 }
 
-// needsNoAttachment reports whether the volume of a claim is known to be a file share, or a local
-// disk that keeps all its pods on one node.
-func (c *Cluster) needsNoAttachment(claim *node) bool {
-	return c.storageMentions(claim, "local hostpath nfs smb cephfs filesystem nodeaffinity") ||
-		unknown(strings.Join(c.storageOf(claim), " "))
+// mayBeLocalOrShared reports whether a volume may never have to move between nodes. That holds for a file share such
+// as "managed-nfs", and for a local disk such as "local-path", which keeps all its pods on one node.
+func (c *Cluster) mayBeLocalOrShared(claim *node) bool {
+	storage := c.storageKeywords(claim)
+	return hasPlaceholder(storage) ||
+		containsAny(storage, "local", "hostpath", "nfs", "smb", "cephfs", "filesystem", "nodeaffinity")
 }
 
-// isNetworkDisk reports whether the volume of a claim moves between nodes. The files do not say how
-// many nodes there are, and only such storage suggests several.
+// isNetworkDisk reports whether the volume of a claim is a block device that is attached to one node at a time.
 func (c *Cluster) isNetworkDisk(claim *node) bool {
-	return c.storageMentions(
-		claim,
-		"longhorn rbd block iscsi linstor piraeus mayastor portworx vsphere cinder hcloud ebs.csi aws-ebs gp2 gp3 pd.csi gce-pd -rwo disk.csi managed-",
-	)
+	return containsAny(c.storageKeywords(claim),
+		"longhorn", "rbd", "block", "iscsi", "linstor", "piraeus", "mayastor", "portworx", "vsphere", "cinder",
+		"hcloud", "ebs.csi", "aws-ebs", "gp2", "gp3", "pd.csi", "gce-pd", "-rwo", "disk.csi", "managed-")
 }
 
-func (c *Cluster) storageMentions(claim *node, words string) bool {
-	storage := strings.ToLower(strings.Join(c.storageOf(claim), " "))
-	return slices.ContainsFunc(strings.Fields(words), func(word string) bool { return strings.Contains(storage, word) })
-}
+// storageKeywords returns a lowercase text that reveals the type of a claim's storage.
+// It consists of the names of the StorageClass, its provisioner and the CSI drivers of matching volumes.
+func (c *Cluster) storageKeywords(claim *node) string {
+	className := claim.textAt("spec", "storageClassName")
+	keywords := []string{className}
 
-// storageOf returns the names that say what kind of storage a claim has: those of its class, provisioner and driver.
-func (c *Cluster) storageOf(claim *node) []string {
-	class := references.Text(claim.at("spec", "storageClassName"))
-	cluster := c.in("")
-	names := []string{class}
-	for _, n := range cluster.byKind["StorageClass.storage.k8s.io"] {
-		byDefault := class == "" &&
-			n.at("metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true"
-		if n.id.Name == class || byDefault {
-			names = append(
-				names,
-				references.Text(n.at("provisioner")),
-				references.Text(n.at("parameters", "dataLocality")),
-			)
+	for _, class := range c.clusterScoped().byKind["StorageClass.storage.k8s.io"] {
+		isUsedAsDefault := className == "" && isDefaultStorageClass(class)
+		if class.id.Name == className || isUsedAsDefault {
+			keywords = append(keywords, class.textAt("provisioner"), class.textAt("parameters", "dataLocality"))
 		}
 	}
 
-	wanted := claim.at("spec", "volumeName")
-	for _, volume := range cluster.byKind["PersistentVolume"] {
-		byClass := wanted == nil && class != "" && volume.at("spec", "storageClassName") == class
-		if wanted != volume.id.Name && !byClass {
+	volumeName := claim.valueAt("spec", "volumeName")
+	bindsByClass := volumeName == nil && className != ""
+	for _, volume := range c.clusterScoped().byKind["PersistentVolume"] {
+		matchesClass := bindsByClass && volume.valueAt("spec", "storageClassName") == className
+		if volumeName != volume.id.Name && !matchesClass {
 			continue
 		}
-		for _, source := range []string{"hostPath", "local", "nfs", "nodeAffinity"} {
-			if volume.at("spec", source) != nil {
-				return []string{source}
+
+		// Each of these fields decides the type, whatever the class is called.
+		for _, field := range []string{"hostPath", "local", "nfs", "nodeAffinity"} {
+			if volume.valueAt("spec", field) != nil {
+				return strings.ToLower(field)
 			}
 		}
-		names = append(names, references.Text(volume.at("spec", "csi", "driver")))
+		keywords = append(keywords, volume.textAt("spec", "csi", "driver"))
 	}
 
-	return names
+	return strings.ToLower(strings.Join(keywords, " "))
+}
+
+func isDefaultStorageClass(class *node) bool {
+	return class.valueAt("metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true"
+}
+
+func containsAny(text string, substrings ...string) bool {
+	return slices.ContainsFunc(substrings, func(substring string) bool { return strings.Contains(text, substring) })
 }

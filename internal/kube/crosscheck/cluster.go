@@ -1,11 +1,11 @@
-// Package crosscheck says whether valid objects work together: whether pods find what they need, traffic reaches them, and
-// autoscalers, monitors and budgets have their targets.
+// Package crosscheck checks that individually valid objects work together: pods find their Secrets and volumes,
+// traffic reaches the pods, and autoscalers, monitors and disruption budgets have their targets.
 //
-// The cluster may have more than the files do, so every problem is a warning, and an absent object is one only with evidence of a mistake.
+// A live cluster may have more objects than the repository declares. Every problem is therefore a warning, and a
+// missing object counts only if there is evidence of a mistake, such as an object with nearly the same name.
 package crosscheck
 
 import (
-	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,256 +15,273 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Object is an object with what is known of how it is applied.
+// Object is a manifest with the facts about how it is applied.
 type Object struct {
 	*unstructured.Unstructured
-	// Namespace is the one that it gets, and Namespaced says that its kind certainly has one.
-	Namespace  string
+	// Namespace is the namespace that the object is applied to.
+	Namespace string
+	// Namespaced is true if the kind is known to be namespaced.
 	Namespaced bool
-	// NamespaceAssumed says that neither the object nor a known applier names the Namespace.
+	// NamespaceAssumed is true if neither the manifest nor a resource that applies it sets the Namespace.
 	NamespaceAssumed bool
-	// Group is equal for objects that are written or applied together, and Scope for those that
-	// certainly go to one cluster.
-	Group, Scope string
-	// Creates is the namespace that its applier creates, if any.
+	// Group is an opaque key that is equal for objects that are written or applied together. It is not an API group.
+	Group string
+	// Scope is an opaque key that is equal for objects that certainly go to the same cluster.
+	Scope string
+	// Creates is the namespace that the object's release or Application creates, if any.
 	Creates string
 }
 
-// Input is what one API server gets.
+// Input describes everything that is applied to one API server.
 type Input struct {
-	Table   *references.Table
+	// Table knows the references between kinds.
+	Table *references.Table
+	// Objects are the manifests that can be checked.
 	Objects []Object
-	// Index has what the Objects provide, and may have more. It is made of them if it is nil.
+	// Index must cover the Objects, and may contain more. If it is nil, it is built from the Objects.
 	Index *references.Index
-	Gaps  references.Gaps
-	// Before is the same API server in the base of a change, or nil.
+	// Gaps are the releases and manifests whose objects are unknown, because they were not rendered or built.
+	Gaps references.Gaps
+	// Before is the same cluster before the change under review, or nil.
 	Before *Cluster
-	// OnHiddenByGap, unless it is nil, is called with each problem that a gap may resolve. Calls may be concurrent.
+	// OnHiddenByGap is called, possibly concurrently, with each problem that a gap may resolve. It may be nil.
 	OnHiddenByGap func(Problem)
-	// MadeElsewhere, unless it is nil, reports whether another tool makes an object of a kind and
-	// name, for this cluster or another.
+	// MadeElsewhere reports whether a tool such as Terraform creates an object, in any cluster. It may be nil.
 	MadeElsewhere func(kind, name string) bool
-	// Complete says that the Objects and Gaps are all that the files have, not just one release.
-	// Whole says also that the files describe a whole cluster.
-	Complete, Whole bool
+	// Complete is true if the Objects and Gaps cover all files, rather than a single release.
+	Complete bool
+	// Whole is true if, in addition, the files describe an entire cluster.
+	Whole bool
 }
 
-// Cluster is an Input with its indexes. It is safe for concurrent use.
+// Cluster indexes an Input so that each object can be checked against the others. It is safe for concurrent use.
 type Cluster struct {
 	input Input
-	nodes map[*unstructured.Unstructured]*node
 	index *references.Index
-	// spaces are by namespace, with the cluster-scoped objects under the empty name.
-	spaces map[string]*space
-	// needed has the objects that something refers to, as true unless that is optional.
-	needed map[object.ID]bool
-	// namespaces are the problems of missing namespaces, each at the first object of a group that goes there.
-	namespaces func() map[*node]Problem
-	// outside are the kinds of which the cluster has many that the files do not.
-	outside func() map[schema.GroupKind]bool
-	all     []*node
+
+	// objects lists all objects in the order of the input.
+	objects    []*node
+	byManifest map[*unstructured.Unstructured]*node
+	// byNamespace has the cluster-scoped objects under the empty name.
+	byNamespace map[string]*namespaceIndex
+	// referenced has an entry for the target of each reference. The value is false if all references are optional.
+	referenced map[object.ID]bool
+
+	// These functions compute their result on first use. See the find methods with the same names.
+	namespaceProblems func() map[*node]Problem
+	externalKinds     func() map[schema.GroupKind]bool
 }
 
-// node is an object with what it needs.
-type node struct {
-	Object
-	id    object.ID
-	needs []references.Need
-	// pod has no Spec for a kind without pods.
-	pod    references.Pod
-	labels map[string]string
-}
-
-// space is what one namespace holds.
-type space struct {
-	all    []*node
+// namespaceIndex holds the objects of one namespace.
+type namespaceIndex struct {
+	objects []*node
+	// byKind has keys such as "Deployment.apps".
 	byKind map[string][]*node
-	// pods and services find them by label.
-	pods, services labelIndex
-	// scalers are the autoscalers by target.
-	scalers map[object.ID]*node
-	// operated are the custom resources whose operators may make objects.
-	operated []*node
-	// mentioned are the words in places that may use an object, and promised those in places that may make one.
-	mentioned, promised func() references.Mentions
-	// targeted are the ports that the Services send traffic to.
-	targeted func() map[string]bool
+	// workloads are indexed by the labels of their pods.
+	workloads labelIndex
+	// services are indexed by their own labels.
+	services labelIndex
+	// autoscalers are keyed by the workload that they scale.
+	autoscalers map[object.ID]*node
+	// operatorResources are the custom resources whose operators may create further objects.
+	operatorResources []*node
+
+	// These functions compute their result on first use. See the find methods with the same names.
+	possiblyUsedNames    func() references.Mentions
+	possiblyCreatedNames func() references.Mentions
+	targetedPorts        func() map[string]bool
 }
 
-// New indexes an input.
+// New returns a Cluster for checking the objects of the input.
 func New(input Input) *Cluster {
-	nodes := make([]*node, len(input.Objects))
-	for i, o := range input.Objects {
-		nodes[i] = newNode(input.Table, o)
+	objects := make([]*node, len(input.Objects))
+	for i, obj := range input.Objects {
+		objects[i] = newNode(input.Table, obj)
 	}
-	return newCluster(input, nodes)
+	return newCluster(input, objects)
 }
 
-func newNode(table *references.Table, o Object) *node {
-	n := &node{
-		Object: o,
-		id:     references.IDOf(o.Unstructured, o.Namespace),
-		needs:  table.Needs(o.Unstructured, o.Namespace),
-	}
-	n.pod, _ = references.PodOf(o.Unstructured)
-	if n.pod.Spec != nil {
-		n.labels = n.pod.Labels
-	} else if n.is("Service") || n.is("Namespace") {
-		n.labels = references.Labels(n.at("metadata", "labels"))
-	}
-	return n
-}
-
-func newCluster(input Input, nodes []*node) *Cluster {
+func newCluster(input Input, objects []*node) *Cluster {
 	c := &Cluster{
-		input:  input,
-		nodes:  make(map[*unstructured.Unstructured]*node, len(nodes)),
-		index:  input.Index,
-		all:    nodes,
-		spaces: map[string]*space{},
-		needed: map[object.ID]bool{},
+		input:       input,
+		index:       input.Index,
+		objects:     objects,
+		byManifest:  make(map[*unstructured.Unstructured]*node, len(objects)),
+		byNamespace: map[string]*namespaceIndex{},
+		referenced:  map[object.ID]bool{},
 	}
-	c.namespaces = sync.OnceValue(c.missingNamespaces)
-	c.outside = sync.OnceValue(c.findOutside)
+	c.namespaceProblems = sync.OnceValue(c.findNamespaceProblems)
+	c.externalKinds = sync.OnceValue(c.findExternalKinds)
+
 	if c.index == nil {
 		c.index = input.Table.NewIndex()
-		for _, n := range nodes {
-			c.index.Add(n.Unstructured, n.Namespace)
+		for _, obj := range objects {
+			c.index.Add(obj.Unstructured, obj.Namespace)
 		}
 	}
 
-	c.addSpace("")
-	for _, n := range nodes {
-		c.add(n)
+	c.ensureNamespace("")
+	for _, obj := range objects {
+		c.addObject(obj)
 	}
 
 	return c
 }
 
-func (c *Cluster) add(n *node) {
-	c.nodes[n.Unstructured] = n
-	s := c.addSpace(n.id.Namespace)
-	s.all, s.byKind[n.id.GroupKind.String()] = append(s.all, n), append(s.byKind[n.id.GroupKind.String()], n)
-	for _, need := range n.needs {
-		c.needed[need.ID] = c.needed[need.ID] || !need.Optional
-		c.addSpace(need.Namespace)
-		if n.isAutoscaler() {
-			s.scalers[need.ID] = n
+func (c *Cluster) addObject(obj *node) {
+	c.byManifest[obj.Unstructured] = obj
+
+	namespace := c.ensureNamespace(obj.id.Namespace)
+	kind := obj.id.GroupKind.String()
+	namespace.objects = append(namespace.objects, obj)
+	namespace.byKind[kind] = append(namespace.byKind[kind], obj)
+
+	for _, need := range obj.needs {
+		c.referenced[need.ID] = c.referenced[need.ID] || !need.Optional
+		c.ensureNamespace(need.Namespace)
+		if obj.isAutoscaler() {
+			namespace.autoscalers[need.ID] = obj
 		}
 	}
 
 	switch {
-	case n.pod.Spec != nil:
-		s.pods.add(n)
-	case n.is("Service"):
-		s.services.add(n)
-	case references.MayMakeObjects(n.id.GroupKind):
-		s.operated = append(s.operated, n)
+	case obj.pod.Spec != nil:
+		namespace.workloads.add(obj)
+	case obj.isKind("Service"):
+		namespace.services.add(obj)
+	case references.MayMakeObjects(obj.id.GroupKind):
+		namespace.operatorResources = append(namespace.operatorResources, obj)
 	}
 }
 
-func (c *Cluster) addSpace(namespace string) *space {
-	if c.spaces[namespace] == nil {
-		c.spaces[namespace] = newSpace(c.input.Table)
+// ensureNamespace returns the index of a namespace, adding it if needed. It is only for building the Cluster.
+func (c *Cluster) ensureNamespace(name string) *namespaceIndex {
+	if c.byNamespace[name] == nil {
+		c.byNamespace[name] = newNamespaceIndex(c.input.Table)
 	}
-	return c.spaces[namespace]
+	return c.byNamespace[name]
 }
 
-func newSpace(table *references.Table) *space {
-	s := &space{byKind: map[string][]*node{}, scalers: map[object.ID]*node{}}
-	s.targeted = sync.OnceValue(s.findTargeted)
-	s.mentioned = sync.OnceValue(func() references.Mentions { return s.findMentioned(table) })
-	s.promised = sync.OnceValue(func() references.Mentions { return s.findPromised(table) })
-	return s
+func newNamespaceIndex(table *references.Table) *namespaceIndex {
+	ns := &namespaceIndex{byKind: map[string][]*node{}, autoscalers: map[object.ID]*node{}}
+	ns.targetedPorts = sync.OnceValue(ns.findTargetedPorts)
+	ns.possiblyUsedNames = sync.OnceValue(func() references.Mentions { return ns.findPossiblyUsedNames(table) })
+	ns.possiblyCreatedNames = sync.OnceValue(func() references.Mentions { return ns.findPossiblyCreatedNames(table) })
+	return ns
 }
 
-// in returns a namespace, which may be empty.
-func (c *Cluster) in(namespace string) *space {
-	if s := c.spaces[namespace]; s != nil {
-		return s
+// namespace returns the index of a namespace. The index is empty for an unknown namespace.
+func (c *Cluster) namespace(name string) *namespaceIndex {
+	if index := c.byNamespace[name]; index != nil {
+		return index
 	}
-	return newSpace(c.input.Table)
+	return newNamespaceIndex(c.input.Table)
 }
 
-// written returns the objects that are an identity, and nothing if something else may provide it too.
-func (c *Cluster) written(id object.ID) []*node {
-	found := c.index.Find(id)
-	out := make([]*node, len(found))
-	for i, p := range found {
-		if !p.Itself || p.ID != id || c.nodes[p.By] == nil {
+func (c *Cluster) clusterScoped() *namespaceIndex { return c.namespace("") }
+
+// isReferenced reports whether any reference, even an optional one, names an object.
+func (c *Cluster) isReferenced(id object.ID) bool {
+	_, found := c.referenced[id]
+	return found
+}
+
+// findManifests returns the manifests that declare an object. It returns none if the object may also come from
+// another source, such as a controller, because its content is then unknown.
+func (c *Cluster) findManifests(id object.ID) []*node {
+	providers := c.index.Find(id)
+
+	manifests := make([]*node, len(providers))
+	for i, provider := range providers {
+		manifest := c.byManifest[provider.By]
+		if manifest == nil || !provider.Itself || provider.ID != id {
 			return nil
 		}
-		out[i] = c.nodes[p.By]
+		manifests[i] = manifest
 	}
-	return out
+	return manifests
 }
 
-// WithReplacedObjects returns the part of the cluster that matters to some of its problems, with other
-// objects in place of those of a release.
-func (c *Cluster) WithReplacedObjects(problems []Problem, old, with []*unstructured.Unstructured, namespace string) *Cluster {
-	like := c.nodes[problems[0].Object].Object
-	gone := map[*unstructured.Unstructured]bool{}
-	spaces := []string{"", namespace}
-	for _, u := range old {
-		gone[u] = true
+// WithReplacedObjects returns a cluster in which a release has newObjects instead of oldObjects, for testing whether
+// another render fixes some problems. It contains only the namespaces that matter to the release and the problems.
+// There must be at least one problem.
+func (c *Cluster) WithReplacedObjects(
+	problems []Problem, oldObjects, newObjects []*unstructured.Unstructured, releaseNamespace string,
+) *Cluster {
+	isReplaced := map[*unstructured.Unstructured]bool{}
+	for _, manifest := range oldObjects {
+		isReplaced[manifest] = true
 	}
 
-	for _, p := range problems {
-		spaces = append(spaces, c.nodes[p.Object].id.Namespace, p.Missing.Namespace)
-		if other := c.nodes[p.Other]; other != nil {
-			spaces = append(spaces, other.id.Namespace)
+	var objects []*node
+	for _, name := range c.affectedNamespaces(problems, releaseNamespace) {
+		for _, obj := range c.namespace(name).objects {
+			if !isReplaced[obj.Unstructured] {
+				objects = append(objects, obj)
+			}
 		}
 	}
 
-	slices.Sort(spaces)
-	var nodes []*node
-	for _, name := range slices.Compact(spaces) {
-		nodes = append(nodes, slices.DeleteFunc(slices.Clone(c.in(name).all), func(n *node) bool {
-			return gone[n.Unstructured]
-		})...)
-	}
-
-	for _, u := range with {
-		o := Object{
-			Unstructured: u,
-			Namespace:    references.IDOf(u, namespace).Namespace,
-			Group:        like.Group,
-			Scope:        like.Scope,
-		}
-		nodes = append(nodes, newNode(c.input.Table, o))
+	releaseMember := c.byManifest[problems[0].Object]
+	for _, manifest := range newObjects {
+		objects = append(objects, newNode(c.input.Table, Object{
+			Unstructured: manifest,
+			Namespace:    references.IDOf(manifest, releaseNamespace).Namespace,
+			Group:        releaseMember.Group,
+			Scope:        releaseMember.Scope,
+		}))
 	}
 
 	input := c.input
 	input.Index = nil
 	input.OnHiddenByGap = nil
-	part := newCluster(input, nodes)
-	part.outside = c.outside
-	return part
+
+	partial := newCluster(input, objects)
+	// This statistic describes the whole cluster, so it must not be recomputed from a part.
+	partial.externalKinds = c.externalKinds
+	return partial
 }
 
-// Has reports whether something provides an object, or may do so.
+// affectedNamespaces returns the namespaces of a release and of the objects in its problems, and "" for the
+// cluster-scoped objects.
+func (c *Cluster) affectedNamespaces(problems []Problem, releaseNamespace string) []string {
+	names := []string{"", releaseNamespace}
+	for _, problem := range problems {
+		names = append(names, c.byManifest[problem.Object].id.Namespace, problem.Missing.Namespace)
+		if other := c.byManifest[problem.Other]; other != nil {
+			names = append(names, other.id.Namespace)
+		}
+	}
+	return sortedUnique(names)
+}
+
+// Has reports whether an object is declared by a manifest or may exist at run time.
 func (c *Cluster) Has(id object.ID) bool { return c.index.Has(id) }
 
-// Provider returns the object that certainly provides another one, or nil.
+// Provider returns the manifest that declares an object or causes its creation under that exact name, or nil.
 func (c *Cluster) Provider(id object.ID) *unstructured.Unstructured {
-	for _, p := range c.index.Find(id) {
-		if p.By != nil && !p.IsPattern() {
-			return p.By
+	for _, provided := range c.index.Find(id) {
+		if provided.By != nil && !provided.IsPattern() {
+			return provided.By
 		}
 	}
 	return nil
 }
 
-// Generates reports whether Kustomize generates an object, and adds a hash to its name.
+// Generates reports whether Kustomize generates an object and adds a hash suffix to its name.
 func (c *Cluster) Generates(id object.ID) bool {
-	_, found := c.index.FindClosestMatch(id, func(m references.Match) bool { return m.Evidence == references.Hash })
+	differsInHash := func(match references.Match) bool { return match.Evidence == references.Hash }
+	_, found := c.index.FindClosestMatch(id, differsInHash)
 	return found
 }
 
-// NeedsExternalObject reports whether the objects need an object of a kind that nothing in the files provides.
+// NeedsExternalObject reports whether the manifests require an object of a kind that none of them provides.
 func (c *Cluster) NeedsExternalObject(kind schema.GroupKind) bool {
-	for id, required := range c.needed {
-		if required && id.GroupKind == kind && !unknown(id.Name+id.Namespace) && !c.index.Has(id) {
+	for id, required := range c.referenced {
+		if !required || id.GroupKind != kind {
+			continue
+		}
+		if !hasPlaceholder(id.Name+id.Namespace) && !c.index.Has(id) {
 			return true
 		}
 	}

@@ -2,253 +2,244 @@ package crosscheck
 
 import (
 	"fmt"
-	"maps"
-	"regexp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// amounts are quantities by resource.
-type amounts map[string]resource.Quantity
+// maxPolicies bounds the work for one object. It limits how many LimitRanges, items of a LimitRange and
+// ResourceQuotas are checked.
+const maxPolicies = 16
 
-// maxQuantity bounds the text of a quantity and its exponent: comparing 1e999999999 with another takes minutes.
-const maxQuantity = 24
+// consumer is a container, a pod or a PersistentVolumeClaim, with its resources as admission control sees them.
+type consumer struct {
+	// limitType is the type of the LimitRange items that apply, such as "Container".
+	limitType string
+	// description names the consumer in messages, such as "the pod".
+	description string
+	// path leads to the resources field in the manifest.
+	path     values.Path
+	requests resourceList
+	limits   resourceList
+	// initOnly is true for an init container that ends before the other containers start.
+	initOnly bool
+}
 
-// readAmounts leaves out what is not a quantity.
-func readAmounts(value any) amounts {
-	table, _ := value.(map[string]any)
-	out := make(amounts, len(table))
-	for name, written := range table {
-		if text := references.Text(written); len(text) <= maxQuantity && !longExponent.MatchString(text) {
-			if quantity, err := resource.ParseQuantity(text); err == nil {
-				out[name] = quantity
-			}
+// checkLimitRanges reports the containers, pods and claims of an object that a LimitRange in its namespace refuses.
+// A Deployment with such a container is accepted, but its pods are never created.
+func (c *Cluster) checkLimitRanges(obj *node) []Problem {
+	limitRanges := c.policiesFor(obj, "LimitRange")
+	if len(limitRanges) == 0 {
+		return nil
+	}
+
+	consumers := c.containerResources(obj)
+	if len(consumers) > 0 {
+		consumers = append(consumers, podResources(consumers))
+	}
+	consumers = append(consumers, claimResources(obj)...)
+
+	var problems []Problem
+	for _, part := range consumers {
+		for _, limitRange := range limitRanges {
+			problems = append(problems, part.checkLimitRange(obj, limitRange)...)
 		}
 	}
-	return out
+	return problems
 }
 
-var longExponent = regexp.MustCompile(`[eE][+-]?\d{3}`)
+// checkLimitRange returns a problem for each item of a LimitRange that the consumer, a part of obj, violates.
+func (c consumer) checkLimitRange(obj, limitRange *node) []Problem {
+	var problems []Problem
+	for _, item := range firstN(limitRange.itemsAt("spec", "limits"), maxPolicies) {
+		if item.textAt("type") != c.limitType {
+			continue
+		}
 
-// orElse adds the amounts of others that are not set yet.
-func (a amounts) orElse(others ...amounts) amounts {
-	for _, other := range others {
-		for name, quantity := range other {
-			if _, set := a[name]; !set {
-				a[name] = quantity
-			}
+		if problem, found := c.firstViolation(obj, item); found {
+			problem.Code = finding.QuotaViolated
+			problem.Subject = limitRange.id.Name + " " + c.description
+			problem.Other = limitRange.Unstructured
+			problem.Rule = fmt.Sprintf("%s of %s, so %s is refused", problem.Rule, limitRange, c.description)
+			problems = append(problems, problem)
 		}
 	}
-	return a
+	return problems
 }
 
-func (a amounts) add(name string, quantity resource.Quantity, times int) {
-	sum := a[name].DeepCopy()
-	part := quantity.DeepCopy()
-	part.Mul(int64(times))
-	sum.Add(part)
-	a[name] = sum
+// firstViolation describes the first constraint of a LimitRange item that the consumer violates.
+func (c consumer) firstViolation(obj *node, item listItem) (Problem, bool) {
+	minimum := parseResourceList(item.fields["min"])
+	maximum := parseResourceList(item.fields["max"])
+	maxRatios := parseResourceList(item.fields["maxLimitRequestRatio"])
+
+	resourceNames := slices.Concat(c.requests.sortedNames(), c.limits.sortedNames())
+	for _, name := range sortedUnique(resourceNames) {
+		requestPath := joinPath(c.path, "requests", name)
+		limitPath := joinPath(c.path, "limits", name)
+		usesDefaultLimit := c.limitType == "Container" && obj.valueAt(limitPath...) == nil
+
+		switch {
+		case c.limits.exceeds(maximum, name):
+			rule := "gives " + c.limits.format(name) + ", above the maximum " + maximum.format(name)
+			return Problem{Path: limitPath, Rule: rule, Remedy: "lower it"}, true
+		case c.requests.exceeds(maximum, name):
+			rule := "gives " + c.requests.format(name) + ", above the maximum " + maximum.format(name)
+			return Problem{Path: requestPath, Rule: rule, Remedy: "lower it"}, true
+		case minimum.exceeds(c.requests, name):
+			rule := "gives " + c.requests.format(name) + ", below the minimum " + minimum.format(name)
+			return Problem{Path: requestPath, Rule: rule, Remedy: "raise it"}, true
+		case usesDefaultLimit && c.requests.exceeds(c.limits, name):
+			rule := "gives " + c.requests.format(name) + ", above the default limit " + c.limits.format(name)
+			return Problem{Path: requestPath, Rule: rule, Remedy: "set a limit too"}, true
+		case maxRatios.has(name) && exceedsRatio(c.limits[name], c.requests[name], maxRatios[name]):
+			rule := "is more than " + maxRatios.format(name) + " times the request, the maxLimitRequestRatio"
+			return Problem{Path: limitPath, Rule: rule, Remedy: "raise the request or lower the limit"}, true
+		}
+	}
+
+	return Problem{}, false
 }
 
-func (a amounts) text(name string) string { return new(a[name]).String() }
-
-// exceeds reports whether both have a resource, and this has more of it.
-func (a amounts) exceeds(other amounts, name string) bool {
-	mine, set := a[name]
-	theirs, limited := other[name]
-	return set && limited && new(mine.DeepCopy()).Cmp(theirs.DeepCopy()) > 0
+// exceedsRatio reports whether a limit is more than maxRatio times the request.
+func exceedsRatio(limit, request, maxRatio resource.Quantity) bool {
+	// The product of two values in thousandths is in millionths.
+	allowedMicros := float64(request.MilliValue()) * float64(maxRatio.MilliValue())
+	limitMicros := float64(limit.MilliValue()) * 1000
+	return limitMicros > allowedMicros
 }
 
-// sized is a container, a pod or a claim with its resources as admission sees them.
-type sized struct {
-	// kind is the type that a LimitRange calls it, and path leads to its resources.
-	kind, name       string
-	path             values.Path
-	requests, limits amounts
-	// temporary marks an init container that ends before the others start.
-	temporary bool
+// policiesFor returns the LimitRanges or the ResourceQuotas that certainly apply to an object.
+func (c *Cluster) policiesFor(obj *node, kind string) []*node {
+	var policies []*node
+	for _, policy := range firstN(c.namespace(obj.id.Namespace).byKind[kind], maxPolicies) {
+		if policy.sharesClusterWith(obj) {
+			policies = append(policies, policy)
+		}
+	}
+	return policies
 }
 
-// maxRanges bounds the LimitRanges and quotas of one namespace, and their items, that are applied.
-const maxRanges = 16
+// containerResources returns the containers of a workload after Kubernetes and the LimitRanges have set defaults.
+// It returns nil if a quantity has a placeholder, or if the pod sets pod-level resources.
+func (c *Cluster) containerResources(workload *node) []consumer {
+	defaultRequests, defaultLimits, known := c.containerDefaults(workload)
+	if !known || workload.pod.Spec["resources"] != nil {
+		return nil
+	}
 
-// rulesOf returns the objects of a kind that govern the namespace of an object.
-func (c *Cluster) rulesOf(n *node, kind string) []*node {
-	all := c.in(n.id.Namespace).byKind[kind]
-	return slices.DeleteFunc(slices.Clone(all[:min(len(all), maxRanges)]), func(rule *node) bool {
-		return rule.Scope != n.Scope
-	})
-}
-
-// containers returns those of a pod with the defaults of Kubernetes and of the LimitRanges, and
-// nothing if an amount is not known.
-func (c *Cluster) containers(n *node) []sized {
-	defaultRequests := amounts{}
-	defaultLimits := amounts{}
-	for _, limitRange := range c.rulesOf(n, "LimitRange") {
-		if values.AnyString(limitRange.at("spec"), unknown) {
+	var containers []consumer
+	for _, container := range workload.pod.Containers() {
+		resources := container.Spec["resources"]
+		if values.AnyString(resources, hasPlaceholder) {
 			return nil
 		}
-		for _, limit := range limitRange.items("spec", "limits") {
-			if limit.text("type") == "Container" {
-				limits := readAmounts(limit.fields["default"]).orElse(readAmounts(limit.fields["max"]))
-				defaultLimits.orElse(limits)
-				defaultRequests.orElse(
-					readAmounts(limit.fields["defaultRequest"]),
-					limits,
-					readAmounts(limit.fields["min"]),
-				)
-			}
-		}
-	}
 
-	var out []sized
-	for _, container := range n.pod.Containers() {
-		written := container.Spec["resources"]
-		if values.AnyString(written, unknown) || n.pod.Spec["resources"] != nil {
-			return nil
-		}
-		limits := readAmounts(values.At(written, "limits"))
-		out = append(out, sized{
-			kind:      "Container",
-			name:      fmt.Sprintf("container %q", values.StringAt(container.Spec, "name")),
-			path:      append(container.Path, "resources"),
-			requests:  readAmounts(values.At(written, "requests")).orElse(limits, defaultRequests),
-			limits:    limits.orElse(defaultLimits),
-			temporary: container.Init && container.Spec["restartPolicy"] != "Always",
+		requests := parseResourceList(values.At(resources, "requests"))
+		limits := parseResourceList(values.At(resources, "limits"))
+
+		// A missing request defaults to the container's own limit before any LimitRange applies.
+		requests.setDefaults(limits, defaultRequests)
+		limits.setDefaults(defaultLimits)
+
+		containers = append(containers, consumer{
+			limitType:   "Container",
+			description: fmt.Sprintf("container %q", values.StringAt(container.Spec, "name")),
+			path:        joinPath(container.Path, "resources"),
+			requests:    requests,
+			limits:      limits,
+			initOnly:    container.Init && container.Spec["restartPolicy"] != "Always",
 		})
 	}
 
-	return out
+	return containers
 }
 
-// podOf adds up containers. Each temporary one counts by itself.
-func podOf(containers []sized) sized {
-	pod := sized{kind: "Pod", name: "the pod", path: containers[0].path, requests: amounts{}, limits: amounts{}}
-	for _, temporary := range []bool{false, true} {
-		for _, container := range containers {
-			for _, pair := range [][2]amounts{{pod.requests, container.requests}, {pod.limits, container.limits}} {
-				for name, quantity := range pair[1] {
-					switch _, set := pair[0][name]; {
-					case container.temporary != temporary:
-					case !temporary:
-						pair[0].add(name, quantity, 1)
-					case !set, pair[1].exceeds(pair[0], name):
-						pair[0][name] = quantity
-					}
-				}
+// containerDefaults returns the defaults that LimitRanges give to the containers of a workload.
+// They are not known if a LimitRange has a placeholder.
+func (c *Cluster) containerDefaults(workload *node) (requests, limits resourceList, known bool) {
+	requests = resourceList{}
+	limits = resourceList{}
+
+	for _, limitRange := range c.policiesFor(workload, "LimitRange") {
+		if values.AnyString(limitRange.valueAt("spec"), hasPlaceholder) {
+			return nil, nil, false
+		}
+
+		for _, item := range limitRange.itemsAt("spec", "limits") {
+			if item.textAt("type") != "Container" {
+				continue
 			}
+
+			defaultLimit := parseResourceList(item.fields["default"])
+			defaultRequest := parseResourceList(item.fields["defaultRequest"])
+			maximum := parseResourceList(item.fields["max"])
+			minimum := parseResourceList(item.fields["min"])
+
+			// The API server fills in the defaults of a LimitRange from its other fields, in this order.
+			limits.setDefaults(defaultLimit, maximum)
+			requests.setDefaults(defaultRequest, defaultLimit, maximum, minimum)
+		}
+	}
+
+	return requests, limits, true
+}
+
+// podResources returns the effective resources of a pod, which must have at least one container.
+func podResources(containers []consumer) consumer {
+	pod := consumer{
+		limitType:   "Pod",
+		description: "the pod",
+		path:        containers[0].path,
+		requests:    resourceList{},
+		limits:      resourceList{},
+	}
+
+	for _, container := range containers {
+		if !container.initOnly {
+			pod.requests.addAll(container.requests)
+			pod.limits.addAll(container.limits)
+		}
+	}
+
+	// Init containers run one at a time, so each matters only if it needs more than that sum.
+	for _, container := range containers {
+		if container.initOnly {
+			pod.requests.raiseTo(container.requests)
+			pod.limits.raiseTo(container.limits)
 		}
 	}
 
 	return pod
 }
 
-// claimsOf returns a claim itself, or the templates of a StatefulSet.
-func claimsOf(n *node) []sized {
+// claimResources returns the requests of a PersistentVolumeClaim, or of each claim template of a StatefulSet.
+func claimResources(obj *node) []consumer {
 	var paths []values.Path
-	if n.is("PersistentVolumeClaim") {
+	switch {
+	case obj.isKind("PersistentVolumeClaim"):
 		paths = append(paths, values.Path{"spec", "resources"})
-	}
-
-	for _, template := range n.items("spec", "volumeClaimTemplates") {
-		if n.is("StatefulSet.apps") {
-			paths = append(paths, template.at("spec", "resources"))
+	case obj.isKind("StatefulSet.apps"):
+		for _, template := range obj.itemsAt("spec", "volumeClaimTemplates") {
+			paths = append(paths, template.pathTo("spec", "resources"))
 		}
 	}
 
-	out := make([]sized, len(paths))
+	claims := make([]consumer, len(paths))
 	for i, path := range paths {
-		out[i] = sized{
-			kind:     "PersistentVolumeClaim",
-			name:     "the claim",
-			path:     path,
-			requests: readAmounts(values.At(n.at(path...), "requests")),
+		resources := obj.valueAt(path...)
+		claims[i] = consumer{
+			limitType:   "PersistentVolumeClaim",
+			description: "the claim",
+			path:        path,
+			requests:    parseResourceList(values.At(resources, "requests")),
 		}
 	}
-
-	return out
+	return claims
 }
 
-// limitRanges reports pods and claims that a LimitRange of their namespace refuses.
-func (c *Cluster) limitRanges(n *node) []Problem {
-	ranges := c.rulesOf(n, "LimitRange")
-	if len(ranges) == 0 {
-		return nil
-	}
-
-	parts := c.containers(n)
-	if len(parts) > 0 {
-		parts = append(parts, podOf(parts))
-	}
-
-	var out []Problem
-	for _, part := range slices.Concat(parts, claimsOf(n)) {
-		for _, limitRange := range ranges {
-			limits := limitRange.items("spec", "limits")
-			for _, limit := range limits[:min(len(limits), maxRanges)] {
-				if p, broken := part.against(limit, n); broken && limit.text("type") == part.kind {
-					p.Code = finding.QuotaViolated
-					p.Subject = limitRange.id.Name + " " + part.name
-					p.Other = limitRange.Unstructured
-					p.Rule = fmt.Sprintf("%s of %s, so %s is refused", p.Rule, limitRange, part.name)
-					out = append(out, p)
-				}
-			}
-		}
-	}
-
-	return out
-}
-
-// against returns the first bound of an item of a LimitRange that is broken.
-func (s sized) against(limit item, n *node) (Problem, bool) {
-	least := readAmounts(limit.fields["min"])
-	most := readAmounts(limit.fields["max"])
-	ratios := readAmounts(limit.fields["maxLimitRequestRatio"])
-	at := func(field, name string) values.Path { return slices.Concat(s.path, []string{field, name}) }
-	for _, name := range slices.Sorted(maps.Keys(amounts{}.orElse(s.requests, s.limits))) {
-		request := s.requests[name]
-		bound := s.limits[name]
-		ratio, hasRatio := ratios[name]
-		switch {
-		case s.limits.exceeds(most, name):
-			return Problem{
-				Path:   at("limits", name),
-				Rule:   "gives " + s.limits.text(name) + ", above the maximum " + most.text(name),
-				Remedy: "lower it",
-			}, true
-		case s.requests.exceeds(most, name):
-			return Problem{
-				Path:   at("requests", name),
-				Rule:   "gives " + s.requests.text(name) + ", above the maximum " + most.text(name),
-				Remedy: "lower it",
-			}, true
-		case least.exceeds(s.requests, name):
-			return Problem{
-				Path:   at("requests", name),
-				Rule:   "gives " + s.requests.text(name) + ", below the minimum " + least.text(name),
-				Remedy: "raise it",
-			}, true
-		case s.kind == "Container" && s.requests.exceeds(s.limits, name) && n.at(at("limits", name)...) == nil:
-			return Problem{
-				Path:   at("requests", name),
-				Rule:   "gives " + s.requests.text(name) + ", above the default limit " + s.limits.text(name),
-				Remedy: "set a limit too",
-			}, true
-		case hasRatio && float64(bound.MilliValue())*1000 > float64(request.MilliValue())*float64(ratio.MilliValue()):
-			return Problem{
-				Path:   at("limits", name),
-				Rule:   "is more than " + ratios.text(name) + " times the request, the maxLimitRequestRatio",
-				Remedy: "raise the request or lower the limit",
-			}, true
-		}
-	}
-
-	return Problem{}, false
-}
+// firstN returns at most n items from the start of a list.
+func firstN[T any](items []T, n int) []T { return items[:min(len(items), n)] }

@@ -9,75 +9,91 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// findMentioned returns the words of the places, besides the known references, that may name an
-// object in order to use it.
-func (s *space) findMentioned(table *references.Table) references.Mentions {
-	words := references.Mentions{}
-	for _, n := range s.all {
-		addArguments(words, n.pod)
-		words.Add(n.at("rules")) // A Role names what it allows to read.
-		if references.IsCustom(n.id.GroupKind) {
-			own := references.Mentions{}
-			own.Add(n.at("spec"))
-			for _, p := range table.Provides(n.Unstructured, n.Namespace)[1:] {
-				delete(own, p.Name)
-			}
-			maps.Copy(words, own)
+// Objects are also named in free text, such as the argument "--secret=db-tls". This file collects the words of such
+// text, so that an object is not taken for unused or missing when a program may read or create it.
+
+// findPossiblyUsedNames returns the words that may name an object in order to use it, outside the known reference
+// fields. They come from the command lines and variables of containers, RBAC rules and custom resources.
+func (ns *namespaceIndex) findPossiblyUsedNames(table *references.Table) references.Mentions {
+	names := references.Mentions{}
+	for _, obj := range ns.objects {
+		addContainerWords(names, obj.pod)
+		names.Add(obj.valueAt("rules")) // A Role lists the objects that it gives access to.
+
+		if references.IsCustom(obj.id.GroupKind) {
+			maps.Copy(names, namesUsedInSpec(table, obj))
 		}
 	}
-
-	return words
+	return names
 }
 
-// findPromised returns the words of the places that may name an object in order to create it: Jobs,
-// and resources of unknown operators.
-func (s *space) findPromised(table *references.Table) references.Mentions {
-	words := references.Mentions{}
-	for _, n := range s.operated {
-		if !table.HasProviders(n.id.GroupKind) {
-			words.Add(n.at("spec"))
+// namesUsedInSpec returns the words in the spec of a custom resource, except for the names of the objects that it
+// creates. For example, the secretName of a Certificate is not a use of that Secret.
+func namesUsedInSpec(table *references.Table, obj *node) references.Mentions {
+	names := references.Mentions{}
+	names.Add(obj.valueAt("spec"))
+
+	for _, provided := range table.Provides(obj.Unstructured, obj.Namespace) {
+		if !provided.Itself {
+			delete(names, provided.Name)
+		}
+	}
+	return names
+}
+
+// findPossiblyCreatedNames returns the words that may name an object in order to create it.
+// They come from the custom resources of unknown operators, from Jobs, and from Roles that allow writing.
+func (ns *namespaceIndex) findPossiblyCreatedNames(table *references.Table) references.Mentions {
+	names := references.Mentions{}
+	for _, obj := range ns.operatorResources {
+		if !table.HasProviders(obj.id.GroupKind) {
+			names.Add(obj.valueAt("spec"))
 		}
 	}
 
-	for _, n := range slices.Concat(s.byKind["Job.batch"], s.byKind["CronJob.batch"]) {
-		addArguments(words, n.pod)
-		s.addScripts(words, n)
+	for _, job := range slices.Concat(ns.byKind["Job.batch"], ns.byKind["CronJob.batch"]) {
+		addContainerWords(names, job.pod)
+		ns.addScriptWords(names, job)
 	}
 
-	for _, role := range s.byKind["Role.rbac.authorization.k8s.io"] {
-		for _, rule := range role.items("rules") {
-			if values.AnyString(rule.fields["verbs"], func(verb string) bool {
-				return verb == "create" || verb == "update" || verb == "patch"
-			}) {
-				words.Add(rule.fields["resourceNames"])
+	for _, role := range ns.byKind["Role.rbac.authorization.k8s.io"] {
+		for _, rule := range role.itemsAt("rules") {
+			if values.AnyString(rule.fields["verbs"], isWriteVerb) {
+				names.Add(rule.fields["resourceNames"])
 			}
 		}
 	}
 
-	return words
+	return names
 }
 
-// addScripts adds the words of the scripts that a Job mounts from ConfigMaps, if they create Secrets.
-func (s *space) addScripts(words references.Mentions, job *node) {
+func isWriteVerb(verb string) bool { return verb == "create" || verb == "update" || verb == "patch" }
+
+// addScriptWords adds the words of each ConfigMap of a Job that has a script which creates Secrets,
+// such as "kubectl create secret tls db-tls".
+func (ns *namespaceIndex) addScriptWords(names references.Mentions, job *node) {
+	createsSecret := func(script string) bool { return strings.Contains(script, "create secret") }
+
 	for _, need := range job.needs {
 		if need.Kind != "ConfigMap" {
 			continue
 		}
-		for _, n := range s.byKind["ConfigMap"] {
-			if n.id == need.ID && values.AnyString(n.at("data"), func(text string) bool {
-				return strings.Contains(text, "create secret")
-			}) {
-				words.Add(n.at("data"))
+
+		for _, configMap := range ns.byKind["ConfigMap"] {
+			if configMap.id == need.ID && values.AnyString(configMap.valueAt("data"), createsSecret) {
+				names.Add(configMap.valueAt("data"))
 			}
 		}
 	}
 }
 
-func addArguments(words references.Mentions, pod references.Pod) {
+// addContainerWords adds the words in the commands, arguments and environment values of a pod's containers.
+func addContainerWords(names references.Mentions, pod references.Pod) {
 	for _, container := range pod.Containers() {
-		words.Add([]any{container.Spec["command"], container.Spec["args"]})
+		names.Add(container.Spec["command"])
+		names.Add(container.Spec["args"])
 		for _, variable := range values.MapsAt(container.Spec, "env") {
-			words.Add(variable["value"])
+			names.Add(variable["value"])
 		}
 	}
 }

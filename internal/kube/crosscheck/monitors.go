@@ -1,7 +1,6 @@
 package crosscheck
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,144 +9,237 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 )
 
-// monitor reports a ServiceMonitor or PodMonitor that selects nothing, or names a port that its targets do not have.
-func (c *Cluster) monitor(n *node) []Problem {
-	ofPods := n.is("PodMonitor.monitoring.coreos.com")
-	if !ofPods && !n.is("ServiceMonitor.monitoring.coreos.com") {
-		return nil
-	}
-
-	s, known := readSelector(n.Object.Object, true, "spec", "selector")
-	namespaces := c.monitoredNamespaces(n)
-	if !known || slices.ContainsFunc(namespaces, unknown) {
-		return nil
-	}
-
-	what := "Service"
-	endpoints := "endpoints"
-	index := func(in *space) *labelIndex { return &in.services }
-	if ofPods {
-		what, endpoints, index = "pod", "podMetricsEndpoints", func(in *space) *labelIndex { return &in.pods }
-	}
-
-	var targets, all []*node
-	var release *references.Gap
-	operated := false
-	for _, namespace := range namespaces {
-		in := c.in(namespace)
-		targets, all = append(
-			targets,
-			index(in).find(s)...), append(
-			all,
-			index(in).all[:min(len(index(in).all), maxCompared)]...)
-		release, operated = cmp.Or(release, c.releaseNamedBy(s, namespace)), operated || mayBeOperated(s, in)
-	}
-
-	if len(targets) > 0 {
-		if operated {
-			return nil
-		}
-		return behind(release, missingEndpoints(n.items("spec", endpoints), targets, ofPods))
-	}
-	if own := index(c.in(n.id.Namespace)).find(s); len(own) > 0 && own[0].Group == n.Group && len(s.labels) > 0 {
-		return []Problem{{
-			Code:    finding.SelectorUnmatched,
-			Path:    []string{"spec", "namespaceSelector", "matchNames", "0"},
-			Subject: what,
-			Other:   own[0].Unstructured,
-			Rule:    fmt.Sprintf("is %q, where the selector matches no %s, so nothing is scraped", namespaces[0], what),
-			Remedy:  fmt.Sprintf("correct the namespace: %s is in namespace %q", own[0], n.id.Namespace),
-		}}
-	}
-	if found := c.unmatched(n, s, all, what, "nothing is scraped"); len(found) > 0 || operated {
-		return found
-	}
-
-	manifests := c.input.Gaps.First(func(g *references.Gap) bool {
-		return !g.IsRelease() && slices.ContainsFunc(namespaces, g.MayCoverNamespace)
-	})
-	return behind(cmp.Or(release, manifests), c.targetElsewhere(n, s, what, index))
+// monitor is a ServiceMonitor or a PodMonitor of the Prometheus Operator.
+type monitor struct {
+	*node
+	// selectsPods is true for a PodMonitor.
+	selectsPods bool
+	selector    selector
+	// namespaces are the namespaces in which the monitor looks for targets.
+	namespaces []string
 }
 
-func (c *Cluster) monitoredNamespaces(n *node) []string {
-	if n.at("spec", "namespaceSelector", "any") == true {
-		return slices.Sorted(maps.Keys(c.spaces))
-	}
-	listed, _ := n.at("spec", "namespaceSelector", "matchNames").([]any)
-	if len(listed) == 0 {
-		return []string{n.id.Namespace}
-	}
-	out := make([]string, len(listed))
-	for i, namespace := range listed {
-		out[i] = references.Text(namespace)
-	}
-	return slices.Compact(out)
-}
-
-// targetElsewhere reports a monitor whose targets are in a namespace that it does not look into.
-func (c *Cluster) targetElsewhere(n *node, s selector, what string, index func(*space) *labelIndex) []Problem {
-	if len(s.labels) == 0 || !c.input.Complete {
+// checkMonitor reports a ServiceMonitor or PodMonitor that selects nothing, or names a port that its targets do not
+// have. Either mistake leaves metrics unscraped without causing an error.
+func (c *Cluster) checkMonitor(obj *node) []Problem {
+	m, ok := c.parseMonitor(obj)
+	if !ok {
 		return nil
 	}
 
-	for _, namespace := range slices.Sorted(maps.Keys(c.spaces)) {
-		for _, target := range index(c.spaces[namespace]).find(s) {
-			if target.Group == n.Group && !unknown(namespace) {
-				return []Problem{{
-					Code:    finding.SelectorUnmatched,
-					Path:    []string{"spec", "namespaceSelector"},
-					Subject: what,
-					Other:   target.Unstructured,
-					Rule:    fmt.Sprintf("leaves out namespace %q of %s, so nothing is scraped", namespace, target),
-					Remedy:  "add it to matchNames",
-				}}
+	var targets []*node
+	for _, namespace := range m.namespaces {
+		targets = append(targets, c.possibleTargets(m, namespace).find(m.selector)...)
+	}
+
+	if len(targets) == 0 {
+		return c.explainMissingTargets(m)
+	}
+	if c.mayHaveOperatorTargets(m) {
+		return nil // The targets that an operator creates may have any port.
+	}
+	return withGap(m.checkEndpointPorts(targets), c.findMonitoredRelease(m))
+}
+
+// parseMonitor returns false if the object is not a monitor, or if its selector or namespaces are unknown.
+func (c *Cluster) parseMonitor(obj *node) (monitor, bool) {
+	selectsPods := obj.isKind("PodMonitor.monitoring.coreos.com")
+	if !selectsPods && !obj.isKind("ServiceMonitor.monitoring.coreos.com") {
+		return monitor{}, false
+	}
+
+	sel, known := obj.labelSelector()
+	namespaces := c.monitoredNamespaces(obj)
+	if !known || slices.ContainsFunc(namespaces, hasPlaceholder) {
+		return monitor{}, false
+	}
+	return monitor{node: obj, selectsPods: selectsPods, selector: sel, namespaces: namespaces}, true
+}
+
+// monitoredNamespaces evaluates spec.namespaceSelector, which defaults to the monitor's own namespace.
+func (c *Cluster) monitoredNamespaces(obj *node) []string {
+	if obj.valueAt("spec", "namespaceSelector", "any") == true {
+		return slices.Sorted(maps.Keys(c.byNamespace))
+	}
+
+	matchNames, _ := obj.valueAt("spec", "namespaceSelector", "matchNames").([]any)
+	if len(matchNames) == 0 {
+		return []string{obj.id.Namespace}
+	}
+
+	namespaces := make([]string, len(matchNames))
+	for i, name := range matchNames {
+		namespaces[i] = references.Text(name)
+	}
+	return slices.Compact(namespaces)
+}
+
+// explainMissingTargets looks for the wrong namespace or label that leaves a monitor without targets.
+// It reports nothing if no object appears to be the intended target.
+func (c *Cluster) explainMissingTargets(m monitor) []Problem {
+	if problems := c.checkTargetInOwnNamespace(m); len(problems) > 0 {
+		return problems
+	}
+
+	var candidates []*node
+	for _, namespace := range m.namespaces {
+		candidates = append(candidates, firstN(c.possibleTargets(m, namespace).objects, maxSelectorCandidates)...)
+	}
+
+	problems := c.explainUnmatchedSelector(m.node, m.selector, candidates, m.targetKind(), "nothing is scraped")
+	if len(problems) > 0 || c.mayHaveOperatorTargets(m) {
+		return problems
+	}
+
+	// The target may still be in a gap: a release that was not rendered, or manifests that were not built.
+	gap := c.findMonitoredRelease(m)
+	if gap == nil {
+		gap = c.input.Gaps.First(func(g *references.Gap) bool {
+			return !g.IsRelease() && slices.ContainsFunc(m.namespaces, g.MayCoverNamespace)
+		})
+	}
+	return withGap(c.checkTargetInOtherNamespace(m), gap)
+}
+
+// checkTargetInOwnNamespace reports a monitor that searches other namespaces although its target is next to it.
+func (c *Cluster) checkTargetInOwnNamespace(m monitor) []Problem {
+	if len(m.selector.labels) == 0 {
+		return nil
+	}
+
+	targets := c.possibleTargets(m, m.id.Namespace).find(m.selector)
+	if len(targets) == 0 || !m.isAppliedWith(targets[0]) {
+		return nil
+	}
+
+	kind := m.targetKind()
+	return []Problem{{
+		Code:    finding.SelectorUnmatched,
+		Path:    []string{"spec", "namespaceSelector", "matchNames", "0"},
+		Subject: kind,
+		Other:   targets[0].Unstructured,
+		Rule:    fmt.Sprintf("is %q, where the selector matches no %s, so nothing is scraped", m.namespaces[0], kind),
+		Remedy:  fmt.Sprintf("correct the namespace: %s is in namespace %q", targets[0], m.id.Namespace),
+	}}
+}
+
+// checkTargetInOtherNamespace reports a monitor that is applied with a matching target, but does not search the
+// namespace of that target.
+func (c *Cluster) checkTargetInOtherNamespace(m monitor) []Problem {
+	if len(m.selector.labels) == 0 || !c.input.Complete {
+		return nil
+	}
+
+	for _, namespace := range slices.Sorted(maps.Keys(c.byNamespace)) {
+		for _, target := range c.possibleTargets(m, namespace).find(m.selector) {
+			if !m.isAppliedWith(target) || hasPlaceholder(namespace) {
+				continue
 			}
+
+			return []Problem{{
+				Code:    finding.SelectorUnmatched,
+				Path:    []string{"spec", "namespaceSelector"},
+				Subject: m.targetKind(),
+				Other:   target.Unstructured,
+				Rule:    fmt.Sprintf("leaves out namespace %q of %s, so nothing is scraped", namespace, target),
+				Remedy:  "add it to matchNames",
+			}}
 		}
 	}
 
 	return nil
 }
 
-func missingEndpoints(endpoints []item, targets []*node, ofPods bool) []Problem {
-	names, _ := containerPorts(targets)
-	for _, target := range targets {
-		for _, port := range target.items("spec", "ports") {
-			if !ofPods && port.text("name") != "" {
-				names = append(names, port.text("name"))
-			}
+// possibleTargets returns the workloads or the Services of a namespace, depending on the kind of the monitor.
+func (c *Cluster) possibleTargets(m monitor, namespace string) *labelIndex {
+	if m.selectsPods {
+		return &c.namespace(namespace).workloads
+	}
+	return &c.namespace(namespace).services
+}
+
+// mayHaveOperatorTargets reports whether an operator, or Kubernetes itself, may create targets for a monitor.
+func (c *Cluster) mayHaveOperatorTargets(m monitor) bool {
+	return slices.ContainsFunc(m.namespaces, func(namespace string) bool {
+		return m.selector.maySelectOperatorObjects(c.namespace(namespace))
+	})
+}
+
+// findMonitoredRelease returns an unrendered release that may contain targets for a monitor, or nil.
+func (c *Cluster) findMonitoredRelease(m monitor) *references.Gap {
+	for _, namespace := range m.namespaces {
+		if release := c.findSelectedRelease(m.selector, namespace); release != nil {
+			return release
 		}
 	}
+	return nil
+}
 
-	var out []Problem
-	for _, endpoint := range endpoints {
-		port := endpoint.text("port")
-		if port == "" || unknown(port) || ofSidecar(port) || slices.ContainsFunc(names, func(name string) bool {
-			return name == port || unknown(name)
-		}) {
+// checkEndpointPorts reports the endpoints whose port name none of the targets has.
+func (m monitor) checkEndpointPorts(targets []*node) []Problem {
+	portNames := m.portNamesOf(targets)
+	if slices.ContainsFunc(portNames, hasPlaceholder) {
+		return nil
+	}
+
+	var problems []Problem
+	for _, endpoint := range m.endpoints() {
+		port := endpoint.textAt("port")
+		isCheckable := port != "" && !hasPlaceholder(port) && !isMeshSidecarPort(port)
+		if !isCheckable || slices.Contains(portNames, port) {
 			continue
 		}
 
-		remedy, suggestion := choose(port, names, "give the port a name")
+		remedy, suggestion := suggestName(port, portNames, "give the port a name")
 		if isNumber(port) {
 			remedy = "this field takes the name of a port, so " + remedy
-			suggestion = ""
 		}
-		if len(out) < maxProblems {
-			out = append(out, Problem{
-				Code:    finding.ReferenceMissing,
-				Path:    endpoint.at("port"),
-				Subject: "port " + port,
-				Other:   targets[0].Unstructured,
-				Rule: fmt.Sprintf(
-					"names port %q, which %s does not have, so it is not scraped",
-					port,
-					targets[0],
-				),
-				Remedy:     remedy,
-				Suggestion: suggestion,
-			})
+
+		problems = append(problems, Problem{
+			Code:       finding.ReferenceMissing,
+			Path:       endpoint.pathTo("port"),
+			Subject:    "port " + port,
+			Other:      targets[0].Unstructured,
+			Rule:       fmt.Sprintf("names port %q, which %s does not have, so it is not scraped", port, targets[0]),
+			Remedy:     remedy,
+			Suggestion: suggestion,
+		})
+		if len(problems) == maxProblems {
+			break
 		}
 	}
 
-	return out
+	return problems
+}
+
+func (m monitor) portNamesOf(targets []*node) []string {
+	if m.selectsPods {
+		names, _ := containerPortNamesAndNumbers(targets)
+		return names
+	}
+
+	var names []string
+	for _, service := range targets {
+		for _, port := range service.itemsAt("spec", "ports") {
+			if name := port.textAt("name"); name != "" {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+func (m monitor) endpoints() []listItem {
+	if m.selectsPods {
+		return m.itemsAt("spec", "podMetricsEndpoints")
+	}
+	return m.itemsAt("spec", "endpoints")
+}
+
+// targetKind returns the word for the monitor's targets in messages.
+func (m monitor) targetKind() string {
+	if m.selectsPods {
+		return "pod"
+	}
+	return "Service"
 }

@@ -8,113 +8,159 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 )
 
-// sidePurposes returns what some names say that a port is for, other than the traffic of the application.
+// This file guesses the purpose of a Service port whose targetPort matches no container port. The guess decides which
+// container ports are suggested instead, and whether the broken port matters. A side port is a port for metrics,
+// health checks or the like, as opposed to the traffic of the application.
+
+// suitableTargetPorts returns the candidate port numbers that could take the traffic of a Service port.
+// For example, a container port named "http-metrics" suits a Service port named "prom", but not a web port.
+func (c *Cluster) suitableTargetPorts(port servicePort, candidates []string) []string {
+	wantedPurposes := sidePurposes(port.textAt("name"), port.service.id.Name)
+	leaderPorts := c.leaderTargetPorts(port.service, port.workloads[0])
+
+	var suitable []string
+	for _, containerPort := range containerPorts(port.workloads) {
+		number := containerPort.textAt("containerPort")
+		isReserved := isMeshSidecarPort(number) || isTargeted(containerPort, leaderPorts)
+		if isReserved || !slices.Contains(candidates, number) {
+			continue
+		}
+
+		purposes := sidePurposes(containerPort.textAt("name"))
+		fitsPurpose := len(purposes) == 0 || intersects(purposes, wantedPurposes) || number == port.textAt("port")
+		if fitsPurpose && port.mayHaveProtocolOf(containerPort) {
+			suitable = append(suitable, number)
+		}
+	}
+
+	return sortedUnique(suitable)
+}
+
+func (p servicePort) mayHaveProtocolOf(containerPort listItem) bool {
+	const defaultProtocol = "TCP"
+
+	protocol := cmp.Or(p.textAt("protocol"), defaultProtocol)
+	return hasPlaceholder(protocol) || protocol == cmp.Or(containerPort.textAt("protocol"), defaultProtocol)
+}
+
+// leaderTargetPorts returns the ports that another Service uses to reach the elected leader of a workload.
+// Such a Service has the name of the workload, and selects a label that is set at run time, like "web-leader: true".
+func (c *Cluster) leaderTargetPorts(service, workload *node) []string {
+	var targets []string
+	for _, other := range c.namespace(service.id.Namespace).services.objects {
+		if other == service || other.id.Name != workload.id.Name {
+			continue
+		}
+
+		for key, value := range references.Labels(other.valueAt("spec", "selector")) {
+			_, inPodTemplate := workload.labels[key]
+			if !inPodTemplate && isElectionLabel(key, value) {
+				targets = append(targets, targetPortsOf(other)...)
+			}
+		}
+	}
+	return targets
+}
+
+// isSpareSidePort reports whether this is a side port that was not meant for any of the declared container ports.
+// Charts often list the port of a metrics exporter whether or not they run the exporter.
+func (p servicePort) isSpareSidePort() bool {
+	purposes := sidePurposes(p.textAt("name"), p.target)
+	declared := containerPorts(p.workloads)
+	if len(purposes) == 0 || len(declared) == 0 {
+		return false
+	}
+
+	// A container port may be the intended target if it gets no traffic or has the same purpose.
+	targets := targetPortsOf(p.service)
+	for _, containerPort := range declared {
+		hasSamePurpose := intersects(sidePurposes(containerPort.textAt("name")), purposes)
+		if hasSamePurpose || !isTargeted(containerPort, targets) {
+			return false
+		}
+	}
+	return true
+}
+
+// isOfLeftoverMetricsService reports whether the port belongs to an internal Service such as "web-metrics-service",
+// whose pods declare no ports. Operators ship such a Service, and it stays when users remove the metrics proxy.
+func (p servicePort) isOfLeftoverMetricsService() bool {
+	baseName := strings.TrimSuffix(p.service.id.Name, "-service")
+	if !strings.HasSuffix(baseName, "-metrics") {
+		return false
+	}
+
+	serviceType := p.service.valueAt("spec", "type")
+	isInternal := serviceType == nil || serviceType == "ClusterIP"
+	return isInternal && len(containerPorts(p.workloads)) == 0
+}
+
+// isPortUsed reports whether a Service port is scraped or is the backend of another object.
+func (c *Cluster) isPortUsed(port servicePort) bool {
+	if port.service.valueAt("metadata", "annotations", "prometheus.io/scrape") == "true" {
+		return true
+	}
+	return slices.ContainsFunc(c.objects, port.isUsedBy)
+}
+
+func (p servicePort) isUsedBy(obj *node) bool {
+	isMonitor := obj.isKind("ServiceMonitor.monitoring.coreos.com") ||
+		obj.isKind("VMServiceScrape.operator.victoriametrics.com")
+	if isMonitor {
+		return p.mayBeScrapedBy(obj)
+	}
+
+	return slices.ContainsFunc(obj.needs, func(need references.Need) bool {
+		return need.ID == p.service.id && p.hasNameOrNumber(need.Port.Value)
+	})
+}
+
+func (p servicePort) mayBeScrapedBy(serviceMonitor *node) bool {
+	sel, known := serviceMonitor.labelSelector()
+	if known && !sel.matches(p.service.labels) {
+		return false
+	}
+
+	return slices.ContainsFunc(serviceMonitor.itemsAt("spec", "endpoints"), func(endpoint listItem) bool {
+		return p.hasNameOrNumber(endpoint.textAt("port")) || endpoint.textAt("targetPort") == p.target
+	})
+}
+
+func (p servicePort) hasNameOrNumber(text string) bool {
+	if text == "" {
+		return false
+	}
+	return text == p.textAt("name") || text == p.textAt("port")
+}
+
+// sidePurposes returns the purposes that the words in the names suggest, such as "metrics" for "prom".
+// The result is empty if the names do not suggest a side port.
 func sidePurposes(names ...string) []string {
-	words := references.NewName(strings.Join(names, "-")).Words
-	var out []string
-	for _, synonyms := range [][]string{
+	// The first word of each group names the purpose.
+	synonymGroups := [][]string{
 		{"metrics", "metric", "prom", "prometheus", "exporter", "monitoring", "telemetry", "stats"},
 		{"health", "healthz", "healthcheck", "probe", "probes", "readiness", "liveness"},
 		{"debug", "pprof", "profiling"},
 		{"admin", "management", "mgmt"},
 		{"gossip", "memberlist", "raft"},
-	} {
-		if overlap(words, synonyms) {
-			out = append(out, synonyms[0])
+	}
+	words := references.NewName(strings.Join(names, "-")).Words
+
+	var purposes []string
+	for _, synonyms := range synonymGroups {
+		if intersects(words, synonyms) {
+			purposes = append(purposes, synonyms[0])
 		}
 	}
-
-	return out
+	return purposes
 }
 
-func overlap(a, b []string) bool {
+// isTargeted reports whether the number or the name of a container port is among the target ports.
+func isTargeted(containerPort listItem, targets []string) bool {
+	return slices.Contains(targets, containerPort.textAt("containerPort")) ||
+		slices.Contains(targets, containerPort.textAt("name"))
+}
+
+func intersects(a, b []string) bool {
 	return slices.ContainsFunc(a, func(word string) bool { return slices.Contains(b, word) })
-}
-
-// isAmong reports whether a port of a container is one of some targets.
-func isAmong(declared item, targets []string) bool {
-	return overlap([]string{declared.text("containerPort"), declared.text("name")}, targets)
-}
-
-// fittingPorts returns those of some declared numbers that could take the traffic of a port of a Service.
-func (c *Cluster) fittingPorts(service *node, port item, pods []*node, numbers []string) []string {
-	wanted := sidePurposes(port.text("name"), service.id.Name)
-	taken := c.targetsAfterElection(service, pods)
-	var out []string
-	for _, declared := range declaredPorts(pods) {
-		name := declared.text("name")
-		number := declared.text("containerPort")
-		purposes := sidePurposes(name)
-		samePurpose := len(purposes) == 0 || overlap(purposes, wanted) || number == port.text("port")
-		sameProtocol := cmp.Or(declared.text("protocol"), "TCP") == cmp.Or(port.text("protocol"), "TCP") ||
-			unknown(port.text("protocol"))
-		if slices.Contains(numbers, number) && samePurpose && sameProtocol && !ofSidecar(number) &&
-			!isAmong(declared, taken) {
-			out = append(out, number)
-		}
-	}
-
-	return slices.Compact(slices.Sorted(slices.Values(out)))
-}
-
-// targetsAfterElection returns the targets of the other Services that are named like a workload,
-// and select a label that its pods set later.
-func (c *Cluster) targetsAfterElection(service *node, pods []*node) []string {
-	var out []string
-	for _, other := range c.in(service.id.Namespace).services.all {
-		if other == service || other.id.Name != pods[0].id.Name {
-			continue
-		}
-		for key, value := range references.Labels(other.at("spec", "selector")) {
-			if _, written := pods[0].labels[key]; !written && setAtRunTime(key, value) {
-				out = append(out, targetsOf(other)...)
-			}
-		}
-	}
-	return out
-}
-
-// isIdle reports whether a port of a Service without endpoints has a side purpose that nothing asks
-// for, while the Service reaches every port that the pods do declare. Charts list the port of an
-// exporter whether or not they run it.
-func (c *Cluster) isIdle(service *node, port item, pods []*node) bool {
-	purposes := sidePurposes(port.text("name"), targetOf(port))
-	targets := targetsOf(service)
-	declared := declaredPorts(pods)
-	mayBeMeant := func(other item) bool {
-		return !isAmong(other, targets) || overlap(sidePurposes(other.text("name")), purposes)
-	}
-	if len(purposes) == 0 || len(declared) == 0 || slices.ContainsFunc(declared, mayBeMeant) {
-		return false
-	}
-	return !c.isUsed(service, port)
-}
-
-// isUnusedForMetrics reports whether a Service is named for metrics, nothing scrapes its port, and
-// the pods declare no port. Operators bring such a Service, which stays when people remove the
-// proxy in front of their metrics.
-func (c *Cluster) isUnusedForMetrics(service *node, port item, pods []*node) bool {
-	named := strings.HasSuffix(strings.TrimSuffix(service.id.Name, "-service"), "-metrics")
-	internal := service.at("spec", "type") == nil || service.at("spec", "type") == "ClusterIP"
-	return named && internal && len(declaredPorts(pods)) == 0 && !c.isUsed(service, port)
-}
-
-func (c *Cluster) isUsed(service *node, port item) bool {
-	annotated := service.at("metadata", "annotations", "prometheus.io/scrape") == "true"
-	return annotated || slices.ContainsFunc(c.all, func(n *node) bool { return n.usesPort(service, port) })
-}
-
-// usesPort reports whether an object routes to a port of a Service, or scrapes it.
-func (n *node) usesPort(service *node, port item) bool {
-	isPort := func(text string) bool { return text != "" && (text == port.text("name") || text == port.text("port")) }
-	if !n.is("ServiceMonitor.monitoring.coreos.com") && !n.is("VMServiceScrape.operator.victoriametrics.com") {
-		return slices.ContainsFunc(n.needs, func(need references.Need) bool {
-			return need.ID == service.id && isPort(need.Port.Value)
-		})
-	}
-	s, known := readSelector(n.Object.Object, true, "spec", "selector")
-	maySelect := !known || s.matches(service.labels)
-	return maySelect && slices.ContainsFunc(n.items("spec", "endpoints"), func(endpoint item) bool {
-		return isPort(endpoint.text("port")) || endpoint.text("targetPort") == targetOf(port)
-	})
 }

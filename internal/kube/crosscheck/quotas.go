@@ -2,7 +2,6 @@ package crosscheck
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -14,170 +13,214 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// hardLimits returns those of a ResourceQuota, and none for one that covers only some pods.
-func hardLimits(quota *node) amounts {
-	if quota.at("spec", "scopes") != nil || quota.at("spec", "scopeSelector") != nil {
+// checkQuotas reports an object that violates a ResourceQuota by itself, whatever else is in the namespace.
+// For example, four replicas that each request 600m of CPU never fit into "requests.cpu: 2".
+func (c *Cluster) checkQuotas(obj *node) []Problem {
+	var problems []Problem
+	for _, quota := range c.policiesFor(obj, "ResourceQuota") {
+		problems = append(problems, c.checkQuota(obj, quota)...)
+	}
+	return problems
+}
+
+func (c *Cluster) checkQuota(obj, quota *node) []Problem {
+	hard := hardLimits(quota)
+	containers := c.containerResources(obj)
+	usage := c.quotaUsage(obj)
+
+	var problems []Problem
+	for _, name := range hard.sortedNames() {
+		key := parseQuotaKey(name)
+		problem := Problem{Code: finding.QuotaViolated, Subject: quota.id.Name, Other: quota.Unstructured}
+		firstUnset := slices.IndexFunc(containers, key.isRequiredButUnset)
+
+		switch {
+		// With incomplete input, an unseen LimitRange may supply the missing value.
+		case firstUnset >= 0 && c.input.Complete:
+			problem.Path = containers[firstUnset].path
+			problem.Gap = c.findReleaseWithLimitRange(obj.id.Namespace)
+			problem.Rule = fmt.Sprintf("sets no %s.%s, which %s demands, so its pods are refused",
+				key.field, key.resource, quota)
+			problem.Remedy = "set it"
+			problem.Fixes = []finding.Fix{{Do: "add a LimitRange with a default"}}
+		case usage.exceeds(hard, name):
+			problem.Path = usagePath(obj, containers, key)
+			problem.Rule = fmt.Sprintf("needs %s of %s in all, and %s allows %s",
+				usage.format(name), name, quota, hard.format(name))
+			problem.Remedy = "ask for less"
+			problem.Fixes = []finding.Fix{{Do: "raise the quota"}}
+		default:
+			continue
+		}
+
+		problems = append(problems, problem)
+	}
+
+	return problems
+}
+
+// checkQuotaTotals reports a ResourceQuota that the permanent objects of its namespace exceed only together,
+// such as two Secrets under "secrets: 1".
+func (c *Cluster) checkQuotaTotals(quota *node) []Problem {
+	if !quota.isKind("ResourceQuota") {
 		return nil
 	}
-	return readAmounts(quota.at("spec", "hard"))
-}
-
-// quotaField splits the name of a quota's resource into the field of a container and the resource there.
-func quotaField(name string) (field, resource string) {
-	if resource, found := strings.CutPrefix(name, "limits."); found {
-		return "limits", resource
+	if !slices.Contains(c.policiesFor(quota, "ResourceQuota"), quota) {
+		return nil // Only the first maxPolicies quotas of a namespace are checked.
 	}
-	return "requests", strings.TrimPrefix(name, "requests.")
+
+	total, largest := c.namespaceQuotaUsage(quota)
+	hard := hardLimits(quota)
+
+	var problems []Problem
+	for _, name := range hard.sortedNames() {
+		// If a single object exceeds the limit, checkQuotas reports that object instead.
+		if !total.exceeds(hard, name) || largest.exceeds(hard, name) {
+			continue
+		}
+
+		rule := fmt.Sprintf("is %s, and the objects of namespace %q need %s, so some are refused",
+			hard.format(name), quota.id.Namespace, total.format(name))
+		problems = append(problems, Problem{
+			Code:    finding.QuotaViolated,
+			Path:    values.Path{"spec", "hard", name},
+			Subject: name,
+			Rule:    rule,
+			Remedy:  "raise the quota",
+			Fixes:   []finding.Fix{{Do: "ask for less"}},
+		})
+	}
+
+	return problems
 }
 
-// quotas reports a workload or a claim that a ResourceQuota refuses whatever else the namespace holds.
-func (c *Cluster) quotas(n *node) []Problem {
-	var out []Problem
-	for _, quota := range c.rulesOf(n, "ResourceQuota") {
-		hard := hardLimits(quota)
-		containers := c.containers(n)
-		used := c.usage(n)
-		for _, name := range slices.Sorted(maps.Keys(hard)) {
-			p := Problem{Code: finding.QuotaViolated, Subject: quota.id.Name, Other: quota.Unstructured}
-			field, res := quotaField(name)
-			unset := slices.IndexFunc(containers, func(container sized) bool {
-				_, set := map[string]amounts{"requests": container.requests, "limits": container.limits}[field][res]
-				required := res == "cpu" || res == "memory"
-				return required && !set
-			})
-			switch {
-			case unset >= 0 && c.input.Complete:
-				p.Path, p.Gap = containers[unset].path, c.gapWithLimitRange(n.id.Namespace)
-				p.Rule = fmt.Sprintf("sets no %s.%s, which %s demands, so its pods are refused", field, res, quota)
-				p.Remedy = "set it"
-				p.Fixes = []finding.Fix{{Do: "add a LimitRange with a default"}}
-			case used.exceeds(hard, name):
-				p.Path = usagePath(n, containers, field, res)
-				p.Rule = fmt.Sprintf(
-					"needs %s of %s in all, and %s allows %s",
-					used.text(name),
-					name,
-					quota,
-					hard.text(name),
-				)
-				p.Remedy = "ask for less"
-				p.Fixes = []finding.Fix{{Do: "raise the quota"}}
-			default:
-				continue
-			}
+// namespaceQuotaUsage returns the total usage of the objects under a quota, and the largest usage by any one object.
+// Jobs and Helm hooks are left out, because they are temporary.
+func (c *Cluster) namespaceQuotaUsage(quota *node) (total, largest resourceList) {
+	total = resourceList{}
+	largest = resourceList{}
+	counted := map[object.ID]bool{}
 
-			out = append(out, p)
+	for _, obj := range c.namespace(quota.id.Namespace).objects {
+		isTemporary := obj.isJobOrCronJob() || obj.valueAt("metadata", "annotations", "helm.sh/hook") != nil
+		if isTemporary || counted[obj.id] || !obj.sharesClusterWith(quota) {
+			continue
+		}
+		counted[obj.id] = true
+
+		usage := c.quotaUsage(obj)
+		total.addAll(usage)
+		largest.raiseTo(usage)
+	}
+	return total, largest
+}
+
+// quotaUsage returns the minimum that an object consumes, under each name that a quota can use for a resource.
+// A Job or a DaemonSet counts as one pod.
+func (c *Cluster) quotaUsage(obj *node) resourceList {
+	replicas, known := c.minReplicas(obj)
+	if !known {
+		replicas = 1
+	}
+
+	usage := resourceList{}
+	one := resource.MustParse("1")
+
+	if containers := c.containerResources(obj); len(containers) > 0 {
+		pod := podResources(containers)
+		for name, quantity := range pod.requests {
+			usage.add(name, quantity, replicas)
+			usage.add("requests."+name, quantity, replicas)
+		}
+		for name, quantity := range pod.limits {
+			usage.add("limits."+name, quantity, replicas)
+		}
+		usage.add("pods", one, replicas)
+		usage.add("count/pods", one, replicas)
+	}
+
+	for _, claim := range claimResources(obj) {
+		usage.add("requests.storage", claim.requests["storage"], replicas)
+		usage.add("persistentvolumeclaims", one, replicas)
+		usage.add("count/persistentvolumeclaims", one, replicas)
+	}
+
+	// Other kinds are counted under names such as "secrets" and "count/deployments.apps".
+	if !obj.isKind("Pod") && !obj.isKind("PersistentVolumeClaim") {
+		plural := strings.ToLower(obj.id.Kind) + "s"
+		qualifiedPlural := strings.TrimSuffix(plural+"."+obj.id.Group, ".")
+		usage.add(plural, one, 1)
+		usage.add("count/"+qualifiedPlural, one, 1)
+	}
+
+	if obj.isKind("Service") {
+		switch obj.textAt("spec", "type") {
+		case "LoadBalancer":
+			usage.add("services.loadbalancers", one, 1)
+		case "NodePort":
+			usage.add("services.nodeports", one, len(obj.itemsAt("spec", "ports")))
 		}
 	}
 
-	return out
+	return usage
 }
 
-// gapWithLimitRange returns a release of a namespace whose values mention a LimitRange, or nil.
-func (c *Cluster) gapWithLimitRange(namespace string) *references.Gap {
-	return c.input.Gaps.First(func(g *references.Gap) bool {
-		return g.MayCoverNamespace(namespace) && values.AnyString(g.Values, func(text string) bool {
-			return strings.Contains(strings.ToLower(text), "limitrange")
-		})
-	})
+// hardLimits returns spec.hard of a ResourceQuota. It returns nil for a scoped quota, which covers only some pods.
+func hardLimits(quota *node) resourceList {
+	if quota.valueAt("spec", "scopes") != nil || quota.valueAt("spec", "scopeSelector") != nil {
+		return nil
+	}
+	return parseResourceList(quota.valueAt("spec", "hard"))
 }
 
-func usagePath(n *node, containers []sized, field, resource string) values.Path {
-	for _, part := range slices.Concat(containers, claimsOf(n)) {
-		if path := slices.Concat(part.path, []string{field, resource}); n.at(path...) != nil {
+// quotaKey is a parsed key of spec.hard, such as "limits.cpu".
+type quotaKey struct {
+	// field is "requests" or "limits".
+	field    string
+	resource string
+}
+
+// parseQuotaKey splits a key of spec.hard. A key without a prefix, such as "cpu", refers to requests.
+func parseQuotaKey(key string) quotaKey {
+	if name, isLimit := strings.CutPrefix(key, "limits."); isLimit {
+		return quotaKey{field: "limits", resource: name}
+	}
+	return quotaKey{field: "requests", resource: strings.TrimPrefix(key, "requests.")}
+}
+
+// isRequiredButUnset reports whether a container omits a value that the quota makes mandatory.
+// Kubernetes has this rule only for CPU and memory.
+func (k quotaKey) isRequiredButUnset(container consumer) bool {
+	if k.resource != "cpu" && k.resource != "memory" {
+		return false
+	}
+	if k.field == "limits" {
+		return !container.limits.has(k.resource)
+	}
+	return !container.requests.has(k.resource)
+}
+
+// usagePath returns the field at which an exceeded quota is reported.
+// It prefers a field that sets the resource, then the number of replicas, and finally the kind.
+func usagePath(obj *node, containers []consumer, key quotaKey) values.Path {
+	for _, part := range slices.Concat(containers, claimResources(obj)) {
+		path := joinPath(part.path, key.field, key.resource)
+		if obj.valueAt(path...) != nil {
 			return path
 		}
 	}
-	if n.at("spec", "replicas") != nil {
+
+	if obj.valueAt("spec", "replicas") != nil {
 		return values.Path{"spec", "replicas"}
 	}
 	return values.Path{"kind"}
 }
 
-// usage returns what an object takes of a quota at least. A Job or a DaemonSet counts as one pod.
-func (c *Cluster) usage(n *node) amounts {
-	used := amounts{}
-	one := resource.MustParse("1")
-	times, known := c.replicas(n)
-	if !known {
-		times = 1
-	}
-	if containers := c.containers(n); len(containers) > 0 {
-		pod := podOf(containers)
-		for name, quantity := range pod.requests {
-			used.add(name, quantity, times)
-			used.add("requests."+name, quantity, times)
-		}
-		for name, quantity := range pod.limits {
-			used.add("limits."+name, quantity, times)
-		}
-		used.add("pods", one, times)
-		used.add("count/pods", one, times)
-	}
+// findReleaseWithLimitRange returns an unrendered release in a namespace whose values mention a LimitRange, or nil.
+func (c *Cluster) findReleaseWithLimitRange(namespace string) *references.Gap {
+	mentionsLimitRange := func(text string) bool { return strings.Contains(strings.ToLower(text), "limitrange") }
 
-	for _, claim := range claimsOf(n) {
-		used.add("requests.storage", claim.requests["storage"], times)
-		used.add("persistentvolumeclaims", one, times)
-		used.add("count/persistentvolumeclaims", one, times)
-	}
-
-	if plural := strings.ToLower(n.id.Kind) + "s"; !n.is("Pod") && !n.is("PersistentVolumeClaim") {
-		used.add(plural, one, 1)
-		used.add(strings.TrimSuffix("count/"+plural+"."+n.id.Group, "."), one, 1)
-	}
-	if n.is("Service") && n.at("spec", "type") == "LoadBalancer" {
-		used.add("services.loadbalancers", one, 1)
-	}
-	if n.is("Service") && n.at("spec", "type") == "NodePort" {
-		used.add("services.nodeports", one, len(n.items("spec", "ports")))
-	}
-
-	return used
-}
-
-// quotaTotals reports a ResourceQuota that the lasting objects of its namespace exceed together,
-// and none of them alone.
-func (c *Cluster) quotaTotals(n *node) []Problem {
-	if !n.is("ResourceQuota") || !slices.Contains(c.rulesOf(n, "ResourceQuota"), n) {
-		return nil
-	}
-
-	hard := hardLimits(n)
-	total := amounts{}
-	counted := map[object.ID]bool{}
-	for _, other := range c.in(n.id.Namespace).all {
-		passing := other.id.Group == "batch" || other.at("metadata", "annotations", "helm.sh/hook") != nil
-		if counted[other.id] || other.Scope != n.Scope || passing {
-			continue
-		}
-		counted[other.id] = true
-		used := c.usage(other)
-		for name, quantity := range used {
-			total.add(name, quantity, 1)
-			if used.exceeds(hard, name) {
-				delete(hard, name)
-			}
-		}
-	}
-
-	var out []Problem
-	for _, name := range slices.Sorted(maps.Keys(hard)) {
-		if total.exceeds(hard, name) {
-			out = append(out, Problem{
-				Code:    finding.QuotaViolated,
-				Path:    values.Path{"spec", "hard", name},
-				Subject: name,
-				Remedy:  "raise the quota",
-				Fixes:   []finding.Fix{{Do: "ask for less"}},
-				Rule: fmt.Sprintf(
-					"is %s, and the objects of namespace %q need %s, so some are refused",
-					hard.text(name),
-					n.id.Namespace,
-					total.text(name),
-				),
-			})
-		}
-	}
-
-	return out
+	return c.input.Gaps.First(func(gap *references.Gap) bool {
+		return gap.MayCoverNamespace(namespace) && values.AnyString(gap.Values, mentionsLimitRange)
+	})
 }

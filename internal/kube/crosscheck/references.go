@@ -1,7 +1,6 @@
 package crosscheck
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,159 +11,228 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxAbsences is for how many missing objects of one object the meant one is looked for.
-const maxAbsences = 50
+// maxMissingObjects limits how many missing objects are examined for one manifest.
+// Each of them takes a search for a similar name.
+const maxMissingObjects = 50
 
-// references reports the objects, keys and ports that an object names and the cluster does not have.
-func (c *Cluster) references(n *node) []Problem {
-	var out []Problem
-	absent := map[object.ID]bool{}
-	for _, need := range n.needs {
-		if need.Optional || unknown(need.Name) || unknown(need.Namespace) || absent[need.ID] || len(out) > maxProblems {
+// checkReferences reports the objects, keys and ports that an object refers to and the cluster does not have.
+func (c *Cluster) checkReferences(obj *node) []Problem {
+	var problems []Problem
+	missing := map[object.ID]bool{}
+
+	for _, need := range obj.needs {
+		if len(problems) > maxProblems {
+			break
+		}
+		if !mustResolve(need) || missing[need.ID] {
 			continue
 		}
-		// With this port, AWS's load balancer controller takes the name for an action in an annotation, not for a Service.
-		if need.Port.Value == "use-annotation" {
+
+		providers := c.index.Find(need.ID)
+		if slices.ContainsFunc(providers, provesExistence) {
+			problems = append(problems, checkReferencedKeys(need, providers)...)
+			problems = append(problems, checkReferencedPort(need, providers)...)
 			continue
 		}
-		found := c.index.Find(need.ID)
-		if slices.ContainsFunc(found, func(p references.Provided) bool { return !p.IsPattern() || p.By == nil }) {
-			out = slices.Concat(out, missingKeys(need, found), missingPort(need, found))
-		} else if absent[need.ID] = true; len(absent) <= maxAbsences {
-			out = append(out, c.missingObject(n, need)...)
+
+		missing[need.ID] = true
+		if len(missing) <= maxMissingObjects {
+			problems = append(problems, c.explainMissingObject(obj, need)...)
 		}
 	}
 
-	return out
+	return problems
 }
 
-func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
-	a := absence{c, n, need}
-	if a.mayBeBeside() {
+// mustResolve reports whether a reference requires an object whose name and namespace are known.
+func mustResolve(need references.Need) bool {
+	if need.Optional || hasPlaceholder(need.Name) || hasPlaceholder(need.Namespace) {
+		return false
+	}
+
+	// With this port, the AWS Load Balancer Controller reads the name as an action in an annotation, not as a Service.
+	return need.Port.Value != "use-annotation"
+}
+
+// provesExistence reports whether an index entry settles that the referenced object exists.
+// A pattern that comes from a manifest, such as "db-*", does not, because it also matches typos.
+func provesExistence(provided references.Provided) bool {
+	return !provided.IsPattern() || provided.By == nil
+}
+
+// explainMissingObject reports a reference to a missing object, and names the object that was probably meant.
+// It reports nothing if there is no sign of a mistake and the object may exist at run time.
+func (c *Cluster) explainMissingObject(referrer *node, need references.Need) []Problem {
+	reference := unresolvedReference{cluster: c, referrer: referrer, target: need}
+	if reference.mayResolveInActualNamespace() {
 		return nil
 	}
 
-	where := "in the cluster's files"
-	if need.Namespace != "" {
-		where = fmt.Sprintf("in namespace %q", need.Namespace)
+	match, hasMatch := c.index.FindClosestMatch(need.ID, reference.isLikelyMeant)
+	isProven := hasMatch && references.IsExactMatch(match)
+	if !isProven && reference.mayExist() {
+		return nil
 	}
 
-	p := Problem{
+	problem := newMissingObjectProblem(need)
+	problem.Unproven = !isProven
+
+	// An unrendered release may have the object, but that is no excuse if the referrer's own build generates it.
+	isGeneratedAlongside := match.Evidence == references.Hash && c.byManifest[match.By].isAppliedWith(referrer)
+	if !isGeneratedAlongside {
+		problem.Gap = c.input.Gaps.FindPossibleProvider(need.ID, match.Evidence)
+	}
+
+	if hasMatch {
+		c.addMatchAdvice(&problem, need, match)
+	}
+	return []Problem{problem}
+}
+
+func newMissingObjectProblem(need references.Need) Problem {
+	location := "in the cluster's files"
+	if need.Namespace != "" {
+		location = fmt.Sprintf("in namespace %q", need.Namespace)
+	}
+
+	rule := fmt.Sprintf("names %s %q, which is not defined %s, so %s", need.Kind, need.Name, location, need.Effect)
+	return Problem{
 		Code:    finding.ReferenceMissing,
 		Path:    need.Path,
 		Subject: need.String(),
 		Missing: need.ID,
 		Effect:  string(need.Effect),
-		Rule:    fmt.Sprintf("names %s %q, which is not defined %s, so %s", need.Kind, need.Name, where, need.Effect),
+		Rule:    rule,
 	}
-	meant, found := c.index.FindClosestMatch(need.ID, a.shownBy)
-	p.Gap, p.Unproven = c.input.Gaps.FindPossibleProvider(need.ID, meant.Evidence), !found || !references.IsExactMatch(meant)
-	if p.Unproven && a.mayExist() {
-		return nil
+}
+
+// addMatchAdvice makes a problem point to the object that the reference was probably meant for.
+func (c *Cluster) addMatchAdvice(problem *Problem, need references.Need, match references.Match) {
+	problem.Other = match.By
+
+	mayBePreinstalled := references.ComesWithCluster(need.Kind)
+	if mayBePreinstalled {
+		problem.Unless = "the cluster has it already"
 	}
-	if found {
-		p.Other, p.Remedy, p.Suggestion = meant.By, meant.Hint(), meant.Suggestion()
-	}
-	if found && references.ComesWithCluster(need.Kind) {
-		p.Unless = "the cluster has it already"
-		if _, used := c.needed[meant.ID]; used { // It may be for other needs.
-			p.Remedy = fmt.Sprintf("check the name: the files have %q, which is in use", meant.Name)
-			p.Suggestion = ""
-		}
-	}
-	if meant.Evidence == references.Hash && c.nodes[meant.By].Group == n.Group {
-		p.Gap = nil
-	}
-	if meant.Evidence == references.OtherNamespace {
-		p.Remedy = fmt.Sprintf("check the namespace: there is one in namespace %q", meant.Namespace)
+
+	switch {
+	case match.Evidence == references.OtherNamespace:
+		problem.Remedy = fmt.Sprintf("check the namespace: there is one in namespace %q", match.Namespace)
 		if need.NamespacePath != nil {
-			p.Path, p.Rule = need.NamespacePath, fmt.Sprintf("has no %s %q, so %s", need.Kind, need.Name, need.Effect)
+			problem.Path = need.NamespacePath
+			problem.Rule = fmt.Sprintf("has no %s %q, so %s", need.Kind, need.Name, need.Effect)
 		}
+	case mayBePreinstalled && c.isReferenced(match.ID):
+		// A class or volume that is in use may serve another purpose, so it is mentioned but not suggested.
+		problem.Remedy = fmt.Sprintf("check the name: the files have %q, which is in use", match.Name)
+	default:
+		problem.Remedy = match.Hint()
+		problem.Suggestion = match.Suggestion()
 	}
-
-	return []Problem{p}
 }
 
-func missingKeys(need references.Need, found []references.Provided) []Problem {
-	missing := need.MissingKeys(found)
-	out := make([]Problem, min(len(missing), maxProblems))
-	for i, key := range missing[:len(out)] {
-		out[i] = Problem{
-			Code:    finding.ReferenceMissing,
-			Path:    key.Path,
-			Subject: need.String() + " " + key.Value,
-			Other:   found[0].By,
-			Key:     key.Value,
-			Rule: fmt.Sprintf(
-				"names key %q, which %s %q does not have, so %s",
-				key.Value,
-				need.Kind,
-				need.Name,
-				need.Effect,
-			),
-		}
-		out[i].Remedy, out[i].Suggestion = choose(key.Value, references.ProvidedKeys(found), "")
-	}
+// checkReferencedKeys reports the referenced keys that an existing ConfigMap or Secret does not have.
+func checkReferencedKeys(need references.Need, providers []references.Provided) []Problem {
+	missingKeys := firstN(need.MissingKeys(providers), maxProblems)
 
-	return out
-}
+	problems := make([]Problem, len(missingKeys))
+	for i, key := range missingKeys {
+		rule := fmt.Sprintf("names key %q, which %s %q does not have, so %s",
+			key.Value, need.Kind, need.Name, need.Effect)
+		remedy, suggestion := suggestName(key.Value, references.ProvidedKeys(providers), "")
 
-func missingPort(need references.Need, found []references.Provided) []Problem {
-	if !need.MissingPort(found) {
-		return nil
-	}
-
-	names, numbers := references.ProvidedPorts(found)
-	if isNumber(need.Port.Value) {
-		names = numbers
-	}
-
-	remedy, suggestion := choose(need.Port.Value, names, "use the number "+quoted(numbers))
-	return []Problem{
-		{
-			Code:    finding.ReferenceMissing,
-			Path:    need.Port.Path,
-			Subject: need.String() + " " + need.Port.Value,
-			Other:   found[0].By,
-			Rule: fmt.Sprintf(
-				"names port %s, which Service %q does not have, so %s",
-				quoted([]string{need.Port.Value}),
-				need.Name,
-				need.Effect,
-			),
+		problems[i] = Problem{
+			Code:       finding.ReferenceMissing,
+			Path:       key.Path,
+			Subject:    need.String() + " " + key.Value,
+			Other:      providers[0].By,
+			Key:        key.Value,
+			Rule:       rule,
 			Remedy:     remedy,
 			Suggestion: suggestion,
-		},
+		}
 	}
+	return problems
 }
 
-// subPaths reports a mount of one file of a ConfigMap or Secret that has no such key. The kubelet
-// then mounts an empty folder.
-func (c *Cluster) subPaths(n *node) []Problem {
+// checkReferencedPort reports a referenced port that an existing Service does not have.
+func checkReferencedPort(need references.Need, providers []references.Provided) []Problem {
+	if !need.IsPortMissing(providers) {
+		return nil
+	}
+
+	port := need.Port.Value
+	names, numbers := references.ProvidedPorts(providers)
+	alternatives := names
+	if isNumber(port) {
+		alternatives = numbers
+	}
+
+	rule := fmt.Sprintf("names port %s, which Service %q does not have, so %s",
+		quoteNames(port), need.Name, need.Effect)
+	remedy, suggestion := suggestName(port, alternatives, "use the number "+quoteNames(numbers...))
+
+	return []Problem{{
+		Code:       finding.ReferenceMissing,
+		Path:       need.Port.Path,
+		Subject:    need.String() + " " + port,
+		Other:      providers[0].By,
+		Rule:       rule,
+		Remedy:     remedy,
+		Suggestion: suggestion,
+	}}
+}
+
+// checkSubPaths reports a volume mount whose subPath is not a key of the mounted ConfigMap or Secret.
+// The kubelet then mounts an empty folder in place of the file.
+func (c *Cluster) checkSubPaths(workload *node) []Problem {
+	sources := configVolumeSources(workload)
+
+	var problems []Problem
+	for _, container := range workload.pod.Containers() {
+		for _, mount := range workload.itemsAt(joinPath(container.Path, "volumeMounts")...) {
+			if len(problems) >= maxProblems {
+				return problems
+			}
+			if source, found := sources[mount.textAt("name")]; found {
+				problems = append(problems, c.checkSubPath(mount, source)...)
+			}
+		}
+	}
+	return problems
+}
+
+func (c *Cluster) checkSubPath(mount listItem, source references.Need) []Problem {
+	key := strings.TrimPrefix(mount.textAt("subPath"), "./")
+	if key == "" || key == "." || hasPlaceholder(key) {
+		return nil
+	}
+
+	providers := c.index.Find(source.ID)
+	if len(providers) == 0 {
+		return nil
+	}
+
+	source.Keys = []references.Field{{Value: key, Path: mount.pathTo("subPath")}}
+	source.Effect = "an empty folder is mounted in place of the file"
+	return checkReferencedKeys(source, providers)
+}
+
+// configVolumeSources maps the name of each volume that holds an entire, required ConfigMap or Secret to that object.
+func configVolumeSources(workload *node) map[string]references.Need {
+	// The path of such a reference looks like <pod template>.spec.volumes[0].secret.secretName.
+	specDepth := len(workload.pod.Path) + 1
+	volumeDepth := specDepth + 2
+	nameDepth := volumeDepth + 2
+
 	sources := map[string]references.Need{}
-	for _, need := range n.needs {
-		at := len(n.pod.Path) + 1
-		if len(need.Path) == at+4 && need.Path[at] == "volumes" && !need.Optional && len(need.Keys) == 0 &&
-			references.IsConfigMapOrSecret(need.Kind) {
-			sources[values.StringAt(n.at(need.Path[:at+2]...), "name")] = need
+	for _, need := range workload.needs {
+		isVolumeSource := len(need.Path) == nameDepth && need.Path[specDepth] == "volumes"
+		mountsAllKeys := references.IsConfigMapOrSecret(need.Kind) && len(need.Keys) == 0
+		if isVolumeSource && mountsAllKeys && !need.Optional {
+			volume := workload.valueAt(need.Path[:volumeDepth]...)
+			sources[values.StringAt(volume, "name")] = need
 		}
 	}
-
-	var out []Problem
-	for _, container := range n.pod.Containers() {
-		for _, mount := range n.items(append(container.Path, "volumeMounts")...) {
-			need, found := sources[mount.text("name")]
-			file := strings.TrimPrefix(mount.text("subPath"), "./")
-			if !found || cmp.Or(file, ".") == "." || unknown(file) || len(out) >= maxProblems {
-				continue
-			}
-			need.Keys = []references.Field{{Value: file, Path: mount.at("subPath")}}
-			need.Effect = "an empty folder is mounted in place of the file"
-			if provided := c.index.Find(need.ID); len(provided) > 0 {
-				out = append(out, missingKeys(need, provided)...)
-			}
-		}
-	}
-
-	return out
+	return sources
 }

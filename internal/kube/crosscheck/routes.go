@@ -1,7 +1,6 @@
 package crosscheck
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,211 +8,212 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
-	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const groupGateway = "gateway.networking.k8s.io"
+const gatewayAPIGroup = "gateway.networking.k8s.io"
 
-// parents reports a route that no listener of its Gateway accepts.
-func (c *Cluster) parents(n *node) []Problem {
-	var out []Problem
-	for _, need := range n.needs {
-		if n.id.Group != groupGateway || need.Group != groupGateway || need.Kind != "Gateway" ||
-			len(out) >= maxProblems {
-			continue
-		}
-
-		parent := item{path: need.Path[:len(need.Path)-1]}
-		parent.fields, _ = n.at(parent.path...).(map[string]any)
-		gateways := c.written(need.ID)
-		var listeners []item
-		for _, gateway := range gateways {
-			listeners = append(listeners, gateway.items("spec", "listeners")...)
-		}
-
-		if len(listeners) == 0 || values.AnyString(parent.fields, unknown) {
-			continue
-		}
-		if p, refused := c.attach(n, parent, gateways[0], listeners); refused {
-			p.Code, p.Subject, p.Other = finding.RouteNotAccepted, need.String()+" "+parent.text(
-				"sectionName",
-			), gateways[0].Unstructured
-			p.Rule += ", so the route is not attached"
-			out = append(out, p)
-		}
+// checkParentRefs reports each parentRef of a Gateway API route for which no listener of the Gateway accepts the
+// route. The API server stores such a route, but it gets no traffic from that Gateway.
+func (c *Cluster) checkParentRefs(route *node) []Problem {
+	if route.id.Group != gatewayAPIGroup {
+		return nil
 	}
 
-	return out
+	var problems []Problem
+	for _, need := range route.needs {
+		isGateway := need.Group == gatewayAPIGroup && need.Kind == "Gateway"
+		if isGateway && len(problems) < maxProblems {
+			problems = append(problems, c.checkParentRef(route, need)...)
+		}
+	}
+	return problems
 }
 
-// attach narrows the listeners as a controller does, and says which condition leaves none.
-func (c *Cluster) attach(route *node, parent item, gateway *node, listeners []item) (Problem, bool) {
-	var before []item
-	none := func(accepts func(item) bool) bool {
-		before, listeners = listeners, slices.DeleteFunc(slices.Clone(listeners), func(l item) bool {
-			return !accepts(l)
-		})
-		return len(listeners) == 0
+func (c *Cluster) checkParentRef(route *node, need references.Need) []Problem {
+	// The path of the reference ends in the name field of the parentRef.
+	parentRef := listItem{path: need.Path[:len(need.Path)-1]}
+	parentRef.fields, _ = route.valueAt(parentRef.path...).(map[string]any)
+
+	// If several manifests declare the Gateway, a listener in any of them is enough.
+	gateways := c.findManifests(need.ID)
+	var listeners []listItem
+	for _, gateway := range gateways {
+		listeners = append(listeners, gateway.itemsAt("spec", "listeners")...)
 	}
-	texts := func(field string) []string {
-		out := make([]string, len(before))
-		for i, l := range before {
-			out[i] = l.text(field)
-		}
-		return out
-	}
-	for _, pair := range [][3]string{{"sectionName", "name", "listener"}, {"port", "port", "port"}} {
-		wanted := parent.text(pair[0])
-		if none(func(l item) bool { return wanted == "" || l.text(pair[1]) == wanted || unknown(l.text(pair[1])) }) {
-			remedy, suggestion := choose(wanted, texts(pair[1]), "")
-			return Problem{
-				Path: parent.at(pair[0]),
-				Rule: fmt.Sprintf(
-					"names %s %s, which %s does not have",
-					pair[2],
-					quoted([]string{wanted}),
-					gateway,
-				),
-				Remedy:     remedy,
-				Suggestion: suggestion,
-			}, true
-		}
+	if len(listeners) == 0 || values.AnyString(parentRef.fields, hasPlaceholder) {
+		return nil
 	}
 
-	switch {
-	case none(func(l item) bool { return c.allowsNamespace(l, gateway.id.Namespace, route.id.Namespace) }):
+	problem, refused := c.checkAttachment(route, parentRef, gateways[0], listeners)
+	if !refused {
+		return nil
+	}
+
+	problem.Code = finding.RouteNotAccepted
+	problem.Subject = need.String() + " " + parentRef.textAt("sectionName")
+	problem.Other = gateways[0].Unstructured
+	problem.Rule += ", so the route is not attached"
+	return []Problem{problem}
+}
+
+// checkAttachment reports why no listener of a Gateway accepts a route.
+// Like a Gateway controller, it filters the listeners by name, port, namespace, kind and hostname.
+func (c *Cluster) checkAttachment(
+	route *node, parentRef listItem, gateway *node, listeners []listItem,
+) (problem Problem, refused bool) {
+	byName := listenersWith(listeners, "name", parentRef.textAt("sectionName"))
+	if len(byName) == 0 {
+		return noSuchListener(gateway, parentRef, "sectionName", "listener", fieldValues(listeners, "name")), true
+	}
+
+	byPort := listenersWith(byName, "port", parentRef.textAt("port"))
+	if len(byPort) == 0 {
+		return noSuchListener(gateway, parentRef, "port", "port", fieldValues(byName, "port")), true
+	}
+
+	namespace := route.id.Namespace
+	byNamespace := filterListeners(byPort, func(listener listItem) bool {
+		return c.allowsNamespace(listener, gateway.id.Namespace, namespace)
+	})
+	if len(byNamespace) == 0 {
 		return Problem{
-			Path: parent.at("name"),
-			Rule: fmt.Sprintf(
-				"names %s, whose listeners take no routes from namespace %q",
-				gateway,
-				route.id.Namespace,
-			),
+			Path:   parentRef.pathTo("name"),
+			Rule:   fmt.Sprintf("names %s, whose listeners take no routes from namespace %q", gateway, namespace),
 			Remedy: "allow the namespace in allowedRoutes of a listener",
 		}, true
-	case none(func(l item) bool { return allowsKind(l, route.id.Kind) }):
+	}
+
+	byKind := filterListeners(byNamespace, func(listener listItem) bool { return allowsKind(listener, route.id.Kind) })
+	if len(byKind) == 0 {
 		return Problem{
-			Path:   parent.at("name"),
+			Path:   parentRef.pathTo("name"),
 			Rule:   fmt.Sprintf("names %s, whose listeners take no %s", gateway, route.id.Kind),
 			Remedy: "add a listener with a protocol for it",
 			Fixes:  []finding.Fix{{Do: "list the kind in allowedRoutes"}},
 		}, true
-	case none(func(l item) bool { return allowsHosts(l.text("hostname"), route.at("spec", "hostnames")) }):
+	}
+
+	byHostname := filterListeners(byKind, func(listener listItem) bool { return sharesHostname(listener, route) })
+	if len(byHostname) == 0 {
 		return Problem{
 			Path:   values.Path{"spec", "hostnames", "0"},
 			Rule:   fmt.Sprintf("does not match the hostname of any listener that the route uses at %s", gateway),
-			Remedy: "use a name that matches " + quoted(texts("hostname")),
+			Remedy: "use a name that matches " + quoteNames(fieldValues(byKind, "hostname")...),
 		}, true
 	}
 
 	return Problem{}, false
 }
 
-func (c *Cluster) allowsNamespace(listener item, own, namespace string) bool {
-	const automatic = "kubernetes.io/metadata.name"
-	switch cmp.Or(listener.text("allowedRoutes", "namespaces", "from"), "Same") {
-	case "Same":
-		return own == namespace
-	case "Selector":
-		s, known := readSelector(listener.fields, true, "allowedRoutes", "namespaces", "selector")
-		if !known {
-			return true
-		}
-		declared := c.written(references.NamespaceID(namespace))
-		if len(declared) == 0 { // Its labels are not known.
-			return cmp.Or(s.labels[automatic], namespace) == namespace
-		}
-		return slices.ContainsFunc(declared, func(n *node) bool {
-			labels := maps.Clone(n.labels)
-			labels[automatic] = namespace
-			return s.matches(labels)
-		})
-	}
+// listenersWith returns the listeners whose field has the wanted value, or a placeholder such as ${PORT}.
+// An empty value selects all listeners.
+func listenersWith(listeners []listItem, field, wanted string) []listItem {
+	return filterListeners(listeners, func(listener listItem) bool {
+		value := listener.textAt(field)
+		return wanted == "" || value == wanted || hasPlaceholder(value)
+	})
+}
 
+// noSuchListener describes a field of a parentRef whose value is not among the available values.
+func noSuchListener(gateway *node, parentRef listItem, field, noun string, available []string) Problem {
+	wanted := parentRef.textAt(field)
+	remedy, suggestion := suggestName(wanted, available, "")
+	return Problem{
+		Path:       parentRef.pathTo(field),
+		Rule:       fmt.Sprintf("names %s %s, which %s does not have", noun, quoteNames(wanted), gateway),
+		Remedy:     remedy,
+		Suggestion: suggestion,
+	}
+}
+
+func filterListeners(listeners []listItem, keep func(listItem) bool) []listItem {
+	var kept []listItem
+	for _, listener := range listeners {
+		if keep(listener) {
+			kept = append(kept, listener)
+		}
+	}
+	return kept
+}
+
+func fieldValues(listeners []listItem, field string) []string {
+	texts := make([]string, len(listeners))
+	for i, listener := range listeners {
+		texts[i] = listener.textAt(field)
+	}
+	return texts
+}
+
+// allowsNamespace evaluates allowedRoutes.namespaces of a listener. It returns true when in doubt.
+func (c *Cluster) allowsNamespace(listener listItem, gatewayNamespace, routeNamespace string) bool {
+	switch listener.textAt("allowedRoutes", "namespaces", "from") {
+	case "", "Same":
+		return gatewayNamespace == routeNamespace
+	case "Selector":
+		sel, known := parseLabelSelector(listener.fields, "allowedRoutes", "namespaces", "selector")
+		return !known || c.maySelectNamespace(sel, routeNamespace)
+	}
 	return true
 }
 
-func allowsKind(listener item, kind string) bool {
-	if listed := values.MapsAt(listener.fields, "allowedRoutes", "kinds"); len(listed) > 0 {
-		return slices.ContainsFunc(listed, func(allowed map[string]any) bool { return allowed["kind"] == kind })
+func (c *Cluster) maySelectNamespace(sel selector, name string) bool {
+	// Kubernetes sets this label on every Namespace.
+	const nameLabel = "kubernetes.io/metadata.name"
+
+	manifests := c.findManifests(references.NamespaceID(name))
+	if len(manifests) == 0 {
+		// Without a manifest, the other labels are unknown.
+		selectedName := sel.labels[nameLabel]
+		return selectedName == "" || selectedName == name
 	}
-	switch protocol := listener.text("protocol"); protocol {
+
+	return slices.ContainsFunc(manifests, func(namespace *node) bool {
+		labels := maps.Clone(namespace.labels)
+		labels[nameLabel] = name
+		return sel.matches(labels)
+	})
+}
+
+// allowsKind reports whether a listener accepts a kind of route. Without allowedRoutes.kinds, its protocol decides.
+func allowsKind(listener listItem, kind string) bool {
+	allowedKinds := values.MapsAt(listener.fields, "allowedRoutes", "kinds")
+	if len(allowedKinds) > 0 {
+		return slices.ContainsFunc(allowedKinds, func(allowed map[string]any) bool { return allowed["kind"] == kind })
+	}
+
+	switch listener.textAt("protocol") {
 	case "HTTP", "HTTPS":
 		return kind == "HTTPRoute" || kind == "GRPCRoute"
 	case "TLS":
 		return kind == "TLSRoute" || kind == "TCPRoute"
-	case "TCP", "UDP":
-		return kind == protocol+"Route"
+	case "TCP":
+		return kind == "TCPRoute"
+	case "UDP":
+		return kind == "UDPRoute"
 	}
 	return true
 }
 
-func allowsHosts(served string, hostnames any) bool {
-	hosts, _ := hostnames.([]any)
-	covers := func(wide, narrow string) bool {
-		suffix, wildcard := strings.CutPrefix(wide, "*")
-		belowWildcard := wildcard && strings.HasSuffix(narrow, suffix)
-		return wide == narrow || belowWildcard || unknown(suffix)
+// sharesHostname reports whether a listener and a route have a hostname in common. Leaving it unset matches all.
+func sharesHostname(listener listItem, route *node) bool {
+	listenerHost := listener.textAt("hostname")
+	routeHosts, _ := route.valueAt("spec", "hostnames").([]any)
+	if listenerHost == "" || len(routeHosts) == 0 {
+		return true
 	}
-	return served == "" || len(hosts) == 0 || slices.ContainsFunc(hosts, func(host any) bool {
-		return covers(served, references.Text(host)) || covers(references.Text(host), served)
+
+	return slices.ContainsFunc(routeHosts, func(value any) bool {
+		routeHost := references.Text(value)
+		return coversHostname(listenerHost, routeHost) || coversHostname(routeHost, listenerHost)
 	})
 }
 
-// grants reports a backend or a certificate in another namespace that no ReferenceGrant there permits.
-func (c *Cluster) grants(n *node) []Problem {
-	// The routes of a service mesh, whose parent is a Service, need no grant.
-	ofMesh := slices.ContainsFunc(n.needs, func(need references.Need) bool {
-		return need.Kind == "Service" && slices.Contains(need.Path, "parentRefs")
-	})
-	if n.id.Group != groupGateway || ofMesh || !c.input.Complete {
-		return nil
+// coversHostname reports whether a pattern may include a hostname: "*.a.org" covers "b.a.org", but not "a.org".
+func coversHostname(pattern, hostname string) bool {
+	suffix, isWildcard := strings.CutPrefix(pattern, "*")
+	if pattern == hostname || hasPlaceholder(suffix) {
+		return true
 	}
-
-	var out []Problem
-	for _, need := range n.needs {
-		if need.NamespacePath == nil || need.Namespace == n.id.Namespace || slices.Contains(need.Path, "parentRefs") ||
-			unknown(need.Name+need.Namespace) {
-			continue
-		}
-
-		in := c.in(need.Namespace)
-		found := c.index.Find(need.ID)
-		permits := func(grant *node) bool { return grant.permits(n.id, need.ID) }
-		if len(found) == 0 || in.promised()[n.id.Namespace] ||
-			slices.ContainsFunc(in.byKind["ReferenceGrant."+groupGateway], permits) {
-			continue
-		}
-
-		out = append(out, Problem{
-			Code:    finding.RouteNotAccepted,
-			Path:    need.NamespacePath,
-			Subject: need.String(),
-			Other:   found[0].By,
-			Gap: c.input.Gaps.First(func(g *references.Gap) bool {
-				mayGrant := !g.IsRelease() || g.Mentions[n.id.Namespace]
-				return mayGrant && g.MayCoverNamespace(need.Namespace)
-			}),
-			Rule: fmt.Sprintf(
-				"is %q, where no ReferenceGrant permits the use of %s %q, so %s",
-				need.Namespace,
-				need.Kind,
-				need.Name,
-				need.Effect,
-			),
-			Remedy: fmt.Sprintf("add a ReferenceGrant there, from the %ss of namespace %q", n.id.Kind, n.id.Namespace),
-		})
-	}
-
-	return out
-}
-
-func (n *node) permits(from, to object.ID) bool {
-	fromFits := func(i item) bool {
-		return i.text("kind") == from.Kind && i.text("group") == from.Group && i.text("namespace") == from.Namespace
-	}
-	toFits := func(i item) bool { return i.text("kind") == to.Kind && cmp.Or(i.text("name"), to.Name) == to.Name }
-	return values.AnyString(n.at("spec"), unknown) ||
-		(slices.ContainsFunc(n.items("spec", "from"), fromFits) && slices.ContainsFunc(n.items("spec", "to"), toFits))
+	return isWildcard && strings.HasSuffix(hostname, suffix)
 }

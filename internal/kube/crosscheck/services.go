@@ -11,190 +11,208 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// service reports a Service that selects no pods, or sends traffic to a port that they do not have.
-func (c *Cluster) service(n *node) []Problem {
-	if !n.is("Service") || n.at("spec", "type") == "ExternalName" {
+// maxWorkloadsPerService limits for how many of a Service's workloads the targeted ports are recorded.
+const maxWorkloadsPerService = 5
+
+// servicePort is an entry in spec.ports of a Service, with the workloads that should receive its traffic.
+type servicePort struct {
+	listItem
+	service *node
+	// target is the name or number of the container port that the traffic is sent to.
+	target string
+	// workloads are selected by the Service. There is at least one.
+	workloads []*node
+}
+
+// checkService reports a Service that selects no pods, or sends traffic to a port that its pods do not have.
+func (c *Cluster) checkService(service *node) []Problem {
+	if !service.isKind("Service") || service.valueAt("spec", "type") == "ExternalName" {
 		return nil
 	}
 
-	s, known := readSelector(n.Object.Object, false, "spec", "selector")
-	if !known || len(s.labels) == 0 {
+	sel, ok := service.serviceSelector()
+	if !ok {
 		return nil
 	}
 
-	in := c.in(n.id.Namespace)
-	pods := in.pods.find(s)
-	if len(pods) == 0 {
-		return c.unmatched(n, s, in.pods.all, "pod", "the Service has no endpoints")
+	workloads := c.namespace(service.id.Namespace).workloads
+	selected := workloads.find(sel)
+	if len(selected) == 0 {
+		return c.explainUnmatchedSelector(service, sel, workloads.objects, "pod", "the Service has no endpoints")
 	}
 
-	names, numbers := containerPorts(pods)
-	if slices.ContainsFunc(slices.Concat(names, numbers), unknown) || onlyJobs(pods) {
+	problems := c.checkTargetPorts(service, selected)
+	if len(problems) == 0 {
 		return nil
 	}
 
-	var out []Problem
-	for _, port := range n.items("spec", "ports") {
-		target := targetOf(port)
-		field := "targetPort"
-		if port.text(field) == "" {
-			field = "port"
-		}
-
-		p := Problem{
-			Code:    finding.ReferenceMissing,
-			Path:    port.at(field),
-			Subject: "port " + target,
-			Other:   pods[0].Unstructured,
-		}
-		switch numeric := isNumber(target); {
-		case unknown(target) || ofSidecar(target) || len(out) >= maxProblems:
-		case !numeric && !slices.Contains(names, target):
-			p.Rule = fmt.Sprintf(
-				"names port %q, which no container of %s has, so this port has no endpoints",
-				target,
-				pods[0],
-			)
-			p.Remedy, p.Suggestion = chooseName(n, target, names)
-			p.IsUnusedSidePort, p.Used = c.isIdle(n, port, pods), c.isUsed(n, port)
-			if c.isUnusedForMetrics(n, port, pods) {
-				p.IsUnusedSidePort = true
-				p.Unproven = true
-			}
-			out = append(out, p)
-		case numeric && !slices.Contains(numbers, target):
-			if free := c.meantPorts(n, pods, target); len(free) > 0 {
-				p.Unproven = true // The program may listen there all the same.
-				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
-				p.Fixes = []finding.Fix{
-					{When: "if the program listens there", Do: "declare it as containerPort"},
-					{When: "otherwise", Do: retarget(c.fittingPorts(n, port, pods, free))},
-				}
-				out = append(out, p)
-			}
-		}
-	}
-
-	return behind(c.releaseNamedBy(s, n.id.Namespace), out)
+	// A release that was not rendered may have further pods with these ports.
+	return withGap(problems, c.findSelectedRelease(sel, service.id.Namespace))
 }
 
-func targetOf(port item) string { return cmp.Or(port.text("targetPort"), port.text("port")) }
-
-// targetsOf returns the names and numbers that a Service sends traffic to.
-func targetsOf(service *node) []string {
-	ports := service.items("spec", "ports")
-	out := make([]string, len(ports))
-	for i, port := range ports {
-		out[i] = targetOf(port)
+// checkTargetPorts compares the target ports of a Service with the container ports of the selected workloads.
+func (c *Cluster) checkTargetPorts(service *node, workloads []*node) []Problem {
+	names, numbers := containerPortNamesAndNumbers(workloads)
+	if slices.ContainsFunc(slices.Concat(names, numbers), hasPlaceholder) || areAllJobs(workloads) {
+		return nil
 	}
-	return out
+
+	var problems []Problem
+	for _, item := range service.itemsAt("spec", "ports") {
+		target := targetPortOf(item)
+		if hasPlaceholder(target) || isMeshSidecarPort(target) || len(problems) >= maxProblems {
+			continue
+		}
+
+		port := servicePort{listItem: item, service: service, target: target, workloads: workloads}
+		switch {
+		case !isNumber(target) && !slices.Contains(names, target):
+			problems = append(problems, c.explainUnknownPortName(port, names))
+		case isNumber(target) && !slices.Contains(numbers, target):
+			problems = append(problems, c.explainUndeclaredPortNumber(port)...)
+		}
+	}
+	return problems
 }
 
-// chooseName returns the remedy for the name of a port that the pods do not have. It suggests none
-// that the Service uses already.
-func chooseName(service *node, wrong string, names []string) (remedy, suggestion string) {
-	taken := targetsOf(service)
-	meant := nearest(wrong, slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return slices.Contains(taken, name)
-	}))
-	if meant != "" {
-		return finding.DidYouMean(meant), meant
+// explainUnknownPortName reports a named targetPort that no container declares. Such a port gets no endpoints.
+func (c *Cluster) explainUnknownPortName(port servicePort, declaredNames []string) Problem {
+	problem := port.newProblem()
+	problem.Rule = fmt.Sprintf("names port %q, which no container of %s has, so this port has no endpoints",
+		port.target, port.workloads[0])
+	problem.Remedy, problem.Suggestion = port.suggestTargetName(declaredNames)
+
+	switch {
+	case c.isPortUsed(port):
+		problem.Used = true
+	case port.isOfLeftoverMetricsService():
+		problem.IsUnusedSidePort = true
+		problem.Unproven = true
+	case port.isSpareSidePort():
+		problem.IsUnusedSidePort = true
 	}
-	if len(names) == 0 {
-		return "name a port of the container, or use its number", ""
-	}
-	return "use one that it has: " + quoted(names), ""
+	return problem
 }
 
-func retarget(numbers []string) string {
-	if len(numbers) == 0 {
+// explainUndeclaredPortNumber reports a numeric targetPort that no container declares, if another port was probably
+// meant. The problem is unproven, because a program can listen on a port without declaring it.
+func (c *Cluster) explainUndeclaredPortNumber(port servicePort) []Problem {
+	candidates := c.findIntendedPorts(port)
+	if len(candidates) == 0 {
+		return nil
+	}
+
+	problem := port.newProblem()
+	problem.Unproven = true
+	problem.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares",
+		port.target, port.workloads[0])
+	problem.Fixes = []finding.Fix{
+		{When: "if the program listens there", Do: "declare it as containerPort"},
+		{When: "otherwise", Do: targetPortAdvice(c.suitableTargetPorts(port, candidates))},
+	}
+	return []Problem{problem}
+}
+
+// newProblem returns a problem without a message, at the field that sets the target port.
+func (p servicePort) newProblem() Problem {
+	field := "targetPort"
+	if p.textAt(field) == "" {
+		field = "port"
+	}
+
+	return Problem{
+		Code:    finding.ReferenceMissing,
+		Path:    p.pathTo(field),
+		Subject: "port " + p.target,
+		Other:   p.workloads[0].Unstructured,
+	}
+}
+
+// suggestTargetName returns the remedy for an unknown port name. A name that the Service already targets is not
+// suggested as a correction: "https" is no typo of "http" if the Service has both.
+func (p servicePort) suggestTargetName(declaredNames []string) (remedy, suggestion string) {
+	targets := targetPortsOf(p.service)
+	unusedNames := slices.DeleteFunc(slices.Clone(declaredNames), func(name string) bool {
+		return slices.Contains(targets, name)
+	})
+
+	if closest := closestName(p.target, unusedNames); closest != "" {
+		return finding.DidYouMean(closest), closest
+	}
+	return listAvailableNames(declaredNames, "name a port of the container, or use its number"), ""
+}
+
+func targetPortAdvice(numbers []string) string {
+	switch len(numbers) {
+	case 0:
 		return "correct targetPort"
+	case 1:
+		return "set targetPort to " + quoteNames(numbers...)
+	default:
+		return "set targetPort to one of " + quoteNames(numbers...)
 	}
-	return "set targetPort to " + strings.Repeat("one of ", min(1, len(numbers)-1)) + quoted(numbers)
 }
 
-func onlyJobs(pods []*node) bool {
-	return !slices.ContainsFunc(pods, func(n *node) bool { return n.id.Group != "batch" })
-}
-
-// ofSidecar reports whether a port belongs to a container that a service mesh injects.
-func ofSidecar(port string) bool {
-	return strings.HasPrefix(port, "linkerd-") || strings.Contains(port, "envoy") || port == "15020" ||
-		port == "15090" ||
-		port == "15021"
-}
-
-func declaredPorts(pods []*node) []item {
-	var out []item
-	for _, n := range pods {
-		for _, container := range n.pod.Containers() {
-			out = append(out, n.items(append(container.Path, "ports")...)...)
-		}
-	}
-	return out
-}
-
-func containerPorts(pods []*node) (names, numbers []string) {
-	for _, port := range declaredPorts(pods) {
-		numbers = append(numbers, port.text("containerPort"))
-		if port.text("name") != "" {
-			names = append(names, port.text("name"))
-		}
-	}
-	return names, numbers
-}
-
-// meantPorts returns the declared ports of some pods that a Service was probably meant to send
-// traffic to. A container may listen on a port without declaring it, so that alone is no mistake.
-func (c *Cluster) meantPorts(service *node, pods []*node, target string) []string {
-	if service.at("spec", "clusterIP") == "None" { // Clients of a headless Service choose the port themselves.
+// findIntendedPorts returns the container ports that an undeclared target was probably meant to be.
+// For example, a Service targets port 80 while its pods declare only 8080, which no Service targets.
+func (c *Cluster) findIntendedPorts(port servicePort) []string {
+	// Clients of a headless Service choose the port themselves.
+	if isHeadless(port.service) {
 		return nil
 	}
 
-	targeted := c.in(service.id.Namespace).targeted()
-	var free, configured []string
-	reached := false
-	for _, n := range pods {
-		if c.mentionsPort(n, target) || values.Any(n.pod.Spec, nil, hasPort(target)) {
+	targeted := c.namespace(port.service.id.Namespace).targetedPorts()
+	getsTraffic := false
+	var untargeted, likelyTypos []string
+
+	for _, workload := range port.workloads {
+		if c.mayListenOn(workload, port.target) {
 			return nil
 		}
 
-		for _, container := range n.pod.Containers() {
-			ports := n.items(append(container.Path, "ports")...)
-			if len(ports) == 0 && !container.Init {
-				return nil
+		for _, containerPort := range containerPorts([]*node{workload}) {
+			number := containerPort.textAt("containerPort")
+			name := containerPort.textAt("name")
+			if targeted[workloadPortKey(workload, number)] || targeted[workloadPortKey(workload, name)] {
+				getsTraffic = true
+				continue
 			}
 
-			for _, port := range ports {
-				number := port.text("containerPort")
-				if targeted[n.id.String()+" "+number] || targeted[n.id.String()+" "+port.text("name")] {
-					reached = true
-					continue
-				}
-				free = append(free, number)
-				if references.EditDistance(number, target) == 1 && c.mentionsPort(n, number) {
-					configured = append(configured, number)
-				}
+			untargeted = append(untargeted, number)
+			if references.EditDistance(number, port.target) == 1 && c.configMentionsPort(workload, number) {
+				likelyTypos = append(likelyTypos, number)
 			}
 		}
 	}
 
-	if reached { // Only a slip of one digit from a port in the pod's own settings is evidence then.
-		return slices.Compact(configured)
+	// If the pods get traffic on another port, only a typo of a configured port counts, such as 8153 for 8155.
+	if getsTraffic {
+		return likelyTypos
 	}
-
-	return slices.Compact(free)
+	return untargeted
 }
 
-// mentionsPort reports whether a ConfigMap or Secret that a workload uses has a number in its text.
-func (c *Cluster) mentionsPort(workload *node, number string) bool {
+// mayListenOn reports whether a workload plausibly listens on a port that it does not declare.
+// Either its configuration mentions the number, or one of its containers declares no ports at all.
+func (c *Cluster) mayListenOn(workload *node, number string) bool {
+	if c.configMentionsPort(workload, number) || containsNumber(workload.pod.Spec, number) {
+		return true
+	}
+
+	return slices.ContainsFunc(workload.pod.Containers(), func(container references.Container) bool {
+		return !container.Init && len(workload.portsOf(container)) == 0
+	})
+}
+
+// configMentionsPort reports whether a port number occurs in a ConfigMap or Secret that a workload uses.
+func (c *Cluster) configMentionsPort(workload *node, number string) bool {
 	for _, need := range workload.needs {
 		if !references.IsConfigMapOrSecret(need.Kind) {
 			continue
 		}
-		for _, settings := range c.written(need.ID) {
-			if values.Any(settings.at("data"), nil, hasPort(number)) ||
-				values.Any(settings.at("stringData"), nil, hasPort(number)) {
+
+		for _, config := range c.findManifests(need.ID) {
+			if containsNumber(config.valueAt("data"), number) || containsNumber(config.valueAt("stringData"), number) {
 				return true
 			}
 		}
@@ -202,30 +220,91 @@ func (c *Cluster) mentionsPort(workload *node, number string) bool {
 	return false
 }
 
-func hasPort(number string) func(values.Path, any) bool {
-	return func(_ values.Path, value any) bool { return hasNumber(references.Text(value), number) }
+// containsNumber reports whether a value below root has the whole number: "listen :8153" has 8153, but not 81.
+func containsNumber(root any, number string) bool {
+	isNotDigit := func(r rune) bool { return r < '0' || r > '9' }
+
+	return values.Any(root, nil, func(_ values.Path, value any) bool {
+		text := references.Text(value)
+		return strings.Contains(text, number) && slices.Contains(strings.FieldsFunc(text, isNotDigit), number)
+	})
 }
 
-func hasNumber(text, number string) bool {
-	isNoDigit := func(r rune) bool { return r < '0' || r > '9' }
-	return strings.Contains(text, number) && slices.Contains(strings.FieldsFunc(text, isNoDigit), number)
-}
-
-// findTargeted returns each workload with each port that a Service sends traffic to.
-func (s *space) findTargeted() map[string]bool {
-	out := map[string]bool{}
-	for _, service := range s.services.all {
-		chosen, known := readSelector(service.Object.Object, false, "spec", "selector")
-		if !known || len(chosen.labels) == 0 || service.at("spec", "clusterIP") == "None" {
+// findTargetedPorts returns the workloadPortKey of each port to which a Service of the namespace sends traffic.
+func (ns *namespaceIndex) findTargetedPorts() map[string]bool {
+	targeted := map[string]bool{}
+	for _, service := range ns.services.objects {
+		sel, ok := service.serviceSelector()
+		if !ok || isHeadless(service) {
 			continue
 		}
-		pods := s.pods.find(chosen)
-		for _, port := range service.items("spec", "ports") {
-			for _, n := range pods[:min(len(pods), maxListed)] {
-				out[n.id.String()+" "+targetOf(port)] = true
+
+		workloads := firstN(ns.workloads.find(sel), maxWorkloadsPerService)
+		for _, target := range targetPortsOf(service) {
+			for _, workload := range workloads {
+				targeted[workloadPortKey(workload, target)] = true
 			}
 		}
 	}
+	return targeted
+}
 
-	return out
+func workloadPortKey(workload *node, port string) string { return workload.id.String() + " " + port }
+
+// targetPortOf returns the targetPort of a Service port, which defaults to the port itself.
+func targetPortOf(port listItem) string {
+	return cmp.Or(port.textAt("targetPort"), port.textAt("port"))
+}
+
+// targetPortsOf returns the port names and numbers that a Service sends traffic to.
+func targetPortsOf(service *node) []string {
+	ports := service.itemsAt("spec", "ports")
+
+	targets := make([]string, len(ports))
+	for i, port := range ports {
+		targets[i] = targetPortOf(port)
+	}
+	return targets
+}
+
+// containerPorts returns the ports that the containers and init containers of the workloads declare.
+func containerPorts(workloads []*node) []listItem {
+	var ports []listItem
+	for _, workload := range workloads {
+		for _, container := range workload.pod.Containers() {
+			ports = append(ports, workload.portsOf(container)...)
+		}
+	}
+	return ports
+}
+
+func (n *node) portsOf(container references.Container) []listItem {
+	return n.itemsAt(joinPath(container.Path, "ports")...)
+}
+
+func containerPortNamesAndNumbers(workloads []*node) (names, numbers []string) {
+	for _, port := range containerPorts(workloads) {
+		numbers = append(numbers, port.textAt("containerPort"))
+		if name := port.textAt("name"); name != "" {
+			names = append(names, name)
+		}
+	}
+	return names, numbers
+}
+
+// isMeshSidecarPort reports whether a port belongs to a container that a service mesh injects at run time.
+func isMeshSidecarPort(port string) bool {
+	isIstioPort := port == "15020" || port == "15021" || port == "15090"
+	return isIstioPort || strings.HasPrefix(port, "linkerd-") || strings.Contains(port, "envoy")
+}
+
+func isHeadless(service *node) bool { return service.valueAt("spec", "clusterIP") == "None" }
+
+func areAllJobs(workloads []*node) bool {
+	for _, workload := range workloads {
+		if !workload.isJobOrCronJob() {
+			return false
+		}
+	}
+	return true
 }

@@ -9,72 +9,97 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Field is a scalar of an object with its place.
+// The tables of this package describe objects with three kinds of expression, which this file evaluates:
+//
+//	field path   spec.tls[].secretName       visitField, findScalars
+//	condition    spec.createNamespace=true   meetsAnyCondition
+//	template     {metadata.name}-app         expandTemplate
+
+// maxExpandedNames limits the results of one template, since the lengths of several lists in it multiply.
+const maxExpandedNames = 1000
+
+// Field is a string or a number in an object, with its location.
 type Field struct {
 	Value string
 	Path  values.Path
 }
 
-// each visits the values at a field such as a.b[].c or a[b.c/d]. The empty field is the value itself.
-func each(value any, at values.Path, field string, visit func(values.Path, any)) {
-	field = strings.TrimPrefix(field, ".")
-	if value == nil {
-		return
-	}
-	if field == "" {
-		visit(at, value)
+// visitField calls visit for each non-nil value at fieldPath below root. The visited paths start with rootPath.
+// In "spec.tls[].secretName", [] stands for every item of a list or a map. An empty fieldPath selects root itself.
+func visitField(root any, rootPath values.Path, fieldPath string, visit func(values.Path, any)) {
+	if root == nil {
 		return
 	}
 
-	table, _ := value.(map[string]any)
-	if rest, all := strings.CutPrefix(field, "[]"); all {
-		list, _ := value.([]any)
-		for i, item := range list {
-			each(item, append(slices.Clip(at), strconv.Itoa(i)), rest, visit)
+	fieldPath = strings.TrimPrefix(fieldPath, ".")
+	if fieldPath == "" {
+		visit(rootPath, root)
+		return
+	}
+
+	entries, _ := root.(map[string]any)
+	if rest, isWildcard := strings.CutPrefix(fieldPath, "[]"); isWildcard {
+		items, _ := root.([]any)
+		for i, item := range items {
+			visitField(item, childPath(rootPath, strconv.Itoa(i)), rest, visit)
 		}
-		for _, key := range slices.Sorted(maps.Keys(table)) {
-			each(table[key], append(slices.Clip(at), key), rest, visit)
+		for _, key := range slices.Sorted(maps.Keys(entries)) {
+			visitField(entries[key], childPath(rootPath, key), rest, visit)
 		}
 		return
 	}
 
-	key := field
-	rest := ""
-	if inside, bracketed := strings.CutPrefix(field, "["); bracketed {
-		key, rest, _ = strings.Cut(inside, "]")
-	} else if end := strings.IndexAny(field, ".["); end >= 0 {
-		key = field[:end]
-		rest = field[end:]
-	}
-	if below := table[key]; below != nil {
-		each(below, append(slices.Clip(at), key), rest, visit)
+	key, rest := cutFirstKey(fieldPath)
+	if child := entries[key]; child != nil {
+		visitField(child, childPath(rootPath, key), rest, visit)
 	}
 }
 
-// scalars returns the strings and numbers at the first of some fields, separated by |, that has any.
-func scalars(value any, at values.Path, fields string) []Field {
-	var out []Field
-	for field := range strings.SplitSeq(fields, "|") {
-		if field == "" || len(out) > 0 {
+// cutFirstKey splits a field path after its first key.
+// A key that contains dots is written in brackets, as in "[cert-manager.io/issuer]".
+func cutFirstKey(fieldPath string) (key, rest string) {
+	if inside, isBracketed := strings.CutPrefix(fieldPath, "["); isBracketed {
+		key, rest, _ = strings.Cut(inside, "]")
+		return key, rest
+	}
+	if end := strings.IndexAny(fieldPath, ".["); end >= 0 {
+		return fieldPath[:end], fieldPath[end:]
+	}
+	return fieldPath, ""
+}
+
+// childPath appends a key to a copy of the path, so that visitors can keep the result.
+func childPath(parent values.Path, key string) values.Path {
+	return append(slices.Clip(parent), key)
+}
+
+// findScalars returns the numbers and non-empty strings at a field path.
+// Among alternatives such as "port.number|port.name", the first path that has a value wins.
+func findScalars(root any, rootPath values.Path, alternatives string) []Field {
+	var scalars []Field
+	for fieldPath := range strings.SplitSeq(alternatives, "|") {
+		if fieldPath == "" || len(scalars) > 0 {
 			break
 		}
-		each(value, at, field, func(path values.Path, found any) {
-			if text := Text(found); text != "" {
-				out = append(out, Field{text, path})
+
+		visitField(root, rootPath, fieldPath, func(path values.Path, value any) {
+			if text := Text(value); text != "" {
+				scalars = append(scalars, Field{Value: text, Path: path})
 			}
 		})
 	}
-	return out
+	return scalars
 }
 
-func firstScalar(value any, at values.Path, fields string) Field {
-	if found := scalars(value, at, fields); len(found) > 0 {
-		return found[0]
+// firstScalar returns the first result of findScalars, or the zero Field.
+func firstScalar(root any, rootPath values.Path, alternatives string) Field {
+	if scalars := findScalars(root, rootPath, alternatives); len(scalars) > 0 {
+		return scalars[0]
 	}
 	return Field{}
 }
 
-// Text returns a string or a number as text, and nothing for any other value.
+// Text formats a string or a number. It returns "" for any other value.
 func Text(value any) string {
 	switch v := value.(type) {
 	case string:
@@ -89,46 +114,66 @@ func Text(value any) string {
 	return ""
 }
 
-// holds reports whether one of some conditions, separated by |, is true: a field that is set and
-// not empty, or field=value.
-func holds(object map[string]any, conditions string) bool {
-	found := false
+// meetsAnyCondition reports whether a manifest meets one of the conditions, which are separated by "|".
+// "spec.createNamespace=true" compares a field with a value. "spec.dataFrom" only requires the field to be set,
+// and not to an empty map or list.
+func meetsAnyCondition(manifest map[string]any, conditions string) bool {
+	isMet := false
 	for condition := range strings.SplitSeq(conditions, "|") {
-		field, want, compared := strings.Cut(condition, "=")
-		if field == "" {
+		fieldPath, wanted, isComparison := strings.Cut(condition, "=")
+		if fieldPath == "" {
 			continue
 		}
-		each(object, nil, field, func(_ values.Path, value any) {
-			table, isMap := value.(map[string]any)
-			list, isList := value.([]any)
-			empty := (isMap || isList) && len(table)+len(list) == 0
-			if flag, ok := value.(bool); ok {
-				value = strconv.FormatBool(flag)
+
+		visitField(manifest, nil, fieldPath, func(_ values.Path, value any) {
+			if isComparison {
+				isMet = isMet || equalsText(value, wanted)
+			} else {
+				isMet = isMet || !isEmptyCollection(value)
 			}
-			found = found || (compared && value == want) || (!compared && !empty)
 		})
 	}
 
-	return found
+	return isMet
 }
 
-// maxNames bounds the names that one template gives: several lists in it multiply.
-const maxNames = 1000
+// equalsText reports whether a value is a string or a boolean that is written as text.
+func equalsText(value any, text string) bool {
+	if flag, ok := value.(bool); ok {
+		return strconv.FormatBool(flag) == text
+	}
+	return value == text
+}
 
-// expand returns a template with each {field} replaced, once for every value of the field. A field
-// without a value gives no result.
-func expand(object map[string]any, template string) []string {
-	before, rest, found := strings.Cut(template, "{")
-	if !found {
+func isEmptyCollection(value any) bool {
+	switch v := value.(type) {
+	case map[string]any:
+		return len(v) == 0
+	case []any:
+		return len(v) == 0
+	}
+	return false
+}
+
+// expandTemplate replaces each {field} in a template, once for every value that the field has in the manifest.
+// With the users a and b, "{spec.users[].name}-login" gives "a-login" and "b-login". An unset field gives no result.
+func expandTemplate(manifest map[string]any, template string) []string {
+	prefix, rest, hasField := strings.Cut(template, "{")
+	if !hasField {
 		return []string{template}
 	}
-	fields, rest, _ := strings.Cut(rest, "}")
-	var out []string
-	ends := expand(object, rest)
-	for _, field := range scalars(object, nil, fields) {
-		for _, end := range ends[:min(len(ends), maxNames-len(out))] {
-			out = append(out, before+field.Value+end)
+
+	fieldPath, rest, _ := strings.Cut(rest, "}")
+	suffixes := expandTemplate(manifest, rest)
+
+	var names []string
+	for _, field := range findScalars(manifest, nil, fieldPath) {
+		for _, suffix := range suffixes {
+			if len(names) == maxExpandedNames {
+				return names
+			}
+			names = append(names, prefix+field.Value+suffix)
 		}
 	}
-	return out
+	return names
 }

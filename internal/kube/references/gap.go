@@ -10,98 +10,128 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Gap is a part of a cluster whose objects are not known: manifests that were not built, or a
-// release that was not rendered.
+// Gap is a part of a cluster whose objects are unknown: manifests that were not built, or a Helm release that was
+// not rendered. An object that seems to be missing may be in a gap, so checks consult the gaps before they report it.
 type Gap struct {
-	// Owner names it for the reader.
+	// Owner describes the gap in messages.
 	Owner string
-	// Namespace is the one that its objects go to. They may go to any if it is empty or has a placeholder.
+	// Namespace is where the objects go. If it is empty or has a placeholder, they may go to any namespace.
 	Namespace string
-	// Names are those that the objects of a release are named after, and Mentions those of its
-	// values. Manifests have neither.
-	Names    []string
+	// Names are the names from which a release derives the names of its objects. Manifests have none.
+	Names []string
+	// Mentions are the words in the values of a release. It is nil for manifests.
 	Mentions Mentions
-	// Values are those of a release that was not rendered.
+	// Values are the Helm values of a release.
 	Values any
 }
 
-// ReleaseGap returns the gap of a release. Names are those of the release and its chart. The values may be nil.
-func ReleaseGap(owner, namespace string, names []string, settings any) *Gap {
-	g := &Gap{Owner: owner, Namespace: namespace, Names: slices.Clone(names), Mentions: Mentions{}, Values: settings}
-	g.Mentions.Add(settings)
-	for at, name := range values.All[string](settings, nil) {
-		if key := at[len(at)-1]; key == "fullnameOverride" || key == "nameOverride" {
-			g.Names = append(g.Names, name)
+// ReleaseGap returns the gap for a release that was not rendered.
+// The names should be the release name and the chart name. helmValues may be nil.
+func ReleaseGap(owner, namespace string, names []string, helmValues any) *Gap {
+	gap := &Gap{
+		Owner:     owner,
+		Namespace: namespace,
+		Names:     slices.Clone(names),
+		Mentions:  Mentions{},
+		Values:    helmValues,
+	}
+	gap.Mentions.Add(helmValues)
+
+	// By convention, these keys rename the objects of a chart or a subchart.
+	for path, name := range values.All[string](helmValues, nil) {
+		key := path[len(path)-1]
+		if key == "fullnameOverride" || key == "nameOverride" {
+			gap.Names = append(gap.Names, name)
 		}
 	}
-	g.Names = slices.DeleteFunc(g.Names, func(name string) bool { return name == "" })
-	return g
+
+	gap.Names = slices.DeleteFunc(gap.Names, func(name string) bool { return name == "" })
+	return gap
 }
+
+// LiveClusterGap returns the gap that stands for all objects that are created outside the repository.
+func LiveClusterGap() *Gap { return &Gap{Owner: "the live cluster"} }
 
 // IsRelease reports whether the gap is a Helm release.
 func (g *Gap) IsRelease() bool { return g.Mentions != nil }
 
-// MayCoverNamespace reports whether the gap may have objects in a namespace. Every gap may have cluster-scoped ones.
+// MayCoverNamespace reports whether the gap may have objects in a namespace.
+// The empty namespace stands for cluster-scoped objects, which every gap may have.
 func (g *Gap) MayCoverNamespace(namespace string) bool {
-	return namespace == "" || g.Namespace == "" || g.Namespace == namespace || HasPlaceholder(g.Namespace)
-}
-
-// SpellsOut reports whether a release has the very name of an object in its own name or its values.
-func (g *Gap) SpellsOut(id object.ID) bool {
-	switch {
-	case !g.MayCoverNamespace(id.Namespace), flux.IsGroup(id.Group):
-		return false
-	case id == NamespaceID(id.Name):
-		isTarget := g.Namespace == id.Name || HasPlaceholder(g.Namespace)
-		return g.IsRelease() && (isTarget || g.Mentions[id.Name] || slices.Contains(g.Names, id.Name))
+	if namespace == "" || namespace == g.Namespace {
+		return true
 	}
-	// Values name a class, an issuer or a Gateway in order to use it.
-	inValues := g.Mentions[id.Name] && id.Namespace != "" && id.Kind != "Gateway"
-	return inValues || slices.Contains(g.Names, id.Name)
+	return g.Namespace == "" || HasPlaceholder(g.Namespace)
 }
 
-// MayProvide reports whether the gap could have an object. A release has only those that are named
-// after it or in its values, and no resources of Flux.
+// MayProvide reports whether an object could be in the gap. A release is assumed to have only objects that are named
+// after it or in its values, and no Flux resources: the release "traefik" may have the Secret "traefik-tls", but not
+// the Secret "db".
 func (g *Gap) MayProvide(id object.ID) bool {
 	switch {
 	case !g.IsRelease():
 		return g.MayCoverNamespace(id.Namespace)
-	case g.SpellsOut(id):
+	case g.HasExactName(id):
 		return true
-	case !g.MayCoverNamespace(id.Namespace), flux.IsGroup(id.Group), id == NamespaceID(id.Name):
+	case !g.MayCoverNamespace(id.Namespace), flux.IsGroup(id.Group), isNamespace(id):
 		return false
 	}
 
-	wanted := NewName(id.Name)
-	return slices.ContainsFunc(g.Names, func(text string) bool {
-		name := NewName(text)
-		if id.GroupKind.String() == definition {
-			return mayShipDefinition(name, wanted)
+	objectName := NewName(id.Name)
+	return slices.ContainsFunc(g.Names, func(name string) bool {
+		if id.GroupKind.String() == crd {
+			return mayShipCRD(NewName(name), objectName)
 		}
-		return HasPlaceholder(text) || name.Resembles(wanted)
+		return HasPlaceholder(name) || NewName(name).Resembles(objectName)
 	})
 }
 
-// DescriptionHintsAt reports whether some words, which describe manifests that are not known, hint at the
-// name, namespace or kind of an object.
+// HasExactName reports whether the gap is a release whose names or values include the exact name of an object,
+// as "existingSecret: login" does for the Secret "login".
+func (g *Gap) HasExactName(id object.ID) bool {
+	if !g.MayCoverNamespace(id.Namespace) || flux.IsGroup(id.Group) {
+		return false
+	}
+
+	inNames := slices.Contains(g.Names, id.Name)
+	inValues := g.Mentions[id.Name]
+	switch {
+	case isNamespace(id):
+		isTarget := g.Namespace == id.Name || HasPlaceholder(g.Namespace)
+		return g.IsRelease() && (isTarget || inNames || inValues)
+	case id.Namespace == "", id.Kind == "Gateway":
+		// Values name a class, a ClusterIssuer or a Gateway in order to use it, not to create it.
+		return inNames
+	default:
+		return inNames || inValues
+	}
+}
+
+func isNamespace(id object.ID) bool { return id == NamespaceID(id.Name) }
+
+// DescriptionHintsAt reports whether the description of unknown manifests shares a word with the name, namespace or
+// kind of an object. For example, "secrets" hints at any Secret, and "configs" at any ConfigMap.
 func DescriptionHintsAt(description string, id object.ID) bool {
-	const shortestKind = 4
+	const minKindLength = 4
+
 	kind := strings.ToLower(strings.TrimSuffix(id.Kind, "Map"))
-	wanted := slices.Concat(NewName(id.Name).Words, NewName(id.Namespace).Words)
-	words := strings.FieldsFunc(strings.ToLower(description), func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r)
-	})
-	return slices.ContainsFunc(words, func(word string) bool {
+	objectWords := slices.Concat(NewName(id.Name).Words, NewName(id.Namespace).Words)
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+
+	for word := range strings.FieldsFuncSeq(strings.ToLower(description), isSeparator) {
 		singular := strings.TrimSuffix(word, "s")
-		namesKind := len(singular) >= shortestKind && strings.HasSuffix(kind, singular)
-		return namesKind || slices.Contains(wanted, word)
-	})
+		namesKind := len(singular) >= minKindLength && strings.HasSuffix(kind, singular)
+		if namesKind || slices.Contains(objectWords, word) {
+			return true
+		}
+	}
+	return false
 }
 
-// Gaps are those of one API server.
+// Gaps lists the gaps of one API server.
 type Gaps []*Gap
 
-// First returns the first gap that a function accepts, or nil.
+// First returns the first gap for which accept is true, or nil.
 func (gaps Gaps) First(accept func(*Gap) bool) *Gap {
 	if i := slices.IndexFunc(gaps, accept); i >= 0 {
 		return gaps[i]
@@ -109,17 +139,22 @@ func (gaps Gaps) First(accept func(*Gap) bool) *Gap {
 	return nil
 }
 
-// FindPossibleProvider returns a gap that could have an object, or nil. The evidence may be 0. Against a missing
-// hash, a slip of a letter, or a resource of Flux with that very name, only a gap counts that
-// spells out the name.
-func (gaps Gaps) FindPossibleProvider(id object.ID, against Evidence) *Gap {
-	nearName := against == OnRequest || against == Hash || against == OneLetter || against == TwoLetters
-	namesake := against == OtherKind || against == OtherNamespace
-	if nearName || (namesake && flux.IsGroup(id.Group)) {
-		return gaps.First(func(g *Gap) bool { return g.SpellsOut(id) })
+// FindPossibleProvider returns a gap that could have a missing object, or nil.
+// The evidence says why the reference to the object looks like a mistake, and is 0 if it does not.
+// Strong evidence, such as a typo, is outweighed only by a gap that has the exact name.
+func (gaps Gaps) FindPossibleProvider(id object.ID, evidence Evidence) *Gap {
+	needsExactName := false
+	switch evidence {
+	case OnRequest, Hash, OneLetter, TwoLetters:
+		needsExactName = true
+	case OtherKind, OtherNamespace:
+		needsExactName = flux.IsGroup(id.Group)
+	case Similar:
+		// Shared words are weak evidence.
 	}
-	return gaps.First(func(g *Gap) bool { return g.MayProvide(id) })
-}
 
-// LiveClusterGap returns the gap of what is created outside the files.
-func LiveClusterGap() *Gap { return &Gap{Owner: "the live cluster"} }
+	if needsExactName {
+		return gaps.First(func(gap *Gap) bool { return gap.HasExactName(id) })
+	}
+	return gaps.First(func(gap *Gap) bool { return gap.MayProvide(id) })
+}

@@ -1,6 +1,7 @@
 package references
 
 import (
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -11,163 +12,174 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Index finds what provides an object on one API server. After the last Add it is safe for concurrent use.
+// wildcard matches any text in the name or namespace of a provided object.
+const wildcard = "*"
+
+// Index answers whether an object will exist on one API server, either because a manifest declares it or because a
+// controller creates it. It is safe for concurrent use after the last Add or Insert.
 type Index struct {
 	table *Table
+
+	// exact has the objects whose name and namespace are fully known.
 	exact map[object.ID][]Provided
-	// patterns are by kind and namespace. Those whose namespace is a pattern too are under "*".
+	// patterns has the other objects, by namespaceKey. All namespace patterns are filed under the wildcard.
 	patterns map[object.ID][]Provided
-	// beside and named have the objects that certainly exist, by kind and namespace, and by name.
-	beside map[object.ID][]*candidate
-	named  map[string][]*candidate
-	// variants has the places in a list of beside by variantsOf their names. Meant fills it, so
-	// that comes after the last Add.
+	// onRequest has the objects that an operator would create if its custom resource asked for them.
+	onRequest map[object.ID]Match
+
+	// byNamespace has the objects that certainly result from a manifest, by namespaceKey.
+	byNamespace map[object.ID][]*candidate
+	// byName has the same objects by name.
+	byName map[string][]*candidate
+	// variants caches indexNameVariants for the lists of byNamespace. FindClosestMatch fills the cache,
+	// so it must not be called before the last Add or Insert.
 	variants memo.Map[object.ID, map[string][]int]
-	// withheld are the objects that an operator would make on request.
-	withheld map[object.ID]Match
 }
 
-// candidate is a provided object that a reference may have meant.
-type candidate struct {
-	Provided
-	name Name
-	// generatedFrom is the name without the hash that Kustomize gave it, empty for any other.
-	generatedFrom string
-}
-
-func newCandidate(p Provided) *candidate {
-	c := &candidate{Provided: p, name: NewName(p.Name)}
-	if from := withoutHash(p.Name); IsConfigMapOrSecret(p.Kind) && from != p.Name {
-		c.generatedFrom = from
-	}
-	return c
-}
-
-// NewIndex returns an index of what every cluster has, and of the providers that were declared without a cause.
+// NewIndex returns an index of the objects that need no manifest, such as the ServiceAccount "default".
 func (t *Table) NewIndex() *Index {
-	x := &Index{
-		table:    t,
-		exact:    map[object.ID][]Provided{},
-		patterns: map[object.ID][]Provided{},
-		beside:   map[object.ID][]*candidate{},
-		named:    map[string][]*candidate{},
-		withheld: map[object.ID]Match{},
+	index := &Index{
+		table:       t,
+		exact:       map[object.ID][]Provided{},
+		patterns:    map[object.ID][]Provided{},
+		onRequest:   map[object.ID]Match{},
+		byNamespace: map[object.ID][]*candidate{},
+		byName:      map[string][]*candidate{},
 	}
-	for _, p := range t.always {
-		x.Insert(p.provided(nil, "*")...)
+	for _, provider := range t.preinstalled {
+		index.Insert(provider.objectsFor(nil, wildcard)...)
 	}
-	return x
+	return index
 }
 
-// Add adds what an object provides. Namespace is where its applier puts an object that names none.
-func (x *Index) Add(u *unstructured.Unstructured, namespace string) {
-	x.Insert(x.table.Provides(u, namespace)...)
+// Add indexes a manifest and the objects that controllers create from it.
+// defaultNamespace is used if the manifest has no namespace.
+func (x *Index) Add(manifest *unstructured.Unstructured, defaultNamespace string) {
+	x.Insert(x.table.Provides(manifest, defaultNamespace)...)
 }
 
-// Insert adds provided objects. A placeholder in a name or a namespace matches any text.
-func (x *Index) Insert(provided ...Provided) {
-	for _, p := range provided {
-		if p.Itself {
-			for _, m := range x.table.withheld(p) {
-				x.withheld[m.ID] = m
+// Insert indexes provided objects. A placeholder such as ${APP} in a name or a namespace matches any text.
+func (x *Index) Insert(objects ...Provided) {
+	for _, provided := range objects {
+		if provided.Itself {
+			for _, match := range x.table.unrequestedObjects(provided) {
+				x.onRequest[match.ID] = match
 			}
 		}
 
-		p.Name, p.Namespace = asPattern(p.Name), asPattern(p.Namespace)
+		provided.Name = placeholderToPattern(provided.Name)
+		provided.Namespace = placeholderToPattern(provided.Namespace)
+
 		switch {
-		case strings.Contains(p.Namespace, "*"):
-			key := object.ID{GroupKind: p.GroupKind, Namespace: "*"}
-			x.patterns[key] = append(x.patterns[key], p)
-		case p.IsPattern():
-			key := object.ID{GroupKind: p.GroupKind, Namespace: p.Namespace}
-			x.patterns[key] = append(x.patterns[key], p)
+		case strings.Contains(provided.Namespace, wildcard):
+			x.insertPattern(provided, wildcard)
+		case provided.IsPattern():
+			x.insertPattern(provided, provided.Namespace)
 		default:
-			x.exact[p.ID] = append(x.exact[p.ID], p)
-			if p.By != nil && !p.Assumed {
-				c := newCandidate(p)
-				key := object.ID{GroupKind: p.GroupKind, Namespace: p.Namespace}
-				x.beside[key], x.named[p.Name] = append(x.beside[key], c), append(x.named[p.Name], c)
-			}
+			x.insertExact(provided)
 		}
 	}
 }
 
-// Find returns all that provides an object, or may do so. Do not change the result.
+func (x *Index) insertPattern(provided Provided, namespace string) {
+	key := namespaceKey(provided.GroupKind, namespace)
+	x.patterns[key] = append(x.patterns[key], provided)
+}
+
+func (x *Index) insertExact(provided Provided) {
+	x.exact[provided.ID] = append(x.exact[provided.ID], provided)
+
+	// Only an object that certainly results from a manifest is offered as the correction of a reference.
+	if provided.By == nil || provided.Assumed {
+		return
+	}
+
+	entry := newCandidate(provided)
+	key := namespaceKey(provided.GroupKind, provided.Namespace)
+	x.byNamespace[key] = append(x.byNamespace[key], entry)
+	x.byName[provided.Name] = append(x.byName[provided.Name], entry)
+}
+
+// Find returns the entries for an object, followed by the patterns that match it.
+// The caller must not modify the result.
 func (x *Index) Find(id object.ID) []Provided {
-	out := x.exact[id]
-	out = out[:len(out):len(out)]
-	for _, namespace := range []string{id.Namespace, "*"} {
-		for _, p := range x.patterns[object.ID{GroupKind: id.GroupKind, Namespace: namespace}] {
-			if matches(p.Name, id.Name) && matches(p.Namespace, id.Namespace) {
-				out = append(out, p)
+	// Clipping keeps the appends below from writing to the shared slice.
+	found := slices.Clip(x.exact[id])
+	for _, namespace := range []string{id.Namespace, wildcard} {
+		for _, pattern := range x.patterns[namespaceKey(id.GroupKind, namespace)] {
+			if matchesPattern(pattern.Name, id.Name) && matchesPattern(pattern.Namespace, id.Namespace) {
+				found = append(found, pattern)
 			}
 		}
 	}
-	return out
+	return found
 }
 
-// Has reports whether something provides an object, or may do so.
+// Has reports whether an object is in the index or matches one of its patterns.
 func (x *Index) Has(id object.ID) bool { return len(x.Find(id)) > 0 }
 
-// FindByName returns the objects of a name, of any kind and in any namespace.
-func (x *Index) FindByName(name string) []Provided { return providedOf(x.named[name]) }
+// FindByName returns the objects with a name, of any kind and in any namespace.
+// It leaves out patterns, assumed objects and objects that need no manifest.
+func (x *Index) FindByName(name string) []Provided { return providedObjects(x.byName[name]) }
 
-// FindInNamespace returns the objects of a kind in a namespace.
+// FindInNamespace returns the objects of a kind in a namespace, with the same exceptions as FindByName.
 func (x *Index) FindInNamespace(kind schema.GroupKind, namespace string) []Provided {
-	return providedOf(x.beside[object.ID{GroupKind: kind, Namespace: namespace}])
+	return providedObjects(x.byNamespace[namespaceKey(kind, namespace)])
 }
 
-func providedOf(candidates []*candidate) []Provided {
-	out := make([]Provided, len(candidates))
-	for i, c := range candidates {
-		out[i] = c.Provided
+func providedObjects(candidates []*candidate) []Provided {
+	objects := make([]Provided, len(candidates))
+	for i, entry := range candidates {
+		objects[i] = entry.Provided
 	}
-	return out
+	return objects
 }
 
-// CRDID returns the identity under which the CRD of a kind is provided. Its real name has the
-// plural, which an object does not tell.
-func CRDID(kind schema.GroupKind) object.ID { return IDOfKind(definition, "", kind.String()) }
-
-// IsPattern reports whether the name stands for many.
-func (p Provided) IsPattern() bool { return strings.Contains(p.Name, "*") }
-
-// NamespaceID returns the identity of a Namespace.
-func NamespaceID(name string) object.ID { return IDOfKind("Namespace", "", name) }
-
-// IDOfKind returns the identity of an object whose kind is given as Kind.group.
-func IDOfKind(kind, namespace, name string) object.ID {
-	return newID(schema.ParseGroupKind(kind), namespace, name)
+// namespaceKey returns the map key that all objects of a kind in a namespace share.
+func namespaceKey(kind schema.GroupKind, namespace string) object.ID {
+	return object.ID{GroupKind: kind, Namespace: namespace}
 }
 
-// asPattern keeps what stands before the first placeholder.
-func asPattern(text string) string {
+// placeholderToPattern replaces everything from the first placeholder on with a wildcard.
+// For example, "x-${APP}" becomes "x-*", and "job-{{ request.name }}" becomes "job-*".
+func placeholderToPattern(text string) string {
 	if !strings.ContainsAny(text, "$<[{"+values.MarkStart) {
 		return text
 	}
-	start, _, isTemplate := strings.Cut(text, "{{")
-	if isTemplate && !strings.ContainsAny(start, "$<["+values.MarkStart) {
-		return start + "*"
+
+	prefix, _, isTemplate := strings.Cut(text, "{{")
+	if isTemplate && !strings.ContainsAny(prefix, "$<["+values.MarkStart) {
+		return prefix + wildcard
 	}
-	if !values.HasVariable(text) && !strings.Contains(text, values.MarkStart) {
-		return "*" // It is encrypted, or a placeholder.
+
+	if values.HasVariable(text) || strings.Contains(text, values.MarkStart) {
+		start := strings.IndexAny(text, "$"+values.MarkStart)
+		return text[:start] + wildcard
 	}
-	return text[:strings.IndexAny(text, "$"+values.MarkStart)] + "*"
+
+	// The text is encrypted or has another kind of placeholder, so no part of it is known.
+	return wildcard
 }
 
-// matches reports whether a text fits a pattern in which * is any text.
-func matches(pattern, text string) bool {
-	start, pattern, starred := strings.Cut(pattern, "*")
-	text, found := strings.CutPrefix(text, start)
-	if !found || !starred {
-		return found && text == ""
+// matchesPattern reports whether a text matches a pattern with any number of wildcards, such as "*.shop.credentials*".
+func matchesPattern(pattern, text string) bool {
+	prefix, pattern, hasWildcard := strings.Cut(pattern, wildcard)
+	if !hasWildcard {
+		return text == prefix
 	}
 
+	text, found := strings.CutPrefix(text, prefix)
+	if !found {
+		return false
+	}
+
+	// The parts between the wildcards must occur in order, and the last part must end the text.
 	for {
-		part, rest, more := strings.Cut(pattern, "*")
-		if !more {
+		part, rest, hasMore := strings.Cut(pattern, wildcard)
+		if !hasMore {
 			return strings.HasSuffix(text, part)
 		}
+
 		_, text, found = strings.Cut(text, part)
 		if !found {
 			return false

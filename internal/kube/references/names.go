@@ -9,69 +9,92 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// MaxEdits is how many letters of a name may be wrong for it to count as misspelled.
+// MaxEdits is the largest edit distance at which a name counts as a misspelling of another name.
 const MaxEdits = 2
 
-// Name is prepared for many comparisons.
+const (
+	// maxComparedLength is the length of the longest name for which an edit distance is computed.
+	maxComparedLength = 256
+	// minLengthPerEdit keeps short names from counting as misspellings of each other.
+	minLengthPerEdit = 4
+)
+
+// Name is an object name, prepared for the many comparisons that a "did you mean" suggestion takes.
 type Name struct {
-	Text  string
+	// Text is the name as it is written.
+	Text string
+	// Words are the lowercase parts between the separators.
 	Words []string
 
+	// letters is a bit set of the characters in Words. It rules out most unrelated names cheaply.
 	letters uint64
 }
 
-// NewName splits a name into its words.
+// NewName splits a name into words, such as "db-login" into "db" and "login".
 func NewName(text string) Name {
-	n := Name{
-		Text:  text,
-		Words: strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return strings.ContainsRune("-._:", r) }),
-	}
-	for _, word := range n.Words {
+	isSeparator := func(r rune) bool { return strings.ContainsRune("-._:", r) }
+	name := Name{Text: text, Words: strings.FieldsFunc(strings.ToLower(text), isSeparator)}
+
+	for _, word := range name.Words {
 		for _, r := range word {
-			n.letters |= 1 << (r % 64)
+			name.letters |= 1 << (r % 64)
 		}
 	}
-	return n
+	return name
 }
 
-// EditDistance counts the letters in which two names differ, up to one more than MaxEdits. Case and separators count as one.
-func EditDistance(a, b string) int {
-	if len(a) > 256 || len(b) > 256 {
-		return MaxEdits + 1
-	}
-	if a != b && strings.Join(NewName(a).Words, "") == strings.Join(NewName(b).Words, "") {
-		return 1
-	}
-	return finding.Distance(a, b, MaxEdits)
-}
-
-// Misspells reports whether a name is another one with at most some wrong letters. Names that
-// differ in a number or in a word of one or two letters, such as db-1 and db-2, belong to a series
-// instead.
-func (n Name) Misspells(other Name, most int) bool {
-	gap := len(n.Text) - len(other.Text)
-	// In a name of three letters, only a swap is a slip.
-	swapped := len(other.Text) == 3 && most == 1 && n.letters == other.letters
-	tooShort := len(other.Text) < 4*most && !swapped
-	if tooShort || max(gap, -gap) > MaxEdits || bits.OnesCount64(n.letters^other.letters) > 2*most {
+// Misspells reports whether n is a typo of the correct name with at most maxEdits edits, as "db-lgoin" is of
+// "db-login". Names in a series, such as "login-1" and "login-2", are not typos of each other.
+func (n Name) Misspells(correct Name, maxEdits int) bool {
+	if n.isTooShortForTypo(correct, maxEdits) || n.isClearlyDifferent(correct, maxEdits) {
 		return false
 	}
-	if len(n.Words) != len(other.Words) {
-		return EditDistance(n.Text, other.Text) <= 1 // Only a separator can be wrong.
+
+	// With a different number of words, only a wrong separator counts as a typo.
+	if len(n.Words) != len(correct.Words) {
+		return EditDistance(n.Text, correct.Text) <= 1
 	}
 
 	for i, word := range n.Words {
-		numbered := strings.Trim(word, "0123456789") == strings.Trim(other.Words[i], "0123456789")
-		short := max(len(word), len(other.Words[i])) <= 2
-		if series := numbered || short; series && word != other.Words[i] {
+		if word != correct.Words[i] && areInSeries(word, correct.Words[i]) {
 			return false
 		}
 	}
 
-	return EditDistance(n.Text, other.Text) <= most
+	return EditDistance(n.Text, correct.Text) <= maxEdits
 }
 
-// Resembles reports whether two names start with the same word, or one holds all words of the other.
+// isTooShortForTypo reports whether the correct name is so short that maxEdits edits give an unrelated name.
+// As an exception, a name of three letters may have two of them swapped.
+func (n Name) isTooShortForTypo(correct Name, maxEdits int) bool {
+	mayBeSwap := len(correct.Text) == 3 && maxEdits == 1 && n.letters == correct.letters
+	return len(correct.Text) < minLengthPerEdit*maxEdits && !mayBeSwap
+}
+
+// isClearlyDifferent rules out a typo without computing the edit distance.
+func (n Name) isClearlyDifferent(other Name, maxEdits int) bool {
+	lengthDifference := len(n.Text) - len(other.Text)
+	if lengthDifference > MaxEdits || lengthDifference < -MaxEdits {
+		return true
+	}
+
+	// One edit removes at most one letter from the set, and adds at most one.
+	return bits.OnesCount64(n.letters^other.letters) > 2*maxEdits
+}
+
+// areInSeries reports whether two words differ only in a number, or are short tags such as "ro" and "rw".
+func areInSeries(a, b string) bool {
+	const (
+		digits       = "0123456789"
+		maxTagLength = 2
+	)
+
+	areTags := len(a) <= maxTagLength && len(b) <= maxTagLength
+	return areTags || strings.Trim(a, digits) == strings.Trim(b, digits)
+}
+
+// Resembles reports whether two names start with the same word, like "db-login" and "db-admin",
+// or one name has all words of the other.
 func (n Name) Resembles(other Name) bool {
 	if len(n.Words) == 0 || len(other.Words) == 0 {
 		return false
@@ -79,12 +102,13 @@ func (n Name) Resembles(other Name) bool {
 	return n.Words[0] == other.Words[0] || n.ContainsWordsOf(other) || other.ContainsWordsOf(n)
 }
 
-// ContainsWordsOf reports whether a name has all words of another.
+// ContainsWordsOf reports whether n has all words of the other name, in any order.
 func (n Name) ContainsWordsOf(other Name) bool {
-	return other.letters&^n.letters == 0 && n.CountSharedWords(other) == len(other.Words)
+	hasAllLetters := other.letters&^n.letters == 0
+	return hasAllLetters && n.CountSharedWords(other) == len(other.Words)
 }
 
-// CountSharedWords counts the words of another name that a name has too.
+// CountSharedWords counts the words of the other name that also occur in n.
 func (n Name) CountSharedWords(other Name) int {
 	count := 0
 	for _, word := range other.Words {
@@ -95,23 +119,48 @@ func (n Name) CountSharedWords(other Name) int {
 	return count
 }
 
-// withoutHash removes the suffix that Kustomize gives to generated objects.
-func withoutHash(text string) string {
-	const length, alphabet = 10, "2456789bcdfghkmt"
-	if at := len(text) - length - 1; at > 0 && text[at] == '-' && strings.Trim(text[at+1:], alphabet) == "" {
-		return text[:at]
+// normalized returns the name in lower case and without separators.
+func (n Name) normalized() string { return strings.Join(n.Words, "") }
+
+// EditDistance returns the number of edits between two names. The result is exact only up to MaxEdits.
+// Names that differ only in case and separators are one edit apart.
+func EditDistance(a, b string) int {
+	if len(a) > maxComparedLength || len(b) > maxComparedLength {
+		return MaxEdits + 1
 	}
-	return text
+	if a != b && NewName(a).normalized() == NewName(b).normalized() {
+		return 1
+	}
+	return finding.Distance(a, b, MaxEdits)
 }
 
-// Mentions are the parts of some texts that could be names of objects.
+// trimHashSuffix removes the suffix that Kustomize gives to generated objects: "db-6ct58987ht" becomes "db".
+func trimHashSuffix(name string) string {
+	const (
+		hashLength   = 10
+		hashAlphabet = "2456789bcdfghkmt"
+	)
+
+	dash := len(name) - hashLength - 1
+	if dash <= 0 || name[dash] != '-' {
+		return name
+	}
+	if strings.Trim(name[dash+1:], hashAlphabet) != "" {
+		return name
+	}
+	return name[:dash]
+}
+
+// Mentions is a set of words from free text that could be object names, such as "db-tls" from "--secret=db-tls".
 type Mentions map[string]bool
 
-// Add adds those of all strings in a value.
+// Add adds the words of all strings in a value, at any depth.
 func (m Mentions) Add(value any) {
-	const allowed = "abcdefghijklmnopqrstuvwxyz0123456789-."
+	const nameCharacters = "abcdefghijklmnopqrstuvwxyz0123456789-."
+	isSeparator := func(r rune) bool { return !strings.ContainsRune(nameCharacters, r) }
+
 	for _, text := range values.All[string](value, nil) {
-		for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !strings.ContainsRune(allowed, r) }) {
+		for word := range strings.FieldsFuncSeq(text, isSeparator) {
 			m[word] = true
 		}
 	}

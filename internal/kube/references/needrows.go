@@ -1,14 +1,39 @@
 package references
 
-// The kinds that several rows name.
-const (
-	configMap = "ConfigMap"
-	secret    = "Secret"
-	service   = "Service"
-	claim     = "PersistentVolumeClaim"
-	account   = "ServiceAccount"
+import "slices"
 
-	definition   = "CustomResourceDefinition.apiextensions.k8s.io"
+// needRow describes a field in which one object refers to another. To check a new kind of reference, add a row.
+// In a field path, [] stands for every item of a list or a map, and | separates alternatives.
+type needRow struct {
+	// from lists the kinds that have the field, separated by spaces.
+	from string
+	// path leads to the map that holds the reference. The paths below are relative to that map.
+	path string
+	// to is the kind of the referenced object.
+	to string
+	// name is the path of the referenced name. It defaults to "name".
+	name string
+	// namespace is the path of the referenced namespace. A reference without one stays in its own namespace.
+	namespace string
+	// keys is the path of the referenced keys of a ConfigMap or Secret.
+	keys string
+	// port is the path of the referenced port of a Service.
+	port string
+	// hasKind is true if the reference can choose another kind, with its fields kind, group, apiGroup or apiVersion.
+	hasKind bool
+	// effect is the consequence while the referenced object is missing.
+	effect Effect
+}
+
+// Kinds are written as Kind.group. A constant with a plural name lists several kinds, separated by spaces.
+const (
+	configMap      = "ConfigMap"
+	secret         = "Secret"
+	service        = "Service"
+	claim          = "PersistentVolumeClaim"
+	serviceAccount = "ServiceAccount"
+
+	crd          = "CustomResourceDefinition.apiextensions.k8s.io"
 	deployment   = "Deployment.apps"
 	rollout      = "Rollout.argoproj.io"
 	ingress      = "Ingress.networking.k8s.io"
@@ -16,48 +41,56 @@ const (
 	storageClass = "StorageClass.storage.k8s.io"
 	gateway      = "Gateway.gateway.networking.k8s.io"
 	gatewayClass = "GatewayClass.gateway.networking.k8s.io"
-	routes       = "HTTPRoute.gateway.networking.k8s.io GRPCRoute.gateway.networking.k8s.io TLSRoute.gateway.networking.k8s.io " +
+
+	routes = "HTTPRoute.gateway.networking.k8s.io " +
+		"GRPCRoute.gateway.networking.k8s.io " +
+		"TLSRoute.gateway.networking.k8s.io " +
 		"TCPRoute.gateway.networking.k8s.io UDPRoute.gateway.networking.k8s.io"
-	bindings = "RoleBinding.rbac.authorization.k8s.io ClusterRoleBinding.rbac.authorization.k8s.io"
-	webhooks = "ValidatingWebhookConfiguration.admissionregistration.k8s.io MutatingWebhookConfiguration.admissionregistration.k8s.io"
-	traefik  = "IngressRoute.traefik.io IngressRouteTCP.traefik.io IngressRouteUDP.traefik.io"
-	monitors = "ServiceMonitor.monitoring.coreos.com PodMonitor.monitoring.coreos.com"
+	roleBindings = "RoleBinding.rbac.authorization.k8s.io ClusterRoleBinding.rbac.authorization.k8s.io"
+	webhooks     = "ValidatingWebhookConfiguration.admissionregistration.k8s.io " +
+		"MutatingWebhookConfiguration.admissionregistration.k8s.io"
+	traefikRoutes = "IngressRoute.traefik.io IngressRouteTCP.traefik.io IngressRouteUDP.traefik.io"
+	monitors      = "ServiceMonitor.monitoring.coreos.com PodMonitor.monitoring.coreos.com"
 
 	certificate    = "Certificate.cert-manager.io"
 	externalSecret = "ExternalSecret.external-secrets.io"
 	appProject     = "AppProject.argoproj.io"
-	postgres       = "Cluster.postgresql.cnpg.io"
+	cnpgCluster    = "Cluster.postgresql.cnpg.io"
 )
 
-// podRows are relative to the spec of a pod.
+// podRows returns the references of a pod, in any kind of workload. The paths are relative to the pod spec.
 func podRows() []needRow {
 	return []needRow{
-		{to: account, name: "serviceAccountName|serviceAccount", effect: PodsWait},
+		{to: serviceAccount, name: "serviceAccountName|serviceAccount", effect: PodsWait},
 		{to: "PriorityClass.scheduling.k8s.io", name: "priorityClassName", effect: PodsWait},
 		{to: "RuntimeClass.node.k8s.io", name: "runtimeClassName", effect: PodsWait},
-		{at: "imagePullSecrets[]", to: secret, effect: NoCredentials},
-		{at: "containers[].env[].valueFrom.configMapKeyRef", to: configMap, keys: "key", effect: PodsWait},
-		{at: "containers[].env[].valueFrom.secretKeyRef", to: secret, keys: "key", effect: PodsWait},
-		{at: "containers[].envFrom[].configMapRef", to: configMap, effect: PodsWait},
-		{at: "containers[].envFrom[].secretRef", to: secret, effect: PodsWait},
-		{at: "initContainers[].env[].valueFrom.configMapKeyRef", to: configMap, keys: "key", effect: PodsWait},
-		{at: "initContainers[].env[].valueFrom.secretKeyRef", to: secret, keys: "key", effect: PodsWait},
-		{at: "initContainers[].envFrom[].configMapRef", to: configMap, effect: PodsWait},
-		{at: "initContainers[].envFrom[].secretRef", to: secret, effect: PodsWait},
-		{at: "volumes[].configMap", to: configMap, keys: "items[].key", effect: PodsWait},
-		{at: "volumes[].secret", to: secret, name: "secretName", keys: "items[].key", effect: PodsWait},
-		{at: "volumes[].projected.sources[].configMap", to: configMap, keys: "items[].key", effect: PodsWait},
-		{at: "volumes[].projected.sources[].secret", to: secret, keys: "items[].key", effect: PodsWait},
-		{at: "volumes[].persistentVolumeClaim", to: claim, name: "claimName", effect: PodsWait},
-		{at: "volumes[].csi.nodePublishSecretRef", to: secret, effect: PodsWait},
+		{path: "imagePullSecrets[]", to: secret, effect: NoCredentials},
+
+		// Environment variables
+		{path: "containers[].env[].valueFrom.configMapKeyRef", to: configMap, keys: "key", effect: PodsWait},
+		{path: "containers[].env[].valueFrom.secretKeyRef", to: secret, keys: "key", effect: PodsWait},
+		{path: "containers[].envFrom[].configMapRef", to: configMap, effect: PodsWait},
+		{path: "containers[].envFrom[].secretRef", to: secret, effect: PodsWait},
+		{path: "initContainers[].env[].valueFrom.configMapKeyRef", to: configMap, keys: "key", effect: PodsWait},
+		{path: "initContainers[].env[].valueFrom.secretKeyRef", to: secret, keys: "key", effect: PodsWait},
+		{path: "initContainers[].envFrom[].configMapRef", to: configMap, effect: PodsWait},
+		{path: "initContainers[].envFrom[].secretRef", to: secret, effect: PodsWait},
+
+		// Volumes
+		{path: "volumes[].configMap", to: configMap, keys: "items[].key", effect: PodsWait},
+		{path: "volumes[].secret", to: secret, name: "secretName", keys: "items[].key", effect: PodsWait},
+		{path: "volumes[].projected.sources[].configMap", to: configMap, keys: "items[].key", effect: PodsWait},
+		{path: "volumes[].projected.sources[].secret", to: secret, keys: "items[].key", effect: PodsWait},
+		{path: "volumes[].persistentVolumeClaim", to: claim, name: "claimName", effect: PodsWait},
+		{path: "volumes[].csi.nodePublishSecretRef", to: secret, effect: PodsWait},
 		{
-			at:     "volumes[].csi.volumeAttributes",
+			path:   "volumes[].csi.volumeAttributes",
 			to:     "SecretProviderClass.secrets-store.csi.x-k8s.io",
 			name:   "secretProviderClass",
 			effect: PodsWait,
 		},
 		{
-			at:     "volumes[].ephemeral.volumeClaimTemplate.spec",
+			path:   "volumes[].ephemeral.volumeClaimTemplate.spec",
 			to:     storageClass,
 			name:   "storageClassName",
 			effect: PodsWait,
@@ -65,79 +98,117 @@ func podRows() []needRow {
 	}
 }
 
+// needRows returns the references outside pod specs.
 func needRows() []needRow {
+	return slices.Concat(storageRows(), accessRows(), networkRows(), scalingRows(), addOnRows())
+}
+
+// storageRows returns the references from claims to their StorageClass and volume.
+func storageRows() []needRow {
 	return []needRow{
-		{from: claim, at: "spec", to: storageClass, name: "storageClassName", effect: ClaimWaits},
-		{from: claim, at: "spec", to: "PersistentVolume", name: "volumeName", effect: ClaimWaits},
+		{from: claim, path: "spec", to: storageClass, name: "storageClassName", effect: ClaimWaits},
+		{from: claim, path: "spec", to: "PersistentVolume", name: "volumeName", effect: ClaimWaits},
 		{
 			from:   "StatefulSet.apps",
-			at:     "spec.volumeClaimTemplates[].spec",
+			path:   "spec.volumeClaimTemplates[].spec",
 			to:     storageClass,
 			name:   "storageClassName",
 			effect: ClaimWaits,
 		},
-		{from: account, at: "imagePullSecrets[]", to: secret, effect: NoCredentials},
-		{from: bindings, at: "roleRef", to: "Role.rbac.authorization.k8s.io", typed: true, effect: NoEffect},
-		{from: bindings, at: "subjects[]", to: account, namespace: "namespace", typed: true, effect: NoEffect},
+	}
+}
 
-		{from: ingress, at: "spec", to: ingressClass, name: "ingressClassName", effect: NotServed},
+// accessRows returns the references of ServiceAccounts and role bindings.
+func accessRows() []needRow {
+	return []needRow{
+		{from: serviceAccount, path: "imagePullSecrets[]", to: secret, effect: NoCredentials},
+		{from: roleBindings, path: "roleRef", to: "Role.rbac.authorization.k8s.io", hasKind: true, effect: NoEffect},
 		{
-			from:   ingress,
-			at:     "spec.defaultBackend.service",
-			to:     service,
-			port:   "port.number|port.name",
-			effect: NoTraffic,
-		},
-		{
-			from:   ingress,
-			at:     "spec.rules[].http.paths[].backend.service",
-			to:     service,
-			port:   "port.number|port.name",
-			effect: NoTraffic,
-		},
-		{from: ingress, at: "spec.tls[]", to: secret, name: "secretName", effect: NoCertificate},
-		{from: gateway, at: "spec", to: gatewayClass, name: "gatewayClassName", effect: NotServed},
-		{
-			from:      gateway,
-			at:        "spec.listeners[].tls.certificateRefs[]",
-			to:        secret,
+			from:      roleBindings,
+			path:      "subjects[]",
+			to:        serviceAccount,
 			namespace: "namespace",
-			typed:     true,
-			effect:    NoCertificate,
-		},
-		{from: routes, at: "spec.parentRefs[]", to: gateway, namespace: "namespace", typed: true, effect: NotServed},
-		{
-			from:      routes,
-			at:        "spec.rules[].backendRefs[]",
-			to:        service,
-			namespace: "namespace",
-			port:      "port",
-			typed:     true,
-			effect:    NoTraffic,
-		},
-		{
-			from:      routes,
-			at:        "spec.rules[].filters[].requestMirror.backendRef",
-			to:        service,
-			namespace: "namespace",
-			port:      "port",
-			typed:     true,
+			hasKind:   true,
 			effect:    NoEffect,
 		},
+	}
+}
+
+// networkRows returns the references that lead traffic to a Service, including classes and TLS certificates.
+func networkRows() []needRow {
+	return []needRow{
+		// Ingress
+		{from: ingress, path: "spec", to: ingressClass, name: "ingressClassName", effect: NotServed},
 		{
-			from:      traefik,
-			at:        "spec.routes[].services[]",
+			from:   ingress,
+			path:   "spec.defaultBackend.service",
+			to:     service,
+			port:   "port.number|port.name",
+			effect: NoTraffic,
+		},
+		{
+			from:   ingress,
+			path:   "spec.rules[].http.paths[].backend.service",
+			to:     service,
+			port:   "port.number|port.name",
+			effect: NoTraffic,
+		},
+		{from: ingress, path: "spec.tls[]", to: secret, name: "secretName", effect: NoCertificate},
+
+		// Gateway API
+		{from: gateway, path: "spec", to: gatewayClass, name: "gatewayClassName", effect: NotServed},
+		{
+			from:      gateway,
+			path:      "spec.listeners[].tls.certificateRefs[]",
+			to:        secret,
+			namespace: "namespace",
+			hasKind:   true,
+			effect:    NoCertificate,
+		},
+		{
+			from:      routes,
+			path:      "spec.parentRefs[]",
+			to:        gateway,
+			namespace: "namespace",
+			hasKind:   true,
+			effect:    NotServed,
+		},
+		{
+			from:      routes,
+			path:      "spec.rules[].backendRefs[]",
 			to:        service,
 			namespace: "namespace",
 			port:      "port",
-			typed:     true,
+			hasKind:   true,
 			effect:    NoTraffic,
 		},
-		{from: traefik, at: "spec.tls", to: secret, name: "secretName", effect: NoCertificate},
-		{from: "Route.route.openshift.io", at: "spec.to", to: service, effect: NoTraffic},
+		{
+			from:      routes,
+			path:      "spec.rules[].filters[].requestMirror.backendRef",
+			to:        service,
+			namespace: "namespace",
+			port:      "port",
+			hasKind:   true,
+			effect:    NoEffect,
+		},
+
+		// Traefik and OpenShift
+		{
+			from:      traefikRoutes,
+			path:      "spec.routes[].services[]",
+			to:        service,
+			namespace: "namespace",
+			port:      "port",
+			hasKind:   true,
+			effect:    NoTraffic,
+		},
+		{from: traefikRoutes, path: "spec.tls", to: secret, name: "secretName", effect: NoCertificate},
+		{from: "Route.route.openshift.io", path: "spec.to", to: service, effect: NoTraffic},
+
+		// Services that the API server calls
 		{
 			from:      webhooks,
-			at:        "webhooks[].clientConfig.service",
+			path:      "webhooks[].clientConfig.service",
 			to:        service,
 			namespace: "namespace",
 			port:      "port",
@@ -145,123 +216,143 @@ func needRows() []needRow {
 		},
 		{
 			from:      "APIService.apiregistration.k8s.io",
-			at:        "spec.service",
+			path:      "spec.service",
 			to:        service,
 			namespace: "namespace",
 			port:      "port",
 			effect:    NoTraffic,
 		},
+	}
+}
 
+// scalingRows returns the references from autoscalers and Argo Rollouts to workloads.
+func scalingRows() []needRow {
+	return []needRow{
 		{
-			from:   "HorizontalPodAutoscaler.autoscaling ScaledObject.keda.sh",
-			at:     "spec.scaleTargetRef",
-			to:     deployment,
-			typed:  true,
-			effect: NoEffect,
+			from:    "HorizontalPodAutoscaler.autoscaling ScaledObject.keda.sh",
+			path:    "spec.scaleTargetRef",
+			to:      deployment,
+			hasKind: true,
+			effect:  NoEffect,
 		},
 		{
-			from:   "VerticalPodAutoscaler.autoscaling.k8s.io",
-			at:     "spec.targetRef",
-			to:     deployment,
-			typed:  true,
-			effect: NoEffect,
+			from:    "VerticalPodAutoscaler.autoscaling.k8s.io",
+			path:    "spec.targetRef",
+			to:      deployment,
+			hasKind: true,
+			effect:  NoEffect,
 		},
-		{from: rollout, at: "spec.workloadRef", to: deployment, typed: true, effect: NotReady},
-		{from: monitors, at: "spec.endpoints[].basicAuth[]", to: secret, keys: "key", effect: NoEffect},
-		{from: monitors, at: "spec.endpoints[].bearerTokenSecret", to: secret, keys: "key", effect: NoEffect},
-		{from: monitors, at: "spec.endpoints[].authorization.credentials", to: secret, keys: "key", effect: NoEffect},
+		{from: rollout, path: "spec.workloadRef", to: deployment, hasKind: true, effect: NotReady},
+	}
+}
 
-		{from: certificate, at: "spec.issuerRef", to: "Issuer.cert-manager.io", typed: true, effect: NotReady},
+// addOnRows returns the references of the Prometheus Operator, cert-manager, External Secrets and CloudNativePG.
+func addOnRows() []needRow {
+	return []needRow{
+		{from: monitors, path: "spec.endpoints[].basicAuth[]", to: secret, keys: "key", effect: NoEffect},
+		{from: monitors, path: "spec.endpoints[].bearerTokenSecret", to: secret, keys: "key", effect: NoEffect},
+		{from: monitors, path: "spec.endpoints[].authorization.credentials", to: secret, keys: "key", effect: NoEffect},
+
+		{from: certificate, path: "spec.issuerRef", to: "Issuer.cert-manager.io", hasKind: true, effect: NotReady},
 		{
-			from:   externalSecret,
-			at:     "spec.secretStoreRef",
-			to:     "SecretStore.external-secrets.io",
-			typed:  true,
-			effect: NotReady,
+			from:    externalSecret,
+			path:    "spec.secretStoreRef",
+			to:      "SecretStore.external-secrets.io",
+			hasKind: true,
+			effect:  NotReady,
 		},
-		{from: postgres, at: "spec.bootstrap.initdb.secret", to: secret, effect: NotReady},
-		{from: postgres, at: "spec.storage", to: storageClass, name: "storageClass", effect: ClaimWaits},
+		{from: cnpgCluster, path: "spec.bootstrap.initdb.secret", to: secret, effect: NotReady},
+		{from: cnpgCluster, path: "spec.storage", to: storageClass, name: "storageClass", effect: ClaimWaits},
 		{
 			from:   "ScheduledBackup.postgresql.cnpg.io Pooler.postgresql.cnpg.io Database.postgresql.cnpg.io",
-			at:     "spec.cluster",
-			to:     postgres,
+			path:   "spec.cluster",
+			to:     cnpgCluster,
 			effect: NoEffect,
 		},
 	}
 }
 
-// weakRows name objects that often come from outside the files, so that only a change which removes
-// one shows a mistake.
+// weakRows returns the references whose targets are often created outside the repository.
+// A missing target counts as a mistake only if a change removes it.
 func weakRows() []needRow {
 	const (
-		appliers = "Kustomization.kustomize.toolkit.fluxcd.io HelmRelease.helm.toolkit.fluxcd.io"
-		git      = "GitRepository.source.toolkit.fluxcd.io"
-		images   = "ImageRepository.image.toolkit.fluxcd.io"
-		notifier = "Provider.notification.toolkit.fluxcd.io"
-		clients  = git + " OCIRepository.source.toolkit.fluxcd.io HelmRepository.source.toolkit.fluxcd.io Bucket.source.toolkit.fluxcd.io " +
-			images + " " + notifier + " Receiver.notification.toolkit.fluxcd.io"
-		updaters = "ImageUpdateAutomation.image.toolkit.fluxcd.io"
+		fluxAppliers    = "Kustomization.kustomize.toolkit.fluxcd.io HelmRelease.helm.toolkit.fluxcd.io"
+		gitRepository   = "GitRepository.source.toolkit.fluxcd.io"
+		imageRepository = "ImageRepository.image.toolkit.fluxcd.io"
+		alertProvider   = "Provider.notification.toolkit.fluxcd.io"
+
+		// These kinds can refer to a Secret with credentials.
+		fluxClients = gitRepository + " OCIRepository.source.toolkit.fluxcd.io " +
+			"HelmRepository.source.toolkit.fluxcd.io " +
+			"Bucket.source.toolkit.fluxcd.io " +
+			imageRepository + " " + alertProvider + " Receiver.notification.toolkit.fluxcd.io"
+		imageAutomation = "ImageUpdateAutomation.image.toolkit.fluxcd.io"
 	)
 	return []needRow{
-		{from: "StatefulSet.apps", at: "spec", to: service, name: "serviceName", effect: NoTraffic},
+		// Kubernetes
+		{from: "StatefulSet.apps", path: "spec", to: service, name: "serviceName", effect: NoTraffic},
 		{
 			from:   "ValidatingAdmissionPolicyBinding.admissionregistration.k8s.io",
-			at:     "spec",
+			path:   "spec",
 			name:   "policyName",
 			to:     "ValidatingAdmissionPolicy.admissionregistration.k8s.io",
 			effect: NoEffect,
 		},
+
+		// cert-manager and Traefik
 		{
 			from:   ingress + " " + gateway,
-			at:     "metadata.annotations",
+			path:   "metadata.annotations",
 			to:     "Issuer.cert-manager.io",
 			name:   "[cert-manager.io/issuer]",
 			effect: NoCertificate,
 		},
 		{
 			from:   ingress + " " + gateway,
-			at:     "metadata.annotations",
+			path:   "metadata.annotations",
 			to:     "ClusterIssuer.cert-manager.io",
 			name:   "[cert-manager.io/cluster-issuer]",
 			effect: NoCertificate,
 		},
 		{
 			from:      "IngressRoute.traefik.io",
-			at:        "spec.routes[].middlewares[]",
+			path:      "spec.routes[].middlewares[]",
 			to:        "Middleware.traefik.io",
 			namespace: "namespace",
 			effect:    NotServed,
 		},
-		{from: "Issuer.cert-manager.io", at: "spec.ca", to: secret, name: "secretName", effect: NotReady},
+		{from: "Issuer.cert-manager.io", path: "spec.ca", to: secret, name: "secretName", effect: NotReady},
 
-		{from: "Application.argoproj.io", at: "spec", to: appProject, name: "project", effect: NotReady},
+		// Argo CD
+		{from: "Application.argoproj.io", path: "spec", to: appProject, name: "project", effect: NotReady},
 		{
 			from:   "ApplicationSet.argoproj.io",
-			at:     "spec.template.spec",
+			path:   "spec.template.spec",
 			to:     appProject,
 			name:   "project",
 			effect: NotReady,
 		},
 
-		{from: clients, at: "spec.secretRef", to: secret, effect: NotReady},
-		{from: clients, at: "spec.certSecretRef", to: secret, effect: NotReady},
-		{from: appliers, at: "spec", to: account, name: "serviceAccountName", effect: NotReady},
-		{from: appliers, at: "spec.decryption.secretRef", to: secret, effect: NotReady},
+		// Flux
+		{from: fluxClients, path: "spec.secretRef", to: secret, effect: NotReady},
+		{from: fluxClients, path: "spec.certSecretRef", to: secret, effect: NotReady},
+		{from: fluxAppliers, path: "spec", to: serviceAccount, name: "serviceAccountName", effect: NotReady},
+		{from: fluxAppliers, path: "spec.decryption.secretRef", to: secret, effect: NotReady},
 		{
-			from:      "HelmChart.source.toolkit.fluxcd.io " + updaters,
-			at:        "spec.sourceRef",
-			to:        git,
+			from:      "HelmChart.source.toolkit.fluxcd.io " + imageAutomation,
+			path:      "spec.sourceRef",
+			to:        gitRepository,
 			namespace: "namespace",
-			typed:     true,
+			hasKind:   true,
 			effect:    NotReady,
 		},
 		{
 			from:      "ImagePolicy.image.toolkit.fluxcd.io",
-			at:        "spec.imageRepositoryRef",
-			to:        images,
+			path:      "spec.imageRepositoryRef",
+			to:        imageRepository,
 			namespace: "namespace",
 			effect:    NotReady,
 		},
-		{from: "Alert.notification.toolkit.fluxcd.io", at: "spec.providerRef", to: notifier, effect: NoEffect},
+		{from: "Alert.notification.toolkit.fluxcd.io", path: "spec.providerRef", to: alertProvider, effect: NoEffect},
 	}
 }

@@ -13,10 +13,28 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Effect says what happens while a needed object is missing, as a clause.
+// Need is a reference from one object to another, such as the secretKeyRef of a container.
+type Need struct {
+	// ID identifies the referenced object.
+	object.ID
+	// Path leads to the field that holds the name.
+	Path values.Path
+	// NamespacePath leads to the field that holds the namespace. It is nil if the reference sets none.
+	NamespacePath values.Path
+	// Keys are the keys that the referenced ConfigMap or Secret must have.
+	Keys []Field
+	// Port is the number or name of a port that the referenced Service must have, if any.
+	Port Field
+	// Optional is true if the reference sets "optional: true".
+	Optional bool
+	// Effect is the consequence while the referenced object is missing.
+	Effect Effect
+}
+
+// Effect describes the consequence of a missing object. It is the clause that follows "so" in a message.
 type Effect string
 
-// The effects. Only PodsWait and ClaimWaits keep a workload from becoming ready.
+// Of these effects, only PodsWait and ClaimWaits keep a workload from becoming ready.
 const (
 	PodsWait      Effect = "its pods cannot start"
 	ClaimWaits    Effect = "the claim is never bound"
@@ -28,45 +46,30 @@ const (
 	NotReady      Effect = "it never becomes ready"
 )
 
-// Need is a field that names another object.
-type Need struct {
-	object.ID
-	// Path leads to the name, and NamespacePath to the namespace if the reference has one.
-	Path, NamespacePath values.Path
-	// Keys are those needed of a ConfigMap or Secret.
-	Keys []Field
-	// Port is the number or name of a port of a Service, if one is needed.
-	Port Field
-	// Optional says that the object works without it.
-	Optional bool
-	Effect   Effect
-}
+// Needs returns the references from a manifest to other objects, apart from its Namespace and its CRD.
+// defaultNamespace is used if the manifest has no namespace. The names may contain placeholders; see HasPlaceholder.
+func (t *Table) Needs(manifest *unstructured.Unstructured, defaultNamespace string) []Need {
+	namespace := effectiveNamespace(manifest, defaultNamespace)
 
-// needRow is a field that names an object. All fields but from and at are relative to the values at at.
-type needRow struct {
-	// from are the kinds that have the field, and to is the kind that it names.
-	from, at, to string
-	// name is "name" if empty. The namespace is that of the object if its field is not set.
-	name, namespace, keys, port string
-	// typed says that the fields kind, and group, apiGroup or apiVersion, replace the parts of to.
-	typed  bool
-	effect Effect
-}
-
-// Needs returns the references of an object, apart from its namespace and its CRD. Namespace is
-// where its applier puts an object that names none. Names may hold placeholders; see
-// values.Unknown.
-func (t *Table) Needs(u *unstructured.Unstructured, namespace string) []Need {
-	namespace = cmp.Or(u.GetNamespace(), namespace, "default")
-	var out []Need
-	if pod, found := PodOf(u); found {
-		out = readRows(t.podNeeds, withoutReplacedVolumes(pod.Spec, u), pod.SpecPath(), namespace)
+	var needs []Need
+	if pod, found := PodOf(manifest); found {
+		podSpec := withoutReplacedVolumes(pod.Spec, manifest)
+		needs = readNeeds(t.podNeeds, podSpec, pod.SpecPath(), namespace)
 	}
-	return append(out, readRows(t.needs[u.GroupVersionKind().GroupKind()], u.Object, nil, namespace)...)
+
+	rows := t.needs[manifest.GroupVersionKind().GroupKind()]
+	return append(needs, readNeeds(rows, manifest.Object, nil, namespace)...)
 }
 
-// withoutReplacedVolumes empties the volumes that a claim template of the same name replaces. The
-// others keep their indexes.
+// WeakNeeds returns the references that Needs leaves out because their targets are often created outside the
+// repository, such as the Secret of a GitRepository. Only a change can show that such a target is missing.
+func (t *Table) WeakNeeds(manifest *unstructured.Unstructured, defaultNamespace string) []Need {
+	rows := t.weakNeeds[manifest.GroupVersionKind().GroupKind()]
+	return readNeeds(rows, manifest.Object, nil, effectiveNamespace(manifest, defaultNamespace))
+}
+
+// withoutReplacedVolumes returns a pod spec without the volumes that a StatefulSet replaces with a claim template
+// of the same name. It does not modify podSpec.
 func withoutReplacedVolumes(podSpec map[string]any, workload *unstructured.Unstructured) map[string]any {
 	templates := values.MapsAt(workload.Object, "spec", "volumeClaimTemplates")
 	if len(templates) == 0 {
@@ -76,73 +79,74 @@ func withoutReplacedVolumes(podSpec map[string]any, workload *unstructured.Unstr
 	volumes, _ := podSpec["volumes"].([]any)
 	volumes = slices.Clone(volumes)
 	for i, volume := range volumes {
-		replaces := func(claim map[string]any) bool {
-			return values.StringAt(claim, "metadata", "name") == values.StringAt(volume, "name")
-		}
-		if slices.ContainsFunc(templates, replaces) {
+		isReplaced := slices.ContainsFunc(templates, func(template map[string]any) bool {
+			return values.StringAt(template, "metadata", "name") == values.StringAt(volume, "name")
+		})
+		if isReplaced {
+			// An empty entry preserves the indexes, and so the paths, of the other volumes.
 			volumes[i] = map[string]any{}
 		}
 	}
 
-	out := maps.Clone(podSpec)
-	out["volumes"] = volumes
-	return out
+	specCopy := maps.Clone(podSpec)
+	specCopy["volumes"] = volumes
+	return specCopy
 }
 
-// WeakNeeds returns further references, to objects that often come from outside the files. Only a
-// change can show that one is missing.
-func (t *Table) WeakNeeds(u *unstructured.Unstructured, namespace string) []Need {
-	return readRows(
-		t.weakNeeds[u.GroupVersionKind().GroupKind()],
-		u.Object,
-		nil,
-		cmp.Or(u.GetNamespace(), namespace, "default"),
-	)
-}
-
-func readRows(rows []needRow, root any, at values.Path, namespace string) []Need {
-	var out []Need
+// readNeeds returns the references below root in the fields that the rows describe.
+func readNeeds(rows []needRow, root any, rootPath values.Path, namespace string) []Need {
+	var needs []Need
 	for _, row := range rows {
-		each(root, at, row.at, func(path values.Path, reference any) {
-			if need, found := row.read(reference, path, namespace); found {
-				out = append(out, need)
+		visitField(root, rootPath, row.path, func(path values.Path, reference any) {
+			if need, found := row.parseReference(reference, path, namespace); found {
+				needs = append(needs, need)
 			}
 		})
 	}
-	return out
+	return needs
 }
 
-func (r needRow) read(reference any, at values.Path, namespace string) (Need, bool) {
-	name := firstScalar(reference, at, cmp.Or(r.name, "name"))
+// parseReference converts a map such as {name: db, key: user} to a Need. It returns false if the name is not set.
+func (r needRow) parseReference(reference any, path values.Path, defaultNamespace string) (Need, bool) {
+	name := firstScalar(reference, path, cmp.Or(r.name, "name"))
 	if name.Value == "" {
 		return Need{}, false
 	}
 
 	kind := schema.ParseGroupKind(r.to)
-	elsewhere := firstScalar(reference, at, r.namespace)
-	if r.typed {
-		kind = typeOf(reference, kind)
+	if r.hasKind {
+		kind = referencedKind(reference, kind)
 	}
 
+	namespace := firstScalar(reference, path, r.namespace)
 	return Need{
-		ID:            newID(kind, cmp.Or(elsewhere.Value, namespace), name.Value),
+		ID:            newID(kind, cmp.Or(namespace.Value, defaultNamespace), name.Value),
 		Path:          name.Path,
-		NamespacePath: elsewhere.Path,
-		Keys:          scalars(reference, at, r.keys),
-		Port:          firstScalar(reference, at, r.port),
+		NamespacePath: namespace.Path,
+		Keys:          findScalars(reference, path, r.keys),
+		Port:          firstScalar(reference, path, r.port),
 		Optional:      values.At(reference, "optional") == true,
 		Effect:        r.effect,
 	}, true
 }
 
-func typeOf(reference any, kind schema.GroupKind) schema.GroupKind {
-	kind.Kind = cmp.Or(values.StringAt(reference, "kind"), kind.Kind)
-	if version := values.StringAt(reference, "apiVersion"); version != "" {
-		kind.Group = version[:max(0, strings.Index(version, "/"))]
+// referencedKind returns the kind and group of a reference such as {kind: ClusterIssuer, name: a}.
+// The defaults fill in the parts that the reference leaves out.
+func referencedKind(reference any, defaults schema.GroupKind) schema.GroupKind {
+	kind := cmp.Or(values.StringAt(reference, "kind"), defaults.Kind)
+
+	group := defaults.Group
+	apiVersion := values.StringAt(reference, "apiVersion")
+	if prefix, _, hasGroup := strings.Cut(apiVersion, "/"); hasGroup {
+		group = prefix
+	} else if apiVersion != "" {
+		group = "" // A bare version such as "v1" is in the core group.
 	}
-	kind.Group = cmp.Or(values.StringAt(reference, "group"), values.StringAt(reference, "apiGroup"), kind.Group)
-	if kind.Kind == "Service" && (kind.Group == "core" || values.At(reference, "group") == "") {
-		kind.Group = ""
+	group = cmp.Or(values.StringAt(reference, "group"), values.StringAt(reference, "apiGroup"), group)
+
+	// Routes write the group of a Service as "core", or as an explicit empty string.
+	if kind == service && (group == "core" || values.At(reference, "group") == "") {
+		group = ""
 	}
-	return kind
+	return schema.GroupKind{Group: group, Kind: kind}
 }

@@ -9,31 +9,37 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// PodSecret is a Secret, or one key of a Secret, in a volume or a variable of a pod.
+// PodSecret is one use of a Secret by a pod, in a volume or an environment variable.
 type PodSecret struct {
+	// Name is the name of the Secret.
 	Name string
-	// Key is empty if the pod takes the whole Secret.
+	// Key is the key that the pod reads. It is empty if the pod uses the whole Secret.
 	Key string
-	// Optional says that the pod's spec marks it as optional.
+	// Optional is true if the reference sets "optional: true".
 	Optional bool
-	// Unmounted says that it is in a volume that no container mounts.
+	// Unmounted is true if the Secret is in a volume that no container mounts.
 	Unmounted bool
-	// ForDriver says that a CSI driver reads the Secret, and no container does.
+	// ForDriver is true if a CSI driver reads the Secret instead of a container.
 	ForDriver bool
 }
 
-// Required reports whether the pod does not start without the Secret or key.
+// Required reports whether the pod needs the Secret or key in order to start.
 func (s PodSecret) Required() bool { return !s.Optional && !s.Unmounted }
 
-// PodSecrets lists the Secrets and keys that the pods of an object use. An entry may be repeated.
+// PodSecrets lists the Secrets that the pods of a workload use, with one entry for each referenced key.
+// The list may contain duplicates.
 func PodSecrets(workload *unstructured.Unstructured) []PodSecret {
 	pod, found := PodOf(workload)
 	if !found {
 		return nil
 	}
 
+	// Without a root path, the paths of the references are relative to the pod spec.
+	needs := readNeeds(podRows(), withoutReplacedVolumes(pod.Spec, workload), nil, "")
+
 	var secrets []PodSecret
-	for _, need := range readRows(podRows(), withoutReplacedVolumes(pod.Spec, workload), nil, "") {
+	for _, need := range needs {
+		// Image pull secrets are left out, because a pod can start without them.
 		if need.Kind != secret || need.Effect != PodsWait {
 			continue
 		}
@@ -41,7 +47,7 @@ func PodSecrets(workload *unstructured.Unstructured) []PodSecret {
 		use := PodSecret{
 			Name:      need.Name,
 			Optional:  need.Optional,
-			Unmounted: pod.inUnusedVolume(need.Path),
+			Unmounted: pod.isInUnmountedVolume(need.Path),
 			ForDriver: slices.Contains(need.Path, "csi"),
 		}
 		if len(need.Keys) == 0 {
@@ -57,9 +63,9 @@ func PodSecrets(workload *unstructured.Unstructured) []PodSecret {
 	return secrets
 }
 
-// inUnusedVolume reports whether a field of the pod's spec is in a volume that no container mounts. The kubelet does
-// not set up such a volume.
-func (p Pod) inUnusedVolume(field values.Path) bool {
+// isInUnmountedVolume reports whether a field, such as volumes[0].secret.secretName, is in a volume that no
+// container mounts. The kubelet does not set up such a volume.
+func (p Pod) isInUnmountedVolume(field values.Path) bool {
 	if field[0] != "volumes" {
 		return false
 	}
@@ -67,19 +73,22 @@ func (p Pod) inUnusedVolume(field values.Path) bool {
 	volumes, _ := p.Spec["volumes"].([]any)
 	index, err := strconv.Atoi(field[1])
 	if err != nil || index >= len(volumes) {
+		// The volumes are malformed, so assume that the Secret is needed.
 		return false
 	}
 
-	name := values.StringAt(volumes[index], "name")
+	return !p.mountsVolume(values.StringAt(volumes[index], "name"))
+}
+
+func (p Pod) mountsVolume(name string) bool {
 	for _, container := range p.Containers() {
 		for _, mount := range values.MapsAt(container.Spec, "volumeMounts") {
 			if values.StringAt(mount, "name") == name {
-				return false
+				return true
 			}
 		}
 	}
-
-	return true
+	return false
 }
 
 // MountsSecretStore reports whether the pods of an object have a volume of the Secrets Store CSI driver. That driver

@@ -1,7 +1,10 @@
-// Package references says what a Kubernetes object needs and what it provides, also at run time. The knowledge is data: a field that
-// names another object is a row in needrows.go, and a kind that makes objects is a row in providerrows.go.
+// Package references knows which objects a Kubernetes manifest needs and which objects it provides.
+// For example, a Deployment needs the Secret in its secretKeyRef, and a Certificate provides that Secret
+// because cert-manager creates it at run time.
 //
-// Kinds are written as kubectl does, Kind.group, and fields as a.b[].c, where [] stands for every item of a list or a map.
+// This knowledge is kept in tables: needrows.go has a row for each field that refers to another object, and
+// providerrows.go has rows for the kinds that cause objects to be created. Kinds are written as in kubectl, such as
+// "Deployment.apps". Fields are written like "spec.tls[].secretName", where [] is every item of a list or a map.
 package references
 
 import (
@@ -15,87 +18,112 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Table holds the rows by kind. Make one for many objects; it is safe for concurrent use.
+// Table looks up the needed and the provided objects of a manifest by its kind.
+// Create it once and reuse it; it is safe for concurrent use.
 type Table struct {
-	needs     map[schema.GroupKind][]needRow
+	// needs describes the reference fields of each kind.
+	needs map[schema.GroupKind][]needRow
+	// weakNeeds describes the reference fields whose targets are often created outside the repository.
 	weakNeeds map[schema.GroupKind][]needRow
-	podNeeds  []needRow
+	// podNeeds describes the reference fields of a pod spec, in any kind of workload.
+	podNeeds []needRow
+	// providers describes the objects that controllers create for each kind.
 	providers map[schema.GroupKind][]Provider
-	// always are the providers that depend on no object.
-	always []Provider
+	// preinstalled describes the objects that exist without any manifest.
+	preinstalled []Provider
 }
 
-// NewTable returns the built-in rows with further providers.
-func NewTable(declared ...Provider) *Table {
-	t := &Table{
-		needs:     byKind(needRows()),
-		weakNeeds: byKind(weakRows()),
+// NewTable returns a Table with the built-in rows and any extra providers.
+func NewTable(extraProviders ...Provider) *Table {
+	table := &Table{
+		needs:     groupRowsByKind(needRows()),
+		weakNeeds: groupRowsByKind(weakRows()),
 		podNeeds:  podRows(),
 		providers: map[schema.GroupKind][]Provider{},
 	}
-	for _, p := range slices.Concat(providerRows(), declared) {
-		if p.From == "" {
-			t.always = append(t.always, p)
+
+	for _, provider := range slices.Concat(providerRows(), extraProviders) {
+		if provider.From == "" {
+			table.preinstalled = append(table.preinstalled, provider)
 		}
-		for from := range strings.FieldsSeq(p.From) {
+		for from := range strings.FieldsSeq(provider.From) {
 			kind := schema.ParseGroupKind(from)
-			t.providers[kind] = append(t.providers[kind], p)
+			table.providers[kind] = append(table.providers[kind], provider)
 		}
 	}
 
-	return t
+	return table
 }
 
-func byKind(rows []needRow) map[schema.GroupKind][]needRow {
-	out := map[schema.GroupKind][]needRow{}
+// groupRowsByKind files each row under every kind that has the row's field.
+func groupRowsByKind(rows []needRow) map[schema.GroupKind][]needRow {
+	byKind := map[schema.GroupKind][]needRow{}
 	for _, row := range rows {
 		for from := range strings.FieldsSeq(row.from) {
 			kind := schema.ParseGroupKind(from)
-			out[kind] = append(out[kind], row)
+			byKind[kind] = append(byKind[kind], row)
 		}
 	}
-	return out
+	return byKind
 }
 
-// IDOf returns the identity of an object. Namespace is where its applier puts an object that names none.
-func IDOf(u *unstructured.Unstructured, namespace string) object.ID {
-	return newID(u.GroupVersionKind().GroupKind(), cmp.Or(u.GetNamespace(), namespace, "default"), u.GetName())
+// Kinds returns the sorted kinds that take part in references or that controllers create, each as Kind.group.
+func Kinds() []string {
+	// These kinds take part in references without having a need row of their own.
+	kinds := strings.Fields("Namespace DaemonSet.apps Job.batch " +
+		"ClusterIssuer.cert-manager.io ClusterSecretStore.external-secrets.io")
+
+	for _, row := range slices.Concat(podRows(), needRows()) {
+		kinds = append(kinds, strings.Fields(row.from)...)
+		kinds = append(kinds, row.to)
+	}
+	for _, provider := range providerRows() {
+		kinds = append(kinds, strings.Fields(provider.Kind)...)
+	}
+
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
 }
 
+// IDOf returns the ID of a manifest. defaultNamespace is used if the manifest has no namespace.
+func IDOf(manifest *unstructured.Unstructured, defaultNamespace string) object.ID {
+	kind := manifest.GroupVersionKind().GroupKind()
+	return newID(kind, effectiveNamespace(manifest, defaultNamespace), manifest.GetName())
+}
+
+// IDOfKind returns the ID of an object whose kind is given as Kind.group.
+func IDOfKind(kind, namespace, name string) object.ID {
+	return newID(schema.ParseGroupKind(kind), namespace, name)
+}
+
+// NamespaceID returns the ID of a Namespace.
+func NamespaceID(name string) object.ID { return IDOfKind("Namespace", "", name) }
+
+// CRDID returns the ID under which the CRD of a kind is indexed. Its name is Kind.group, because the real name
+// of a CRD contains the plural, which a custom resource does not reveal.
+func CRDID(kind schema.GroupKind) object.ID { return IDOfKind(crd, "", kind.String()) }
+
+// newID drops the namespace of a cluster-scoped kind, so that references from all namespaces get the same ID.
 func newID(kind schema.GroupKind, namespace, name string) object.ID {
-	if clusterScoped(kind) {
+	if isClusterScoped(kind) {
 		namespace = ""
 	}
 	return object.ID{GroupKind: kind, Namespace: namespace, Name: name}
 }
 
-// clusterScoped is exact for the kinds that a row names.
-func clusterScoped(kind schema.GroupKind) bool {
-	switch kind.Kind {
-	case "Namespace",
-		"PersistentVolume",
-		"CustomResourceDefinition",
-		"APIService",
-		"MutatingWebhookConfiguration",
-		"ValidatingWebhookConfiguration",
-		"ValidatingAdmissionPolicy":
-		return true
-	}
-	return (strings.HasSuffix(kind.Kind, "Class") && kind.Kind != "SecretProviderClass") ||
-		(strings.HasPrefix(kind.Kind, "Cluster") && kind.Kind != "Cluster")
+func effectiveNamespace(manifest *unstructured.Unstructured, defaultNamespace string) string {
+	return cmp.Or(manifest.GetNamespace(), defaultNamespace, "default")
 }
 
-// Kinds returns those that a row names, as Kind.group and sorted.
-func Kinds() []string {
-	kinds := strings.Fields(
-		"Namespace DaemonSet.apps Job.batch ClusterIssuer.cert-manager.io ClusterSecretStore.external-secrets.io",
-	)
-	for _, row := range slices.Concat(podRows(), needRows()) {
-		kinds = append(kinds, strings.Fields(row.from+" "+row.to)...)
+// isClusterScoped tells the scope of a kind from its name, as for StorageClass and ClusterIssuer.
+// It is exact for the kinds that the rows refer to, and a guess for other kinds.
+func isClusterScoped(kind schema.GroupKind) bool {
+	switch kind.Kind {
+	case "Namespace", "PersistentVolume", "CustomResourceDefinition", "APIService",
+		"MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy":
+		return true
+	case "SecretProviderClass", "Cluster":
+		return false
 	}
-	for _, row := range providerRows() {
-		kinds = append(kinds, strings.Fields(row.Kind)...)
-	}
-	slices.Sort(kinds)
-	return slices.Compact(kinds)
+	return strings.HasSuffix(kind.Kind, "Class") || strings.HasPrefix(kind.Kind, "Cluster")
 }

@@ -29,7 +29,7 @@ func TestAMisspelledNameIsComparedWithFewOthers(t *testing.T) {
 			if meant, _ := x.FindClosestMatch(missing, IsExactMatch); meant.Name != name {
 				t.Fatalf("%s means %q, want %s", missing.Name, meant.Name, name)
 			}
-			compared += len(x.nearly(IDOfKind("ConfigMap", "shop", ""), NewName(missing.Name)))
+			compared += len(x.shortlistCandidates(IDOfKind("ConfigMap", "shop", ""), NewName(missing.Name)))
 		}
 		if compared != count {
 			t.Errorf("%d names take %d comparisons, want one each", count, compared)
@@ -48,7 +48,7 @@ func TestTheIndexOfNamesFindsWhatAllComparisonsFind(t *testing.T) {
 			}
 			return string(text) + []string{"", "", "", "-2456789bcd", "-bcdfghkmt2"}[random.IntN(5)]
 		}
-		names := make([]string, 2*manyCandidates)
+		names := make([]string, 2*minIndexedCandidates)
 		for i := range names {
 			names[i] = name()
 		}
@@ -56,7 +56,7 @@ func TestTheIndexOfNamesFindsWhatAllComparisonsFind(t *testing.T) {
 		accept := func(m Match) bool { return slices.Index(names, m.Name)%3 != 0 }
 		for range 300 {
 			missing := IDOfKind("ConfigMap", "shop", name())
-			want, _ := strongest(missing, NewName(missing.Name), x.beside[IDOfKind("ConfigMap", "shop", "")], accept)
+			want, _ := strongestMatch(missing, NewName(missing.Name), x.byNamespace[IDOfKind("ConfigMap", "shop", "")], accept)
 			if got, _ := x.FindClosestMatch(missing, accept); got.By != want.By || got.Evidence != want.Evidence {
 				t.Fatalf("seed %d: %q means %q, want %q", seed, missing.Name, got.Name, want.Name)
 			}
