@@ -1,6 +1,7 @@
-// Package checks has the checks that look at a whole cluster. Each is a function of a lint.Cluster
-// in a file of its own, and a line in All. What a chart's schema, its templates and the built-in
-// kinds say about one release is checked when it is rendered.
+// Package checks contains the checks that need to see a whole cluster, such as whether two releases render the same
+// object. A chart's schema, templates and built-in kinds are checked earlier, when its release is rendered.
+//
+// To add a check, write a lint.Check in a file of its own and list it in All.
 package checks
 
 import (
@@ -14,32 +15,33 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// All returns the checks in the order in which they run.
+// All returns the checks in the order in which they run. The order matters, because some checks read or hide the
+// findings of earlier checks.
 func All() []lint.Check {
 	return []lint.Check{
-		keysWithPurpose,
-		valuesFromElsewhere,
-		standInCharts,
-		sharedKeys,
-		misreadNumbers,
-		gitLabSurroundings,
-		manifests,
-		renderedObjects,
-		kindsWithoutCRD,
-		literalVariables,
-		releaseSize,
-		versionSuffix,
-		crdSize,
-		unstableOutput,
-		ownerConflicts,
-		recreatedObjects,
+		hideKeysWithOtherPurpose,
+		hideProvidedValueSources,
+		noteStandInCharts,
+		hideSharedKeys,
+		checkMisreadNumbers,
+		checkGitLabReleases,
+		checkManifests,
+		checkRenderedObjects,
+		recordKindsWithoutCRD,
+		checkUnsubstitutedVariables,
+		checkReleaseSize,
+		checkVersionSuffix,
+		checkCRDSize,
+		checkUnstableOutput,
+		checkOwnerConflicts,
+		checkRecreatedObjects,
 		argocdchecks.SyncFailures,
 		fluxchecks.UnnamedObjects,
 		fluxchecks.SharedReleaseNames,
 		fluxchecks.RenderedAndApplied,
 		fluxchecks.SharedData,
 		fluxchecks.UninstallRemediation,
-		dependencies,
+		checkDependencies,
 		fluxchecks.APIVersions,
 		fluxchecks.Settings,
 		fluxchecks.AppliedObjects,
@@ -49,34 +51,43 @@ func All() []lint.Check {
 		fluxchecks.RenamedNamespaces,
 		fluxchecks.HealthCheckTargets,
 		fluxchecks.SkippedCRDs,
-		order,
+		checkApplyOrder,
 		argocdchecks.ObjectsWithoutNamespace,
 		argocdchecks.RepeatedObjects,
 		argocdchecks.IgnoredOptions,
 		argocdchecks.Links,
-		objectsFit,
-		projectLimits,
+		checkReferences,
+		checkAppProjects,
 		admissionpolicy.NewChecker().Check,
-		policyCoverage,
+		notePolicyCoverage,
 	}
 }
 
-// remembered returns the faults of a check that depends on one release and some further inputs, the
-// first of which is its name. If a render fails, which may be a timeout, the result counts for this
-// run only.
-func remembered(
+// cachedFaults runs an expensive check of one release, or returns its cached result. The cache key must start with
+// the name of the check, followed by every input that is not part of the release.
+func cachedFaults(
 	ctx context.Context,
-	c *lint.Cluster,
-	r *lint.Release,
-	inputs []any,
+	cluster *lint.Cluster,
+	release *lint.Release,
+	cacheKey []any,
 	check func() ([]finding.Fault, error),
 ) []finding.Fault {
-	cache := c.Cache
-	if r.Inputs == (memo.Digest{}) {
-		cache = nil
-	}
-	return memo.Value(cache, memo.Sum(append(inputs, r.Inputs)...), func() ([]finding.Fault, bool) {
+	digest := memo.Sum(append(cacheKey, release.Inputs)...)
+
+	return memo.Value(cacheForRelease(cluster, release), digest, func() ([]finding.Fault, bool) {
 		faults, err := check()
-		return faults, err == nil && ctx.Err() == nil
+
+		// A failed render may be only a timeout, so such a result is used but not cached.
+		repeatable := err == nil && ctx.Err() == nil
+		return faults, repeatable
 	})
+}
+
+// cacheForRelease returns the cache for results that are keyed by the inputs of a release.
+// If those inputs are unknown it returns nil, which disables caching.
+func cacheForRelease(cluster *lint.Cluster, release *lint.Release) *memo.Cache {
+	if release.Inputs == (memo.Digest{}) {
+		return nil
+	}
+	return cluster.Cache
 }

@@ -8,16 +8,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// crdSize reports the CRDs of a crds folder that are too large for the way in which Argo CD applies them.
-func crdSize(ctx context.Context, c *lint.Cluster) error {
-	return c.ForEachRendered(ctx, func(e *lint.Entry) {
-		r := e.Release
-		if r.Applier != chartcheck.ArgoCD {
+// checkCRDSize reports the CRDs in a chart's crds folder that are too large for Argo CD to apply.
+// Client-side apply copies the whole object into an annotation, and annotations are limited to 256 KiB.
+func checkCRDSize(ctx context.Context, cluster *lint.Cluster) error {
+	return cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
+		release := entry.Release
+		if release.Applier != chartcheck.ArgoCD {
 			return
 		}
-		for _, u := range e.InstalledCRDs() {
-			for _, p := range objectcheck.CheckSize(u, r.Check.ObjectTarget()) {
-				e.AddRendered(r.Check.FaultOf(u, p, *r.Rendered))
+
+		for _, crd := range entry.InstalledCRDs() {
+			for _, problem := range objectcheck.CheckSize(crd, release.Check.ObjectTarget()) {
+				entry.AddRendered(release.Check.FaultOf(crd, problem, *release.Rendered))
 			}
 		}
 	})

@@ -18,124 +18,163 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// dependencies reports dependsOn entries and health checks that can never become ready.
-func dependencies(_ context.Context, c *lint.Cluster) error {
-	cycles := cyclesOf(milestones(c.Owners), lint.Milestone.Prerequisites)
-	for _, o := range c.Owners.All {
-		if o.Object.Entry == nil {
-			continue
+// checkDependencies reports the Flux resources that would wait forever, because spec.dependsOn names a missing
+// resource, or because dependencies and health checks form a cycle.
+//
+// Cycles are searched among milestones. Each owner, such as a Kustomization or a HelmRelease, passes two of them:
+// first it has applied its objects, and then it is ready.
+func checkDependencies(_ context.Context, cluster *lint.Cluster) error {
+	graph := findComponents(allMilestones(cluster.Owners), lint.Milestone.Prerequisites)
+
+	for _, owner := range cluster.Owners.All {
+		if owner.Object.Entry == nil {
+			continue // The resource has no manifest at which a finding could be reported.
 		}
 
-		for i, d := range o.DependsOn {
-			var p objectcheck.Problem
-			switch start, needed := (lint.Milestone{Owner: o}), (lint.Milestone{Owner: d.Owner, Ready: true}); {
-			case d.Owner == nil:
-				p = missingDependency(c, o, d)
-			case d.Ready && cycles.joins(start, needed):
-				p = cycle(slices.Insert(needed.PathTo(start), 0, start))
-			}
-			if p.Code != "" {
-				p.Path = values.Path{"spec", "dependsOn", strconv.Itoa(i)}
-				o.Object.Report(p)
-			}
-		}
-
-		reportHealthCycle(o, cycles)
+		checkDependsOn(cluster, owner, graph)
+		reportHealthCheckCycle(owner, graph)
 	}
 
 	return nil
 }
 
-func milestones(g *lint.Owners) []lint.Milestone {
-	out := make([]lint.Milestone, 0, 2*len(g.All))
-	for _, o := range g.All {
-		out = append(out, lint.Milestone{Owner: o}, lint.Milestone{Owner: o, Ready: true})
+func allMilestones(owners *lint.Owners) []lint.Milestone {
+	milestones := make([]lint.Milestone, 0, 2*len(owners.All))
+	for _, owner := range owners.All {
+		milestones = append(milestones, lint.Milestone{Owner: owner}, lint.Milestone{Owner: owner, Ready: true})
 	}
-	return out
+	return milestones
 }
 
-// reportHealthCycle reports a cycle of health checks alone. One with a dependsOn entry stands at that entry.
-func reportHealthCycle(o *lint.Owner, cycles cycles[lint.Milestone]) {
-	ready := lint.Milestone{Owner: o, Ready: true}
-	for _, other := range o.Awaits {
-		awaited := lint.Milestone{Owner: other, Ready: true}
-		if o.Spec("wait") == true || !cycles.joins(ready, awaited) {
+// checkDependsOn reports each item of an owner's spec.dependsOn that is missing or part of a cycle.
+func checkDependsOn(cluster *lint.Cluster, owner *lint.Owner, graph components[lint.Milestone]) {
+	applied := lint.Milestone{Owner: owner}
+
+	for i, dependency := range owner.DependsOn {
+		path := values.Path{"spec", "dependsOn", strconv.Itoa(i)}
+		if dependency.Owner == nil {
+			reportMissingDependency(cluster, owner, dependency, path)
 			continue
 		}
-		if way := awaited.PathTo(ready); !slices.ContainsFunc(way, func(m lint.Milestone) bool { return !m.Ready }) {
-			p := cycle(slices.Insert(way, 0, ready))
-			p.Path = values.Path{"spec", "healthChecks"}
-			o.Object.Report(p)
+
+		dependencyReady := lint.Milestone{Owner: dependency.Owner, Ready: true}
+		if dependency.Ready && graph.isEdgeOnCycle(applied, dependencyReady) {
+			cycle := slices.Insert(dependencyReady.PathTo(applied), 0, applied)
+			owner.Object.Report(cycleProblem(cycle, path))
+		}
+	}
+}
+
+// reportHealthCheckCycle reports the first cycle through an owner that consists only of health checks.
+// A cycle that includes an item of dependsOn is reported at that item instead.
+func reportHealthCheckCycle(owner *lint.Owner, graph components[lint.Milestone]) {
+	if owner.Spec("wait") == true {
+		return // Flux ignores spec.healthChecks if spec.wait is set.
+	}
+
+	ready := lint.Milestone{Owner: owner, Ready: true}
+	for _, awaited := range owner.Awaits {
+		awaitedReady := lint.Milestone{Owner: awaited, Ready: true}
+		if !graph.isEdgeOnCycle(ready, awaitedReady) {
+			continue
+		}
+
+		cycle := slices.Insert(awaitedReady.PathTo(ready), 0, ready)
+		blocksApply := slices.ContainsFunc(cycle, func(m lint.Milestone) bool { return !m.Ready })
+		if !blocksApply {
+			owner.Object.Report(cycleProblem(cycle, values.Path{"spec", "healthChecks"}))
 			return
 		}
 	}
 }
 
-// cycle describes a way that ends where it starts. The notes explain the links that no dependsOn entry shows.
-func cycle(way []lint.Milestone) objectcheck.Problem {
-	names := append(make([]string, 0, len(way)), way[0].Owner.Key())
-	notes := []string{}
-	p := objectcheck.Problem{Code: finding.DependencyCycle, Remedy: "remove one of these dependencies"}
-	for i, to := range way[1:] {
-		from := way[i]
+// cycleProblem describes a chain of milestones that ends where it starts.
+// Its note explains the links that the user cannot see in any dependsOn list.
+func cycleProblem(cycle []lint.Milestone, path values.Path) objectcheck.Problem {
+	problem := objectcheck.Problem{
+		Code:   finding.DependencyCycle,
+		Path:   path,
+		Remedy: "remove one of these dependencies",
+	}
+
+	names := make([]string, 0, len(cycle))
+	names = append(names, cycle[0].Owner.Key())
+
+	var notes []string
+	for i, to := range cycle[1:] {
+		from := cycle[i]
 		switch {
 		case from.Ready && !to.Ready:
-			continue
+			continue // Both milestones belong to the same owner.
 		case from.Ready && from.Owner.Spec("wait") == true:
 			notes = append(notes, fmt.Sprintf("%s has wait: true and applies %s", from.Owner, to.Owner))
 		case from.Ready:
 			notes = append(notes, fmt.Sprintf("%s has a health check of %s", from.Owner, to.Owner))
 		case !to.Ready:
-			// An owner that exists already does not wait for its parent.
-			notes = append(
-				notes,
-				fmt.Sprintf("on a new cluster, %s exists only after %s has applied it", from.Owner, to.Owner),
-			)
-			p = p.Warn(notes[len(notes)-1])
+			// An owner that already exists does not wait for its parent, so only a new cluster is blocked.
+			note := fmt.Sprintf("on a new cluster, %s exists only after %s has applied it", from.Owner, to.Owner)
+			notes = append(notes, note)
+			problem = problem.Warn(note)
 		}
 
 		names = append(names, to.Owner.Key())
 	}
 
-	p.Rule, p.Note = "forms a cycle that never becomes ready: "+strings.Join(names, " -> "), strings.Join(notes, "; ")
-	return p
+	problem.Rule = "forms a cycle that never becomes ready: " + strings.Join(names, " -> ")
+	problem.Note = strings.Join(notes, "; ")
+	return problem
 }
 
-// missingDependency reports a missing name only if the cluster or the whole repository is known, or
-// where a namesake shows what was meant.
-func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) objectcheck.Problem {
-	if d.Kind != o.Kind || o.Kind == flux.KindResourceSet || d.Name == "" || values.Unknown(d.Namespace+"/"+d.Name) {
-		return objectcheck.Problem{}
+// reportMissingDependency warns of a dependency that was not found. The warning needs evidence of a mistake:
+// the whole cluster is known, the repository defines the dependency nowhere, or it exists in another namespace.
+func reportMissingDependency(cluster *lint.Cluster, owner *lint.Owner, dependency lint.Dependency, path values.Path) {
+	if dependency.Kind != owner.Kind || owner.Kind == flux.KindResourceSet {
+		return
+	}
+	if dependency.Name == "" || values.Unknown(dependency.Namespace+"/"+dependency.Name) {
+		return
 	}
 
-	id := object.ID{GroupKind: d.Kind.GroupKind(), Namespace: d.Namespace, Name: d.Name}
-	index := c.ProviderIndex(c.APIServerOf(o.Object))
-	meant, found := index.FindClosestMatch(id, func(m references.Match) bool {
-		other := c.Owners.Find(o, deploy.Kind(m.GroupKind.String()), m.Namespace, m.Name)
-		return references.IsExactMatch(m) && other != nil && other != o
+	id := object.ID{GroupKind: dependency.Kind.GroupKind(), Namespace: dependency.Namespace, Name: dependency.Name}
+	index := cluster.ProviderIndex(cluster.APIServerOf(owner.Object))
+	closest, hasClosest := index.FindClosestMatch(id, func(match references.Match) bool {
+		other := cluster.Owners.Find(owner, deploy.Kind(match.GroupKind.String()), match.Namespace, match.Name)
+		return references.IsExactMatch(match) && other != nil && other != owner
 	})
-	applier := o.Object.Entry.Applier()
-	// A script that applies a root, in place of a bootstrap, may apply what the root waits for from any folder.
-	appliesItself := applier != nil && object.RefOf(applier) == object.RefOf(o.Object.Unstructured)
-	isScriptedRoot := appliesItself && applier.GetName() != remote.Bootstrap
-	hasKnownCluster := applier != nil && !isScriptedRoot
-	known := hasKnownCluster || c.IsDependencyUndefined(o, d)
-	if shown := known || meant.Evidence == references.OtherNamespace; !shown || index.GapMayProvide(id, meant.Evidence) {
-		return objectcheck.Problem{}
+
+	isMistake := isInKnownCluster(owner) ||
+		cluster.IsDependencyUndefined(owner, dependency) ||
+		closest.Evidence == references.OtherNamespace
+	if !isMistake || index.GapMayProvide(id, closest.Evidence) {
+		return
 	}
 
-	p := objectcheck.Problem{
+	problem := objectcheck.Problem{
 		Severity: finding.Warning,
 		Code:     finding.DependencyMissing,
+		Path:     path,
 		Rule:     fmt.Sprintf("waits for %s, which this cluster does not define", id),
 		Remedy:   "correct the entry in dependsOn",
 		Fixes:    []finding.Fix{{When: "if another repository defines it", Do: "ignore this finding"}},
 	}
-	if meant.Evidence == references.OtherKind {
-		p.Note = fmt.Sprintf("a %s cannot depend on %s", id.Kind, meant.ID)
-	} else if found {
-		p.Note = meant.Hint()
+	if closest.Evidence == references.OtherKind {
+		problem.Note = fmt.Sprintf("a %s cannot depend on %s", id.Kind, closest.ID)
+	} else if hasClosest {
+		problem.Note = closest.Hint()
 	}
 
-	return p
+	owner.Object.Report(problem)
+}
+
+// isInKnownCluster reports whether the repository shows how an owner reaches its cluster.
+func isInKnownCluster(owner *lint.Owner) bool {
+	applier := owner.Object.Entry.Applier()
+	if applier == nil {
+		return false
+	}
+
+	// A root that does not come from "flux bootstrap" is first applied by a script.
+	// That script may also apply the root's dependencies, from any folder.
+	appliesItself := object.RefOf(applier) == object.RefOf(owner.Object.Unstructured)
+	return !appliesItself || applier.GetName() == remote.Bootstrap
 }

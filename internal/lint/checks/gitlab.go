@@ -15,69 +15,106 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// gitLabSurroundings checks a release of GitLab against the objects beside it. The check of a
-// GitLabCore does so itself.
-func gitLabSurroundings(ctx context.Context, c *lint.Cluster) error {
-	var indexing sync.Mutex
-	return c.ForEachRendered(ctx, func(e *lint.Entry) {
-		r := e.Release
-		server := c.APIServerOfRelease(e)
-		if r.GitOps == nil || server == nil || isOtherChart(c.Cache, r) {
+// checkGitLabReleases checks each release of the GitLab chart against the other objects of its cluster, such as the
+// Secrets that its values refer to. GitLabCore resources are skipped, because their own check covers this.
+func checkGitLabReleases(ctx context.Context, cluster *lint.Cluster) error {
+	// Releases are visited concurrently, but Cluster.ProviderIndex is not safe for concurrent use.
+	var indexMutex sync.Mutex
+
+	return cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
+		release := entry.Release
+		server := cluster.APIServerOfRelease(entry)
+		if release.GitOps == nil || server == nil || !installsGitLab(cluster, release) {
 			return
 		}
 
-		in, _ := r.GitLabInput()
-		uses := in.Current.Settings.SecretUses()
-		if !in.Current.Incomplete { // Unknown values may name the bucket.
-			uses = append(uses, in.Current.Settings.BackupUses(nil)...)
-		}
+		input, _ := release.GitLabInput() // Other charts were ruled out above.
+		checkGitLabSecretContents(entry, server, input)
 
-		for _, use := range uses {
-			if content, found := secretKey(server, r.Key.Namespace, use.Name, use.Key); found {
-				if problem := use.Problem(content); problem != "" {
-					e.Add(use.Fault(problem))
-				}
-			}
-		}
+		indexMutex.Lock()
+		defer indexMutex.Unlock()
+		input.Surroundings = gitLabSurroundings(ctx, cluster, entry, cluster.ProviderIndex(server))
 
-		indexing.Lock()
-		defer indexing.Unlock()
-		index := c.ProviderIndex(server)
-		in.Surroundings = lint.GitLabSurroundings(e, c.Entries)
-		in.Surroundings.Partial = in.Surroundings.Partial || len(index.Gaps) > 0
-		in.Surroundings.Released = r.Charts.NewestGitLab(ctx, r.GitOps.Chart)
-		in.Surroundings.Secret = func(name, _ string) gitlabchart.Presence {
-			secret := object.ID{GroupKind: schema.GroupKind{Kind: "Secret"}, Namespace: r.Key.Namespace, Name: name}
-			for _, provided := range index.Find(secret) {
-				if !slices.Contains(r.Rendered.WithHooks(), provided.By) { // The rules read the release's own objects.
-					return gitlabchart.Present
-				}
-			}
-			return gitlabchart.Unknown
-		}
-		in.Current.VersionRefused = finding.Refused(gitlabchart.Check(in, gitlabchart.OfVersions))
-		e.Add(gitlabchart.Check(in, gitlabchart.OfSurroundings, gitlabchart.OfAddresses)...)
+		versionFaults := gitlabchart.Check(input, gitlabchart.OfVersions)
+		input.Current.VersionRefused = finding.Refused(versionFaults)
+
+		entry.Add(gitlabchart.Check(input, gitlabchart.OfSurroundings, gitlabchart.OfAddresses)...)
 	})
 }
 
-// isOtherChart reports whether a release installs no GitLab. That is remembered, since to find out
-// unpacks and loads the chart.
-func isOtherChart(cache *memo.Cache, r *lint.Release) bool {
-	if r.Inputs == (memo.Digest{}) {
-		cache = nil
-	}
-	return cache.Holds(memo.Sum("installs no GitLab", r.Inputs), func() bool {
-		_, found := gitops.GitLabOf(r.Tools, r.Chart, r.Effective)
+// installsGitLab reports whether a release installs the GitLab chart.
+// The usual answer, no, is cached, because finding it unpacks and loads the chart.
+func installsGitLab(cluster *lint.Cluster, release *lint.Release) bool {
+	cache := cacheForRelease(cluster, release)
+	isOtherChart := cache.Holds(memo.Sum("installs no GitLab", release.Inputs), func() bool {
+		_, found := gitops.GitLabOf(release.Tools, release.Chart, release.Effective)
 		return !found
 	})
+
+	return !isOtherChart
 }
 
-func secretKey(server *lint.APIServer, namespace, name, key string) (content string, found bool) {
-	for _, o := range server.Objects {
-		if !o.Rendered && o.GetKind() == "Secret" && o.GetName() == name && o.AppliedNamespace() == namespace {
-			content, found = o.Entry.Document.Data[key]
-			break
+// checkGitLabSecretContents validates the Secret keys that GitLab reads, if the repository has their content.
+func checkGitLabSecretContents(entry *lint.Entry, server *lint.APIServer, input gitlabchart.Input) {
+	uses := input.Current.Settings.SecretUses()
+	if !input.Current.Incomplete { // Otherwise, values that are not known may name the backup bucket.
+		uses = append(uses, input.Current.Settings.BackupUses(nil)...)
+	}
+
+	for _, use := range uses {
+		content, found := readSecretKey(server, entry.Release.Key.Namespace, use.Name, use.Key)
+		if !found {
+			continue
+		}
+		if problem := use.Problem(content); problem != "" {
+			entry.Add(use.Fault(problem))
 		}
 	}
-	return content, found
+}
+
+// readSecretKey returns one key of a Secret manifest. It ignores the Secrets that charts render.
+func readSecretKey(server *lint.APIServer, namespace, name, key string) (content string, found bool) {
+	for _, obj := range server.Objects {
+		isSecretManifest := !obj.Rendered && obj.GetKind() == "Secret"
+		if isSecretManifest && obj.GetName() == name && obj.AppliedNamespace() == namespace {
+			content, found = obj.Entry.Document.Data[key]
+			return content, found
+		}
+	}
+
+	return "", false
+}
+
+// gitLabSurroundings describes the rest of the cluster to the rules of package gitlabchart.
+func gitLabSurroundings(
+	ctx context.Context,
+	cluster *lint.Cluster,
+	entry *lint.Entry,
+	index *lint.Index,
+) gitlabchart.Surroundings {
+	release := entry.Release
+
+	surroundings := lint.GitLabSurroundings(entry, cluster.Entries)
+	if len(index.Gaps) > 0 {
+		surroundings.Partial = true // Some parts of the cluster could not be built or rendered.
+	}
+	surroundings.Released = release.Charts.NewestGitLab(ctx, release.GitOps.Chart)
+	surroundings.Secret = func(name, _ string) gitlabchart.Presence {
+		return secretPresence(index, release, name)
+	}
+
+	return surroundings
+}
+
+// secretPresence returns Present if an object outside the release provides a Secret.
+// The release's own objects do not count, because the rules read those directly.
+func secretPresence(index *lint.Index, release *lint.Release, name string) gitlabchart.Presence {
+	id := object.ID{GroupKind: schema.GroupKind{Kind: "Secret"}, Namespace: release.Key.Namespace, Name: name}
+	for _, provided := range index.Find(id) {
+		if !slices.Contains(release.Rendered.WithHooks(), provided.By) {
+			return gitlabchart.Present
+		}
+	}
+
+	return gitlabchart.Unknown
 }

@@ -19,86 +19,159 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// manifests checks the documents themselves: plain manifests, and the resources that install charts.
-func manifests(ctx context.Context, c *lint.Cluster) error {
-	entries := slices.DeleteFunc(slices.Clone(c.Entries), func(e *lint.Entry) bool {
-		return !c.Layout.Applies(e) || repo.IsOperatorResource(&e.Document.Unstructured)
+// checkManifests validates the documents of the repository as an API server would. These are the plain manifests,
+// and the resources that install charts, such as HelmReleases. The operator's kinds have their own checks.
+func checkManifests(ctx context.Context, cluster *lint.Cluster) error {
+	entries := slices.DeleteFunc(slices.Clone(cluster.Entries), func(entry *lint.Entry) bool {
+		return !cluster.Layout.Applies(entry) || repo.IsOperatorResource(&entry.Document.Unstructured)
 	})
-	check := &objectCheck{cache: c.Cache}
-	var checked memo.Map[*repo.Document, []objectcheck.Problem] // A document has an entry for each of its releases.
-	err := lint.ForEachEntry(ctx, entries, func(e *lint.Entry) {
-		for _, p := range checked.Get(e.Document, func() []objectcheck.Problem { return check.manifest(ctx, c, e) }) {
-			f := p.Fault(&e.Document.Unstructured)
-			at := e.Locate(f)
-			refused := slices.ContainsFunc(e.Findings, func(old lint.Finding) bool {
-				return old.Severity == finding.Error && old.Position == at
-			})
-			if !refused || len(p.Path) == 0 || p.Missing {
-				e.Add(f)
-			}
+	validator := &objectValidator{cache: cluster.Cache}
+
+	// A document has one entry for each of its releases, but is validated only once.
+	var problemsByDocument memo.Map[*repo.Document, []objectcheck.Problem]
+
+	err := lint.ForEachEntry(ctx, entries, func(entry *lint.Entry) {
+		problems := problemsByDocument.Get(entry.Document, func() []objectcheck.Problem {
+			return validator.checkDocument(ctx, cluster, entry)
+		})
+		for _, problem := range problems {
+			reportManifestProblem(entry, problem)
 		}
 	})
-	return errors.Join(err, check.failure())
+
+	return errors.Join(err, validator.schemaError())
 }
 
-func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Entry) []objectcheck.Problem {
-	d := e.Document
-	at := c.APIServerOfDocument(e)
-	by := e.Applier()
-	u := &d.Unstructured
-	t := gitops.TargetOf(by)
-	described := at.KnowsKind(u)
-	t.KubeVersion, t.VersionAssumed, t.Literal = c.Capabilities.KubeVersion, c.KubeVersionAssumed, e.SkipsSubstitution()
-	t.BundleIsCurrent = c.Flux.Before(flux.NewestMinor+1) && flux.IsGroup(u.GroupVersionKind().Group)
-	if by == nil && (tools.IsGitOpsResource(u) || !described) {
-		t.Fragment = true
+// reportManifestProblem adds a finding, unless the problem is about a value that already has an error.
+func reportManifestProblem(entry *lint.Entry, problem objectcheck.Problem) {
+	fault := problem.Fault(&entry.Document.Unstructured)
+	position := entry.Locate(fault)
+
+	isAboutValue := len(problem.Path) > 0 && !problem.Missing
+	hasError := slices.ContainsFunc(entry.Findings, func(existing lint.Finding) bool {
+		return existing.Severity == finding.Error && existing.Position == position
+	})
+	if isAboutValue && hasError {
+		return
 	}
 
-	check := func() []objectcheck.Problem {
-		return o.once(ctx, at, u, argocd.DestinationOf(by).Namespace, t, "manifest", func() []objectcheck.Problem {
-			return slices.Concat(objectcheck.CheckAPIServed(u, t), objectcheck.Check(ctx, u, t), objectcheck.CheckKubeletRules(u, t))
+	entry.Add(fault)
+}
+
+// checkDocument returns the problems of an entry's document.
+// It marks the entry as checked if the document's kind is known or a problem was found.
+func (v *objectValidator) checkDocument(
+	ctx context.Context,
+	cluster *lint.Cluster,
+	entry *lint.Entry,
+) []objectcheck.Problem {
+	doc := entry.Document
+	applier := entry.Applier()
+	server := cluster.APIServerOfDocument(entry)
+	isKnownKind := server.KnowsKind(&doc.Unstructured)
+
+	request := validationRequest{
+		object:           &doc.Unstructured,
+		server:           server,
+		defaultNamespace: argocd.DestinationOf(applier).Namespace,
+		target:           manifestTarget(cluster, entry, isKnownKind),
+	}
+	problems := v.validateManifest(ctx, request)
+	explainMisplacedValues(cluster, doc, problems, func() []objectcheck.Problem {
+		return v.validateManifest(ctx, withStrictFields(request))
+	})
+
+	// Tools such as Backstage use files that look like manifests, but have more fields in their metadata.
+	mayBeForOtherTool := applier == nil && doc.Built == nil && !isKnownKind
+	if mayBeForOtherTool {
+		problems = slices.DeleteFunc(problems, func(p objectcheck.Problem) bool {
+			return p.Code == finding.FieldUnknown
 		})
 	}
-	found := withMisplacedValues(c, d, check(), func() []objectcheck.Problem {
-		t.BundleIsCurrent = true
-		if t.Method == deploy.MethodUndetermined { // Refused or dropped, the chart does not get the value.
-			t.Method = deploy.MethodServerSide
-		}
-		return check()
-	})
-	if by == nil && d.Built == nil && !described { // Backstage and other tools use the same form with more metadata.
-		found = slices.DeleteFunc(found, func(p objectcheck.Problem) bool { return p.Code == finding.FieldUnknown })
-	}
-	if described || len(found) > 0 {
-		e.State = lint.Checked
+
+	if isKnownKind || len(problems) > 0 {
+		entry.State = lint.Checked
 	}
 
-	return withoutGuesses(c.Layout, d, found)
+	if doc.AppliedBy() == nil {
+		return lowerUncertainErrors(cluster.Layout, doc, collapseMissingFields(problems))
+	}
+	return problems
 }
 
-// withoutGuesses turns errors into warnings where nothing is known to apply a document as it is.
-func withoutGuesses(layout lint.Layout, d *repo.Document, problems []objectcheck.Problem) []objectcheck.Problem {
-	if d.AppliedBy() != nil {
-		return problems
-	}
-	if i := slices.IndexFunc(problems, func(p objectcheck.Problem) bool {
-		return p.Missing
-	}); i >= 0 { // It may be a patch.
-		first := problems[i]
-		problems = append(slices.DeleteFunc(problems, func(p objectcheck.Problem) bool {
-			return p.Missing || (!p.Local && p.Code == finding.FieldInvalid)
-		}), first)
+// manifestTarget describes the cluster that receives an entry's document, and how the document is applied.
+func manifestTarget(cluster *lint.Cluster, entry *lint.Entry, isKnownKind bool) objectcheck.Target {
+	obj := &entry.Document.Unstructured
+	applier := entry.Applier()
+
+	target := gitops.TargetOf(applier)
+	target.KubeVersion = cluster.Capabilities.KubeVersion
+	target.VersionAssumed = cluster.KubeVersionAssumed
+	target.Literal = entry.SkipsSubstitution()
+
+	// The bundled CRDs of Flux know every field, unless the cluster may run a newer Flux.
+	target.BundleIsCurrent = cluster.Flux.Before(flux.NewestMinor+1) && flux.IsGroup(obj.GroupVersionKind().Group)
+
+	// Without a known applier, such a document may be a patch, which need not have the required fields.
+	if applier == nil && (tools.IsGitOpsResource(obj) || !isKnownKind) {
+		target.Fragment = true
 	}
 
-	for i, p := range problems {
-		value, _ := values.Nearest(d.Object, p.Path)
-		text, _ := value.(string)
-		placeholder := strings.ContainsAny(text, "${<") ||
-			(strings.Contains(text, "_") && text == strings.ToUpper(text))
-		if placeholder || p.Missing || (layout.Managed && !tools.IsGitOpsResource(&d.Unstructured)) || layout.IsOutsideReleaseFolders(d) {
-			problems[i] = p.Warn("this matters if the file is applied unchanged")
+	return target
+}
+
+// withStrictFields returns a request that does not excuse an unknown field by a newer CRD or an unknown apply method.
+// It suits a misplaced chart value, which never reaches the chart, whether the API server refuses or drops it.
+func withStrictFields(request validationRequest) validationRequest {
+	request.target.BundleIsCurrent = true
+	if request.target.Method == deploy.MethodUndetermined {
+		request.target.Method = deploy.MethodServerSide
+	}
+	return request
+}
+
+// collapseMissingFields shortens the problems of a document that may be a patch. If fields are missing, it keeps
+// only the first of them, and drops the invalid values whose validity depends on other fields.
+func collapseMissingFields(problems []objectcheck.Problem) []objectcheck.Problem {
+	i := slices.IndexFunc(problems, func(p objectcheck.Problem) bool { return p.Missing })
+	if i < 0 {
+		return problems
+	}
+	firstMissing := problems[i]
+
+	problems = slices.DeleteFunc(problems, func(p objectcheck.Problem) bool {
+		dependsOnOtherFields := !p.Local && p.Code == finding.FieldInvalid
+		return p.Missing || dependsOnOtherFields
+	})
+	return append(problems, firstMissing)
+}
+
+// lowerUncertainErrors turns errors into warnings if a document without a known applier seems to be a template,
+// a patch or an unused file.
+func lowerUncertainErrors(
+	layout lint.Layout,
+	doc *repo.Document,
+	problems []objectcheck.Problem,
+) []objectcheck.Problem {
+	for i, problem := range problems {
+		value, _ := values.Nearest(doc.Object, problem.Path)
+		if looksLikePlaceholder(value) || problem.Missing || seemsUnused(layout, doc) {
+			problems[i] = problem.Warn("this matters if the file is applied unchanged")
 		}
 	}
 
 	return problems
+}
+
+// looksLikePlaceholder recognizes text that a script or a person replaces, such as ${HOST}, <name> or IMAGE_TAG.
+func looksLikePlaceholder(value any) bool {
+	text, _ := value.(string)
+	isUpperSnakeCase := strings.Contains(text, "_") && text == strings.ToUpper(text)
+	return isUpperSnakeCase || strings.ContainsAny(text, "${<")
+}
+
+// seemsUnused reports whether the repository's layout suggests that a document without a known applier is unused.
+func seemsUnused(layout lint.Layout, doc *repo.Document) bool {
+	isLeftOutByGitOps := layout.Managed && !tools.IsGitOpsResource(&doc.Unstructured)
+	return isLeftOutByGitOps || layout.IsOutsideReleaseFolders(doc)
 }

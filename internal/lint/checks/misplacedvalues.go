@@ -11,76 +11,117 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// withMisplacedValues rewrites the problem of each unknown field that is a chart value indented too
-// little, or is the field of the values at a wrong depth. A newer CRD does not explain such a
-// field, so it gets the severity that recheck gives it, which takes the bundled CRD to be the
-// cluster's.
-func withMisplacedValues(
-	c *lint.Cluster,
-	d *repo.Document,
-	problems []objectcheck.Problem,
-	recheck func() []objectcheck.Problem,
-) []objectcheck.Problem {
-	var certain []objectcheck.Problem
-	for i, p := range problems {
-		if p.Code != finding.FieldUnknown || p.Suggestion != "" {
-			continue
-		}
-
-		rule, remedy := misplacement(c, d, p.Path)
-		if rule == "" {
-			continue
-		}
-		if certain == nil {
-			certain = recheck()
-		}
-
-		at := slices.IndexFunc(certain, func(other objectcheck.Problem) bool {
-			return other.Code == p.Code && slices.Equal(other.Path, p.Path)
-		})
-		if at >= 0 {
-			p = certain[at]
-		}
-
-		p.Rule = rule
-		p.Remedy = remedy
-		p.Fixes = nil
-		problems[i] = p
-	}
-
-	return problems
+// misplacement describes an unknown field that results from wrongly indented chart values.
+type misplacement struct {
+	// rule says what is wrong with the field.
+	rule string
+	// remedy says where the field belongs.
+	remedy string
 }
 
-// misplacement says what is wrong with an unknown field and what to do, or nothing if the field has
-// no relation to a release's values.
-func misplacement(c *lint.Cluster, d *repo.Document, path values.Path) (rule, remedy string) {
-	if len(path) == 0 {
-		return "", ""
-	}
-
-	parent := path[:len(path)-1].String()
-	key := path[len(path)-1]
-	for _, e := range c.Releases() {
-		r := e.Release
-		if e.Document != d || e.Parent != nil || r.GitOps == nil {
+// explainMisplacedValues rewrites, in place, the "unknown field" problems that wrong indentation causes. For example,
+// spec.source.helm.language of an Application belongs under spec.source.helm.valuesObject if the chart has that key.
+//
+// An unknown field is often only a warning, because the cluster may have a newer CRD. That cannot explain a misplaced
+// value, so it takes its severity from validateStrictly, which assumes that the cluster has the bundled CRD.
+func explainMisplacedValues(
+	cluster *lint.Cluster,
+	doc *repo.Document,
+	problems []objectcheck.Problem,
+	validateStrictly func() []objectcheck.Problem,
+) {
+	var strictProblems []objectcheck.Problem
+	for i, problem := range problems {
+		// A field with a suggestion is more likely a typo.
+		if problem.Code != finding.FieldUnknown || problem.Suggestion != "" {
 			continue
 		}
 
-		field := r.GitOps.ValuesField
-		dot := strings.LastIndex(field, ".")
-		switch {
-		case dot < 0:
-		case key == field[dot+1:] && (strings.HasPrefix(field, parent) || strings.HasPrefix(parent, r.GitOps.Fields.Chart)):
-			return "is not a field of " + d.GetKind() + " at this depth", "move it to " + field
-		case parent == field[:dot] && r.Chart != nil && r.Tools.Schemas != nil && r.Tools.Schemas.Knows(r.Chart, values.Path{key}):
-			// Argo CD ignores the text in values once there is a valuesObject.
-			beside, _ := values.At(d.Object, path[:len(path)-1]...).(map[string]any)
-			if field[dot+1:] == "valuesObject" && beside["valuesObject"] == nil && beside["values"] != nil {
-				field = parent + ".values"
-			}
-			return "is a value of the chart, not a field of " + d.GetKind(), "indent it under " + field
+		misplaced, found := findMisplacement(cluster, doc, problem.Path)
+		if !found {
+			continue
+		}
+
+		if strictProblems == nil {
+			strictProblems = validateStrictly()
+		}
+		strictIndex := slices.IndexFunc(strictProblems, func(strict objectcheck.Problem) bool {
+			return strict.Code == problem.Code && slices.Equal(strict.Path, problem.Path)
+		})
+		if strictIndex >= 0 {
+			problem = strictProblems[strictIndex]
+		}
+
+		problem.Rule = misplaced.rule
+		problem.Remedy = misplaced.remedy
+		problem.Fixes = nil
+		problems[i] = problem
+	}
+}
+
+// findMisplacement looks for a release of the document to whose values an unknown field belongs.
+func findMisplacement(cluster *lint.Cluster, doc *repo.Document, unknownField values.Path) (misplacement, bool) {
+	if len(unknownField) == 0 {
+		return misplacement{}, false
+	}
+
+	for _, entry := range cluster.Releases() {
+		isDeclaredByDocument := entry.Document == doc && entry.Parent == nil
+		if !isDeclaredByDocument || entry.Release.GitOps == nil {
+			continue
+		}
+		if misplaced, found := findMisplacementInRelease(entry.Release, doc, unknownField); found {
+			return misplaced, true
 		}
 	}
 
-	return "", ""
+	return misplacement{}, false
+}
+
+func findMisplacementInRelease(
+	release *lint.Release,
+	doc *repo.Document,
+	unknownField values.Path,
+) (misplacement, bool) {
+	valuesField := release.GitOps.ValuesField // For example, "spec.values".
+	lastDot := strings.LastIndex(valuesField, ".")
+	if lastDot < 0 {
+		return misplacement{}, false
+	}
+	valuesParent := valuesField[:lastDot]
+	valuesKey := valuesField[lastDot+1:]
+
+	parentPath := unknownField[:len(unknownField)-1]
+	parent := parentPath.String()
+	key := unknownField[len(unknownField)-1]
+
+	// The whole block of values may be indented too little, or so much that it is inside the chart reference.
+	isTooShallow := strings.HasPrefix(valuesField, parent)
+	isTooDeep := strings.HasPrefix(parent, release.GitOps.Fields.Chart)
+	if key == valuesKey && (isTooShallow || isTooDeep) {
+		return misplacement{
+			rule:   "is not a field of " + doc.GetKind() + " at this depth",
+			remedy: "move it to " + valuesField,
+		}, true
+	}
+
+	// Otherwise, a single value may be next to that block instead of inside it.
+	if parent != valuesParent || !isTopLevelChartKey(release, key) {
+		return misplacement{}, false
+	}
+
+	// Do not advise adding a valuesObject next to "values", because Argo CD would then ignore "values".
+	siblings, _ := values.At(doc.Object, parentPath...).(map[string]any)
+	if valuesKey == "valuesObject" && siblings["valuesObject"] == nil && siblings["values"] != nil {
+		valuesField = parent + ".values"
+	}
+
+	return misplacement{
+		rule:   "is a value of the chart, not a field of " + doc.GetKind(),
+		remedy: "indent it under " + valuesField,
+	}, true
+}
+
+func isTopLevelChartKey(release *lint.Release, key string) bool {
+	return canInspectChart(release) && release.Tools.Schemas.Knows(release.Chart, values.Path{key})
 }

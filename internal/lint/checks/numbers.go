@@ -17,102 +17,132 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// misreadNumbers warns where a chart expects a string and prints a number differently from how it
-// was written, such as 4.10 as 4.1.
-func misreadNumbers(ctx context.Context, c *lint.Cluster) error {
-	return c.ForEachRendered(ctx, func(e *lint.Entry) {
-		if e.Release.Tools.Schemas != nil {
-			checkNumbers(c, e)
+// numberAfterKeyPattern matches the text after a YAML key and captures an unquoted number.
+// It allows a quoted key and an anchor, so it finds 4.10 in both `tag: 4.10` and `"tag": &version 4.10`.
+const numberAfterKeyPattern = `["']?\s*:\s*(?:&\S+\s+)?([\d.][\w.+-]*)`
+
+// checkMisreadNumbers warns of an unquoted number where a chart expects a string.
+// For example, YAML reads "tag: 4.10" as a number, which the chart's templates print as 4.1.
+func checkMisreadNumbers(ctx context.Context, cluster *lint.Cluster) error {
+	return cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
+		if entry.Release.Tools.Schemas == nil {
+			return
+		}
+		for _, leaf := range entry.Release.Effective.Leaves() {
+			reportMisreadNumber(cluster, entry, leaf)
 		}
 	})
 }
 
-func checkNumbers(c *lint.Cluster, e *lint.Entry) {
-	for _, leaf := range e.Release.Effective.Leaves() {
-		number, ok := leaf.Value.(float64)
-		// The message shows the value, so one that is masked is left out.
-		if !ok || leaf.Origin.Field == "" || strings.HasPrefix(leaf.Text(), "[") ||
-			!expectsString(c.Cache, e.Release, leaf.Path) {
-			continue
-		}
-
-		at := e.Locate(finding.Fault{}.At(leaf.Origin))
-		printed := fmt.Sprint(number)
-		literal := numberLiteral(c.LinesFrom(at), leaf.Path[len(leaf.Path)-1], number)
-		if literal == "" || literal == printed {
-			continue
-		}
-
-		// Templates often convert a large number, which is then right.
-		converted := strings.Contains(printed, "e+") && !renders(e.Release, printed)
-		if converted || isQuantity(e.Release, leaf.Path, literal, printed) {
-			continue
-		}
-
-		f := chartcheck.Fault(
-			finding.Warning,
-			finding.ValueMisread,
-			"",
-			fmt.Sprintf("%s is a number, which templates print as %s", literal, printed),
-		)
-		f.Remedy = fmt.Sprintf("write %q, with the quotes", literal)
-		e.Add(f.At(leaf.Origin))
+// reportMisreadNumber adds a warning if one value of a release is printed differently from how it is written.
+func reportMisreadNumber(cluster *lint.Cluster, entry *lint.Entry, leaf values.Leaf) {
+	release := entry.Release
+	number, isNumber := leaf.Value.(float64)
+	if !isNumber || leaf.Origin.Field == "" {
+		return
 	}
+
+	// The message quotes the number, so it would reveal a masked value.
+	isMasked := strings.HasPrefix(leaf.Text(), "[")
+	if isMasked || !expectsString(cluster.Cache, release, leaf.Path) {
+		return
+	}
+
+	position := entry.Locate(finding.Fault{}.At(leaf.Origin))
+	key := leaf.Path[len(leaf.Path)-1]
+	written := findNumberLiteral(cluster.LinesFrom(position), key, number)
+	printed := fmt.Sprint(number)
+	if written == "" || written == printed {
+		return
+	}
+
+	// Templates often convert a large number, so a form such as 1e+06 matters only if it is in the output.
+	if strings.Contains(printed, "e+") && !outputContains(release, printed) {
+		return
+	}
+	if isNumberNamedLikeTag(release, leaf.Path, written, printed) {
+		return
+	}
+
+	message := fmt.Sprintf("%s is a number, which templates print as %s", written, printed)
+	fault := chartcheck.Fault(finding.Warning, finding.ValueMisread, "", message)
+	fault.Remedy = fmt.Sprintf("write %q, with the quotes", written)
+	entry.Add(fault.At(leaf.Origin))
 }
 
-// expectsString goes by the chart's default, or else by the name. A CPU quantity means the same in any notation.
-func expectsString(cache *memo.Cache, r *lint.Release, path values.Path) bool {
+// expectsString reports whether a key is named like a tag or a version, or has a string as its default in the chart.
+func expectsString(cache *memo.Cache, release *lint.Release, path values.Path) bool {
 	key := strings.ToLower(path[len(path)-1])
 	if strings.HasSuffix(key, "tag") || strings.HasSuffix(key, "version") {
 		return true
 	}
-	return !strings.Contains(key, "cpu") &&
-		memo.Value(cache, memo.Sum("default is a string", r.Chart.Digest, path), func() (bool, bool) {
-			_, isString, _ := unstructured.NestedString(r.Tools.Schemas.Known(r.Chart), path...)
-			return isString, true
-		})
+	if strings.Contains(key, "cpu") {
+		return false // A CPU quantity means the same in any notation.
+	}
+
+	cacheKey := memo.Sum("default is a string", release.Chart.Digest, path)
+	return memo.Value(cache, cacheKey, func() (isString, repeatable bool) {
+		// An error only means that the default has another type.
+		_, isString, _ = unstructured.NestedString(release.Tools.Schemas.Known(release.Chart), path...)
+		return isString, true
+	})
 }
 
-// isQuantity reports whether a variable that is named like a tag is a number after all, as
-// SpamAssassin's SA_TAG is: it only loses ".0", the chart has a number there too, and it has no
-// part in an image.
-func isQuantity(r *lint.Release, path values.Path, literal, printed string) bool {
-	if !strings.HasSuffix(path[len(path)-1], "_TAG") || literal != printed+".0" ||
-		strings.Contains(strings.ToLower(path.String()), "image") {
+// findNumberLiteral returns how the first of the lines spells the number at a key, or "" if it has no such number.
+func findNumberLiteral(lines []string, key string, number float64) string {
+	if len(lines) == 0 {
+		return ""
+	}
+
+	pattern := regexp.MustCompile(regexp.QuoteMeta(key) + numberAfterKeyPattern)
+	for _, match := range pattern.FindAllStringSubmatch(lines[0], -1) {
+		literal := match[1]
+		decoded, err := values.Decode([]byte("v: " + literal))
+		if err == nil && decoded["v"] == number {
+			return literal
+		}
+	}
+
+	return ""
+}
+
+// isNumberNamedLikeTag recognizes a variable such as SpamAssassin's "SA_TAG: 2.0", which is a real number despite
+// its name. Such a value loses only ".0", has a number as its default, and is not part of an image reference.
+func isNumberNamedLikeTag(release *lint.Release, path values.Path, written, printed string) bool {
+	if !strings.HasSuffix(path[len(path)-1], "_TAG") || written != printed+".0" {
+		return false
+	}
+	if strings.Contains(strings.ToLower(path.String()), "image") {
 		return false
 	}
 
-	switch values.At(r.Tools.Schemas.Known(r.Chart), path...).(type) {
+	switch values.At(release.Tools.Schemas.Known(release.Chart), path...).(type) {
 	case float64, int64:
-		return !slices.ContainsFunc(r.Manifest().Objects, func(o lint.Staged) bool {
-			return slices.ContainsFunc(object.Images(o.Object), func(image string) bool {
-				tag, _, _ := strings.Cut(image[strings.LastIndex(image, "/")+1:], "@")
-				return slices.Contains(strings.FieldsFunc(tag, func(r rune) bool {
-					return strings.ContainsRune(":-_v", r)
-				}), printed)
-			})
-		})
+		return !isPartOfImage(release, printed)
+	default:
+		return false
+	}
+}
+
+// isPartOfImage reports whether a number is a word in the name or tag of a rendered image, as 2 is in "app:v2-slim".
+func isPartOfImage(release *lint.Release, number string) bool {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(":-_v", r) }
+
+	for _, rendered := range release.Manifest().Objects {
+		for _, image := range object.Images(rendered.Object) {
+			lastSegment := image[strings.LastIndex(image, "/")+1:]
+			nameAndTag, _, _ := strings.Cut(lastSegment, "@")
+			if slices.Contains(strings.FieldsFunc(nameAndTag, isSeparator), number) {
+				return true
+			}
+		}
 	}
 
 	return false
 }
 
-// numberLiteral returns how the first of some lines spells the number at a key, or nothing if it does not.
-func numberLiteral(lines []string, key string, number float64) string {
-	if len(lines) == 0 {
-		return ""
-	}
-	pattern := regexp.MustCompile(regexp.QuoteMeta(key) + `["']?\s*:\s*(?:&\S+\s+)?([\d.][\w.+-]*)`)
-	for _, match := range pattern.FindAllStringSubmatch(lines[0], -1) {
-		if tree, err := values.Decode([]byte("v: " + match[1])); err == nil && tree["v"] == number {
-			return match[1]
-		}
-	}
-	return ""
-}
-
-func renders(r *lint.Release, text string) bool {
-	return slices.ContainsFunc(r.Manifest().Objects, func(o lint.Staged) bool {
-		return strings.Contains(fmt.Sprint(o.Object.Object), text)
+func outputContains(release *lint.Release, text string) bool {
+	return slices.ContainsFunc(release.Manifest().Objects, func(rendered lint.Staged) bool {
+		return strings.Contains(fmt.Sprint(rendered.Object.Object), text)
 	})
 }

@@ -1,7 +1,6 @@
 package checks
 
 import (
-	"cmp"
 	"context"
 	"strings"
 
@@ -16,119 +15,169 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// ownerConflicts reports objects that two releases render, once per pair. Hooks and the crds folder have no owner.
-func ownerConflicts(_ context.Context, c *lint.Cluster) error {
-	type identity struct {
-		server, scope string
-		object.ID
-	}
-	owners := map[identity]*lint.Entry{}
-	superseded := supersededGuesses(c)
-	for _, e := range c.Entries {
-		r := e.Release
-		if r == nil || r.Rendered == nil || superseded[e] {
+// renderedObjectKey is equal for rendered objects that become the same object in a cluster.
+type renderedObjectKey struct {
+	server string
+	// scope separates files that are not applied together. See lint.Entry.ConflictScope.
+	scope string
+	id    object.ID
+}
+
+// checkOwnerConflicts reports the objects that two releases of Flux or Argo CD both render, so that each overwrites
+// the other's version. Hooks and the crds folder are left out, because no release owns their objects.
+func checkOwnerConflicts(_ context.Context, cluster *lint.Cluster) error {
+	firstOwners := map[renderedObjectKey]*lint.Entry{}
+	superseded := findSupersededReleases(cluster)
+
+	for _, entry := range cluster.Entries {
+		release := entry.Release
+		if release == nil || release.Rendered == nil || superseded[entry] {
 			continue
 		}
-		if r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD {
-			continue
-		}
-
-		at := c.APIServerOfRelease(e)
-		near := e.ConflictScope()
-		reported := map[*lint.Entry]finding.Severity{}
-		for _, u := range r.Rendered.Objects {
-			id := identity{at.Name, near, object.ID{GroupKind: u.GroupVersionKind().GroupKind(), Name: u.GetName()}}
-			standIn := r.Check.Key.Name
-			if standIn != r.Key.Name { // All releases with unknown names are rendered under the same one.
-				id.Name = strings.ReplaceAll(id.Name, standIn, r.Key.Name)
-			}
-			if namespaced, _ := c.Namespaced(u, at); namespaced {
-				id.Namespace = lint.NamespaceOf(u, r.Key.Namespace)
-			}
-
-			first := cmp.Or(owners[id], e)
-			owners[id] = first
-			if first == e || ownerName(first) == ownerName(e) || id.Name == "" ||
-				r.Check.Target.HasPlaceholder(at.Name+id.Namespace+id.Name) {
-				continue
-			}
-
-			p := conflict(u, first, e)
-			if before, repeated := reported[first]; !repeated || p.Severity < before {
-				reported[first] = p.Severity
-				e.AddRendered(r.Check.FaultOf(u, p, *r.Rendered))
-			}
+		if release.Applier == chartcheck.Flux || release.Applier == chartcheck.ArgoCD {
+			claimRenderedObjects(cluster, entry, firstOwners)
 		}
 	}
 
 	return nil
 }
 
-// supersededGuesses returns the releases that a root chart declares in a guessed namespace, and
-// again where it installs itself.
-func supersededGuesses(c *lint.Cluster) map[*lint.Entry]bool {
-	type declaration struct{ folder, kind, name string }
-	guesses := map[*lint.Entry]declaration{}
-	repeated := map[declaration]bool{}
-	for _, e := range c.Releases() {
-		if !e.UsesGuessedValues() || e.Parent == nil || e.Release.Rendered == nil {
+// claimRenderedObjects adds the objects of a release to firstOwners, and reports those that another release has.
+func claimRenderedObjects(cluster *lint.Cluster, entry *lint.Entry, firstOwners map[renderedObjectKey]*lint.Entry) {
+	release := entry.Release
+	server := cluster.APIServerOfRelease(entry)
+	scope := entry.ConflictScope()
+	reportedSeverity := map[*lint.Entry]finding.Severity{}
+
+	for _, obj := range release.Rendered.Objects {
+		id := renderedObjectID(cluster, server, release, obj)
+		key := renderedObjectKey{server: server.Name, scope: scope, id: id}
+
+		first := firstOwners[key]
+		if first == nil {
+			firstOwners[key] = entry
 			continue
 		}
-		d := declaration{e.Document.ChartFolder, e.Installer().GetKind(), e.Installer().GetName()}
-		if belowOwnInstall(e) {
-			repeated[d] = true
+		if installerName(first) == installerName(entry) {
+			continue
+		}
+		if id.Name == "" || release.Check.Target.HasPlaceholder(server.Name+id.Namespace+id.Name) {
+			continue // The real names may differ.
+		}
+
+		// A pair of releases gets one finding, unless an error follows a warning. Errors have the lower number.
+		problem := ownerConflictProblem(obj, first, entry)
+		previous, isReported := reportedSeverity[first]
+		if !isReported || problem.Severity < previous {
+			reportedSeverity[first] = problem.Severity
+			entry.AddRendered(release.Check.FaultOf(obj, problem, *release.Rendered))
+		}
+	}
+}
+
+// renderedObjectID returns the kind, namespace and name that a rendered object has in the cluster.
+func renderedObjectID(
+	cluster *lint.Cluster,
+	server *lint.APIServer,
+	release *lint.Release,
+	obj *unstructured.Unstructured,
+) object.ID {
+	id := object.ID{GroupKind: obj.GroupVersionKind().GroupKind(), Name: obj.GetName()}
+
+	// All releases with an unknown name are rendered under the same substitute, which must not look like a conflict.
+	if renderedName := release.Check.Key.Name; renderedName != release.Key.Name {
+		id.Name = strings.ReplaceAll(id.Name, renderedName, release.Key.Name)
+	}
+	if namespaced, _ := cluster.Namespaced(obj, server); namespaced {
+		id.Namespace = lint.NamespaceOf(obj, release.Key.Namespace)
+	}
+
+	return id
+}
+
+// ownerConflictProblem describes an object that two releases render. It is an error only if the harm is certain.
+func ownerConflictProblem(obj *unstructured.Unstructured, first, second *lint.Entry) objectcheck.Problem {
+	problem := objectcheck.Problem{
+		Severity: finding.Warning,
+		Code:     finding.OwnerConflict,
+		Rule:     installerName(first) + " renders too",
+		Note:     "they overwrite each other, and removing either can delete it",
+		Fixes:    []finding.Fix{lint.SingleOwnerFix(obj, first.Installer(), second.Installer())},
+	}
+
+	mayGoToOtherCluster := second.Applier() == nil && second.Document.File != first.Document.File
+	if mayGoToOtherCluster || mayNotApplyOutput(first) || mayNotApplyOutput(second) {
+		return problem
+	}
+
+	bothUseFlux := first.Release.Applier == chartcheck.Flux && second.Release.Applier == chartcheck.Flux
+	switch {
+	case refusesSharedObjects(first) || refusesSharedObjects(second):
+		problem.Severity = finding.Error
+		problem.Note = "the second to apply it fails"
+	case bothUseFlux && !object.Kept(obj):
+		problem.Severity = finding.Error
+	}
+
+	return problem
+}
+
+// mayNotApplyOutput reports whether unknown values may change the output of a release, or the release is suspended.
+// Suspending a release is the usual way to move an object to another release.
+func mayNotApplyOutput(entry *lint.Entry) bool {
+	isSuspended := values.At(entry.Installer().Object, "spec", "suspend") == true
+	return isSuspended || len(entry.Release.DecisiveSources) > 0
+}
+
+// refusesSharedObjects reports whether a release is configured to fail on an object that has another owner.
+func refusesSharedObjects(entry *lint.Entry) bool {
+	installer := entry.Installer()
+	return argocd.SyncOptions(installer).Has("FailOnSharedResource=true") ||
+		values.At(installer.Object, "spec", "install", "disableTakeOwnership") == true
+}
+
+// findSupersededReleases handles an app-of-apps chart that also installs itself. Such a chart is rendered twice,
+// first in a guessed namespace and then as its own release declares, so each child release appears twice.
+// The result is true for the guessed copies, which must not conflict with the real ones.
+func findSupersededReleases(cluster *lint.Cluster) map[*lint.Entry]bool {
+	type childKey struct{ chartFolder, kind, name string }
+	guessedCopies := map[*lint.Entry]childKey{}
+	hasRealCopy := map[childKey]bool{}
+
+	for _, entry := range cluster.Releases() {
+		if !entry.UsesGuessedValues() || entry.Parent == nil || entry.Release.Rendered == nil {
+			continue
+		}
+
+		installer := entry.Installer()
+		key := childKey{chartFolder: entry.Document.ChartFolder, kind: installer.GetKind(), name: installer.GetName()}
+		if isBelowSelfInstall(entry) {
+			hasRealCopy[key] = true
 		} else {
-			guesses[e] = d
+			guessedCopies[entry] = key
 		}
 	}
 
-	out := map[*lint.Entry]bool{}
-	for e, d := range guesses {
-		out[e] = repeated[d]
+	superseded := map[*lint.Entry]bool{}
+	for entry, key := range guessedCopies {
+		superseded[entry] = hasRealCopy[key]
 	}
 
-	return out
+	return superseded
 }
 
-// belowOwnInstall reports whether an entry comes from a release by which its root chart installs itself.
-func belowOwnInstall(e *lint.Entry) bool {
-	for above := e.Parent; above != nil && above.Parent != nil; above = above.Parent {
-		if r := above.Release; r != nil && r.GitOps != nil && r.GitOps.Chart.Path == e.Document.ChartFolder {
+// isBelowSelfInstall reports whether an entry descends from a release by which its root chart installs itself.
+func isBelowSelfInstall(entry *lint.Entry) bool {
+	for ancestor := entry.Parent; ancestor != nil && ancestor.Parent != nil; ancestor = ancestor.Parent {
+		release := ancestor.Release
+		if release != nil && release.GitOps != nil && release.GitOps.Chart.Path == entry.Document.ChartFolder {
 			return true
 		}
 	}
 	return false
 }
 
-func ownerName(e *lint.Entry) string { return object.RefOf(e.Installer()).String() }
-
-func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectcheck.Problem {
-	p := objectcheck.Problem{
-		Severity: finding.Warning,
-		Code:     finding.OwnerConflict,
-		Rule:     ownerName(first) + " renders too",
-		Note:     "they overwrite each other, and removing either can delete it",
-		Fixes:    []finding.Fix{lint.SingleOwnerFix(u, first.Installer(), second.Installer())},
-	}
-	strict := false
-	for _, e := range []*lint.Entry{first, second} {
-		spec, _ := e.Installer().Object["spec"].(map[string]any)
-		// Suspending one is how an object moves between releases.
-		if len(e.Release.DecisiveSources) > 0 || spec["suspend"] == true ||
-			(e.Applier() == nil && e.Document.File != first.Document.File) {
-			return p
-		}
-		strict = strict || argocd.SyncOptions(e.Installer()).Has("FailOnSharedResource=true") ||
-			values.At(spec, "install", "disableTakeOwnership") == true
-	}
-
-	switch {
-	case strict:
-		p.Severity = finding.Error
-		p.Note = "the second to apply it fails"
-	case first.Release.Applier == chartcheck.Flux && second.Release.Applier == chartcheck.Flux && !object.Kept(u):
-		p.Severity = finding.Error
-	}
-
-	return p
+// installerName returns "Kind namespace/name" of the HelmRelease or Application of an entry.
+func installerName(entry *lint.Entry) string {
+	return object.RefOf(entry.Installer()).String()
 }

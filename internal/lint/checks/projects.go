@@ -17,137 +17,172 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// projects are the declarations of each AppProject by name. What any of them permits is permitted.
-type projects map[string][]argocd.Project
+// appProjects maps the name of an Argo CD AppProject to its declarations.
+// If a project is declared more than once, a permission in any declaration is enough.
+type appProjects map[string][]argocd.Project
 
-// projectLimits reports what the AppProject of an Application does not permit. These are warnings: global projects, and
-// repositories and clusters scoped to a project, add permissions that only Argo CD knows.
-func projectLimits(_ context.Context, c *lint.Cluster) error {
-	known := projectsOf(c)
-	if len(known) == 0 {
+// checkAppProjects reports the sources, destinations and objects of an Application that its AppProject forbids.
+// The findings are warnings, because global projects and project-scoped repositories and clusters can add
+// permissions that only Argo CD knows.
+func checkAppProjects(_ context.Context, cluster *lint.Cluster) error {
+	projects := readAppProjects(cluster)
+	if len(projects) == 0 {
 		return nil
 	}
 
-	for _, e := range c.Entries {
-		for _, p := range known.ofApplication(e.Installer()) {
-			if e.Application() != "" {
-				p.Path = slices.Concat(values.Path{"spec", "template"}, p.Path)
+	for _, entry := range cluster.Entries {
+		for _, problem := range projects.applicationProblems(entry.Installer()) {
+			// A generated Application is written in the template of its ApplicationSet.
+			if entry.Application() != "" {
+				problem.Path = slices.Concat(values.Path{"spec", "template"}, problem.Path)
 			}
-			e.Add(p.Fault(e.Object))
+			entry.Add(problem.Fault(entry.Object))
 		}
 	}
 
-	for _, at := range c.APIServers {
-		reported := map[*lint.Entry][]string{}
-		for _, o := range at.Objects {
-			namespaced, scoped := c.Namespaced(o.Unstructured, at)
-			if p, found := known.ofObject(
-				o.Owner,
-				o.Unstructured,
-				namespaced,
-				scoped,
-			); found &&
-				!slices.Contains(reported[o.Entry], p.Rule) {
-				reported[o.Entry] = append(reported[o.Entry], p.Rule)
-				o.Report(p)
-			}
-		}
+	for _, server := range cluster.APIServers {
+		projects.reportForbiddenObjects(cluster, server)
 	}
 
 	return nil
 }
 
-func projectsOf(c *lint.Cluster) projects {
-	known := projects{}
-	for _, at := range c.APIServers {
-		for _, o := range at.Objects {
-			if deploy.KindOf(o.Unstructured) != argocd.KindAppProject || values.Unknown(o.Object["spec"]) {
+// readAppProjects returns the AppProjects of a cluster, except those with unresolved variables.
+func readAppProjects(cluster *lint.Cluster) appProjects {
+	projects := appProjects{}
+	for _, server := range cluster.APIServers {
+		for _, obj := range server.Objects {
+			if deploy.KindOf(obj.Unstructured) != argocd.KindAppProject || values.Unknown(obj.Object["spec"]) {
 				continue
 			}
-			read := argocd.ReadAppliedProject
-			if tools.ForOwner(o.Owner).Apply(o.DeployObject(), nil).Replace {
-				read = argocd.ReadProject
+
+			// A manifest of the project "default" is merged into Argo CD's own version, unless it replaces that.
+			readProject := argocd.ReadAppliedProject
+			if tools.ForOwner(obj.Owner).Apply(obj.DeployObject(), nil).Replace {
+				readProject = argocd.ReadProject
 			}
-			if p, err := read(o.Unstructured); err == nil { // Its schema reports the others.
-				known[o.GetName()] = append(known[o.GetName()], p)
+
+			project, err := readProject(obj.Unstructured)
+			if err != nil {
+				continue // The schema check reports a malformed project.
 			}
+			projects[obj.GetName()] = append(projects[obj.GetName()], project)
 		}
 	}
 
-	return known
+	return projects
 }
 
-// denies returns the problem if the project of an Application is known and does not permit the subject.
-func (known projects) denies(
-	application *unstructured.Unstructured,
-	at values.Path,
-	subject string,
-	permits func(argocd.Project) bool,
-) (objectcheck.Problem, bool) {
-	if deploy.KindOf(application) != argocd.KindApplication || values.Unknown(subject) {
+// applicationProblems checks the destination and the source repositories of an Application.
+func (p appProjects) applicationProblems(application *unstructured.Unstructured) []objectcheck.Problem {
+	var problems []objectcheck.Problem
+
+	destination := argocd.DestinationOf(application)
+	subject := fmt.Sprintf("namespace %q of %s", destination.Namespace, destination.Server+destination.Name)
+	permitsDestination := func(project argocd.Project) bool { return project.PermitsDestination(destination) }
+	if p.forbids(application, subject, permitsDestination) {
+		problems = append(problems, projectViolation(application, values.Path{"spec", "destination"}, subject))
+	}
+
+	for _, path := range repoURLPaths(application) {
+		url := values.StringAt(application.Object, path...)
+		permitsSource := func(project argocd.Project) bool { return project.PermitsSource(url) }
+		if url != "" && p.forbids(application, url, permitsSource) {
+			problems = append(problems, projectViolation(application, path, url))
+		}
+	}
+
+	return problems
+}
+
+// repoURLPaths returns the repoURL field of each source. As in Argo CD, spec.sources overrides spec.source.
+func repoURLPaths(application *unstructured.Unstructured) []values.Path {
+	sources := values.MapsAt(application.Object, "spec", "sources")
+	if len(sources) == 0 {
+		return []values.Path{{"spec", "source", "repoURL"}}
+	}
+
+	paths := make([]values.Path, len(sources))
+	for i := range sources {
+		paths[i] = values.Path{"spec", "sources", strconv.Itoa(i), "repoURL"}
+	}
+	return paths
+}
+
+// reportForbiddenObjects reports each forbidden kind or namespace once for each manifest or release.
+func (p appProjects) reportForbiddenObjects(cluster *lint.Cluster, server *lint.APIServer) {
+	reportedRules := map[*lint.Entry][]string{}
+	for _, obj := range server.Objects {
+		namespaced, scopeKnown := cluster.Namespaced(obj.Unstructured, server)
+		problem, isForbidden := p.objectProblem(obj, namespaced, scopeKnown)
+		if !isForbidden || slices.Contains(reportedRules[obj.Entry], problem.Rule) {
+			continue
+		}
+
+		reportedRules[obj.Entry] = append(reportedRules[obj.Entry], problem.Rule)
+		obj.Report(problem)
+	}
+}
+
+// objectProblem checks the kind and the namespace of an object against the project of its Application.
+func (p appProjects) objectProblem(obj lint.Object, namespaced, scopeKnown bool) (objectcheck.Problem, bool) {
+	application := obj.Owner
+	kind := obj.GroupVersionKind().GroupKind()
+
+	permitsKind := func(project argocd.Project) bool {
+		if project.PermitsObject(kind, obj.GetName(), namespaced) {
+			return true
+		}
+		// A kind of unknown scope may be permitted as either namespaced or cluster-scoped.
+		return !scopeKnown && project.PermitsObject(kind, obj.GetName(), !namespaced)
+	}
+	if p.forbids(application, kind.String(), permitsKind) {
+		return projectViolation(application, values.Path{"kind"}, kind.String()), true
+	}
+
+	// The namespace of the destination was checked with the Application.
+	destination := argocd.DestinationOf(application)
+	namespace := obj.GetNamespace()
+	isInOtherNamespace := namespaced && namespace != "" && namespace != destination.Namespace
+	if !isInOtherNamespace || values.Unknown(destination.Server+destination.Name) {
 		return objectcheck.Problem{}, false
 	}
-	name := values.StringAt(application.Object, "spec", "project")
+
+	destination.Namespace = namespace
+	permitsNamespace := func(project argocd.Project) bool { return project.PermitsDestination(destination) }
+	if p.forbids(application, namespace, permitsNamespace) {
+		return projectViolation(application, values.Path{"metadata", "namespace"}, namespace), true
+	}
+
+	return objectcheck.Problem{}, false
+}
+
+// forbids reports whether the project of an Application is known, and none of its declarations permits a subject,
+// such as a repository URL. It is false for other kinds of resources, and for a subject with unresolved variables.
+func (p appProjects) forbids(
+	resource *unstructured.Unstructured,
+	subject string,
+	permits func(argocd.Project) bool,
+) bool {
+	if deploy.KindOf(resource) != argocd.KindApplication || values.Unknown(subject) {
+		return false
+	}
+
+	declarations := p[projectName(resource)]
+	return len(declarations) > 0 && !slices.ContainsFunc(declarations, permits)
+}
+
+func projectViolation(application *unstructured.Unstructured, path values.Path, subject string) objectcheck.Problem {
 	return objectcheck.Problem{
 		Severity: finding.Warning,
 		Code:     finding.ProjectViolated,
-		Path:     at,
-		Rule:     fmt.Sprintf("%s is not permitted by AppProject %s", subject, name),
+		Path:     path,
+		Rule:     fmt.Sprintf("%s is not permitted by AppProject %s", subject, projectName(application)),
 		Remedy:   "change the Application",
 		Fixes:    []finding.Fix{{Do: "permit it in the AppProject"}},
-	}, len(known[name]) > 0 && !slices.ContainsFunc(known[name], permits)
+	}
 }
 
-func (known projects) ofApplication(u *unstructured.Unstructured) []objectcheck.Problem {
-	var out []objectcheck.Problem
-	d := argocd.DestinationOf(u)
-	if p, denied := known.denies(
-		u,
-		values.Path{"spec", "destination"},
-		fmt.Sprintf("namespace %q of %s", d.Namespace, d.Server+d.Name),
-		func(p argocd.Project) bool { return p.PermitsDestination(d) },
-	); denied {
-		out = append(out, p)
-	}
-
-	sources := make([]values.Path, len(values.MapsAt(u.Object, "spec", "sources")))
-	for i := range sources {
-		sources[i] = values.Path{"spec", "sources", strconv.Itoa(i), "repoURL"}
-	}
-
-	if len(sources) == 0 {
-		sources = []values.Path{{"spec", "source", "repoURL"}}
-	}
-
-	for _, at := range sources {
-		url := values.StringAt(u.Object, at...)
-		if p, denied := known.denies(u, at, url, func(p argocd.Project) bool {
-			return url == "" || p.PermitsSource(url)
-		}); denied {
-			out = append(out, p)
-		}
-	}
-
-	return out
-}
-
-// ofObject gives an object of unknown scope the benefit of both.
-func (known projects) ofObject(
-	application, u *unstructured.Unstructured,
-	namespaced, scoped bool,
-) (objectcheck.Problem, bool) {
-	kind := u.GroupVersionKind().GroupKind()
-	d := argocd.DestinationOf(application)
-	p, denied := known.denies(application, values.Path{"kind"}, kind.String(), func(p argocd.Project) bool {
-		return p.PermitsObject(kind, u.GetName(), namespaced) ||
-			(!scoped && p.PermitsObject(kind, u.GetName(), !namespaced))
-	})
-	if denied || !namespaced || u.GetNamespace() == "" || u.GetNamespace() == d.Namespace ||
-		values.Unknown(d.Server+d.Name) {
-		return p, denied
-	}
-	d.Namespace = u.GetNamespace()
-	return known.denies(application, values.Path{"metadata", "namespace"}, d.Namespace, func(p argocd.Project) bool {
-		return p.PermitsDestination(d)
-	})
+func projectName(application *unstructured.Unstructured) string {
+	return values.StringAt(application.Object, "spec", "project")
 }

@@ -16,128 +16,183 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// keysWithPurpose drops the warning about an unused key that has another purpose: it holds YAML
-// anchors, or an app of apps passes it on by convention. A key that holds nothing is dropped too.
-func keysWithPurpose(_ context.Context, c *lint.Cluster) error {
-	w := purposes{Cluster: c, unused: map[*lint.Entry][]values.Path{}, children: map[*lint.Entry][]*lint.Entry{}}
-	releases := c.Releases()
-	for _, e := range releases {
-		w.unused[e], w.children[e.Parent] = unknownKeys(e), append(w.children[e.Parent], e)
+// anchorPattern captures the name of a YAML anchor, such as "defaults" in "common: &defaults".
+var anchorPattern = regexp.MustCompile(`[\s\[,]&([\w.-]+)`)
+
+// hideKeysWithOtherPurpose hides the warning that a chart does not know a key of its values, if the key is no mistake.
+// Such a key defines YAML anchors, is empty, or belongs to the settings that an app of apps passes to its children.
+func hideKeysWithOtherPurpose(_ context.Context, cluster *lint.Cluster) error {
+	finder := purposeFinder{
+		cluster:     cluster,
+		unknownKeys: map[*lint.Entry][]values.Path{},
+		children:    map[*lint.Entry][]*lint.Entry{},
 	}
 
-	for _, e := range releases {
-		for i, path := range w.unused[e] {
-			if path != nil {
-				e.Findings[i].Topic = path.String() // The message names the chart, and the key is one finding for all of them.
+	releases := cluster.Releases()
+	for _, entry := range releases {
+		finder.unknownKeys[entry] = unknownKeysOfFindings(entry)
+		finder.children[entry.Parent] = append(finder.children[entry.Parent], entry)
+	}
+
+	for _, entry := range releases {
+		keys := finder.unknownKeys[entry]
+
+		// Each message names its chart. An equal topic lets one key count as one finding for all charts.
+		for i, key := range keys {
+			if key != nil {
+				entry.Findings[i].Topic = key.String()
 			}
 		}
-		e.Hide(lint.UsedElsewhere, func(i int, f lint.Finding) bool {
-			return f.Code == finding.UnknownValue && w.hasPurpose(e, f, w.unused[e][i])
+
+		entry.Hide(lint.UsedElsewhere, func(i int, f lint.Finding) bool {
+			return f.Code == finding.UnknownValue && finder.hasPurpose(entry, f, keys[i])
 		})
 	}
 
 	return nil
 }
 
-type purposes struct {
-	*lint.Cluster
-	// unused has, for each finding of a release, the key that it calls unused, or nil.
-	unused   map[*lint.Entry][]values.Path
+// purposeFinder decides whether a key that one chart does not know is set on purpose.
+type purposeFinder struct {
+	cluster *lint.Cluster
+	// unknownKeys has one item for each finding of a release: the key that it reports as unknown, or nil.
+	unknownKeys map[*lint.Entry][]values.Path
+	// children maps an app of apps to the releases that it renders.
 	children map[*lint.Entry][]*lint.Entry
 }
 
-func (w purposes) hasPurpose(e *lint.Entry, f lint.Finding, path values.Path) bool {
-	lines := w.LinesFrom(f.Position)
-	if holdsAnchor(lines, f.Column) {
+// hasPurpose reports whether the key of a warning is set on purpose. The key is nil if it was not found in the values.
+func (p purposeFinder) hasPurpose(entry *lint.Entry, warning lint.Finding, key values.Path) bool {
+	lines := p.cluster.LinesFrom(warning.Position)
+	if definesUsedAnchor(lines, warning.Column) {
 		return true
 	}
-	if path != nil && holdsNothing(e.Release, path) {
+	if key == nil {
+		return false
+	}
+	if isHarmlessEmptyValue(entry.Release, key) {
 		return true
 	}
-	if len(path) == 1 && e.Parent == nil && len(w.children[e]) > 0 && e.Release.Applier == chartcheck.Helm {
-		// The values of a root app of apps describe the environment, also to the tool that installs it. Only a near miss is a mistake.
-		return schema.Nearest(path[0], topKeys(e.Release)) == ""
+
+	// The values of a root app of apps describe the environment, also to the tool that installs the chart.
+	// A top-level key is therefore a mistake only if it looks like a typo.
+	isRootAppOfApps := entry.Parent == nil && len(p.children[entry]) > 0 && entry.Release.Applier == chartcheck.Helm
+	if isRootAppOfApps && len(key) == 1 {
+		return schema.Nearest(key[0], topLevelDefaultKeys(entry.Release)) == ""
 	}
-	if path == nil || e.Parent == nil || f.OriginalFault().Source.Name != "" {
+
+	isInlineValueOfChild := entry.Parent != nil && warning.OriginalFault().Source.Name == ""
+	return isInlineValueOfChild && p.isUsedByParentOrSibling(entry, key, lines)
+}
+
+// isUsedByParentOrSibling reports whether an app of apps passes on a key that it uses itself, or that another of its
+// charts may use. The lines start at the position of the warning.
+func (p purposeFinder) isUsedByParentOrSibling(entry *lint.Entry, key values.Path, lines []string) bool {
+	parentHasKey, parentReadsKey := lookUpKey(entry.Parent.Release, key)
+	if parentHasKey && parentReadsKey {
+		return true
+	}
+
+	// A key that was written for this release alone appears literally on the line of its warning.
+	isWrittenLiterally := len(lines) > 0 && strings.Contains(lines[0], key[len(key)-1]+":")
+	if isWrittenLiterally && !parentHasKey {
 		return false
 	}
 
-	inherited, parentReads := hasKey(e.Parent.Release, path)
-	// A key written for this release alone stands at the line of its finding.
-	spelled := len(lines) > 0 && strings.Contains(lines[0], path[len(path)-1]+":")
-	switch {
-	case inherited && parentReads:
-		return true
-	case spelled && !inherited:
-		return false
-	}
-
-	// The parent gives the key to several charts, and another one uses it.
-	return slices.ContainsFunc(w.children[e.Parent], func(sibling *lint.Entry) bool {
-		return sibling.Release.GitOps.Chart.Name != e.Release.GitOps.Chart.Name && w.mayUse(sibling, path)
+	return slices.ContainsFunc(p.children[entry.Parent], func(sibling *lint.Entry) bool {
+		isOtherChart := sibling.Release.GitOps.Chart.Name != entry.Release.GitOps.Chart.Name
+		return isOtherChart && mayUseKey(sibling.Release, key, p.unknownKeys[sibling])
 	})
 }
 
-// holdsNothing reports whether a key has an empty list or map, and is no near miss of a key whose
-// default it may be meant to clear.
-func holdsNothing(r *lint.Release, path values.Path) bool {
-	value, _ := r.Effective.Lookup(path)
-	list, isList := value.([]any)
-	table, isMap := value.(map[string]any)
-	if !isList || r.Chart == nil || r.Tools.Schemas == nil {
-		return isMap && len(table) == 0
+// isHarmlessEmptyValue reports whether a key is set to {} or []. An empty list is not harmless if its key looks like
+// a typo of a list in the chart's defaults, because the user probably meant to clear that list.
+func isHarmlessEmptyValue(release *lint.Release, key values.Path) bool {
+	value, _ := release.Effective.Lookup(key)
+
+	switch value := value.(type) {
+	case map[string]any:
+		return len(value) == 0
+	case []any:
+		return len(value) == 0 && canInspectChart(release) && !resemblesDefaultList(release, key)
+	default:
+		return false
 	}
-	defaults, _ := values.At(r.Tools.Schemas.Known(r.Chart), path[:len(path)-1]...).(map[string]any)
-	meant, _ := defaults[schema.Nearest(path[len(path)-1], slices.Sorted(maps.Keys(defaults)))].([]any)
-	return len(list) == 0 && len(meant) == 0
 }
 
-// topKeys returns the top-level keys of the chart's defaults.
-func topKeys(r *lint.Release) []string {
-	if r.Chart == nil || r.Tools.Schemas == nil {
+// resemblesDefaultList reports whether the chart has a similarly named key whose default is a list with items.
+func resemblesDefaultList(release *lint.Release, key values.Path) bool {
+	parentPath := key[:len(key)-1]
+	defaults, _ := values.At(release.Tools.Schemas.Known(release.Chart), parentPath...).(map[string]any)
+
+	similarName := schema.Nearest(key[len(key)-1], slices.Sorted(maps.Keys(defaults)))
+	defaultList, _ := defaults[similarName].([]any)
+	return len(defaultList) > 0
+}
+
+func topLevelDefaultKeys(release *lint.Release) []string {
+	if !canInspectChart(release) {
 		return nil
 	}
-	return slices.Sorted(maps.Keys(r.Tools.Schemas.Known(r.Chart)))
+	return slices.Sorted(maps.Keys(release.Tools.Schemas.Known(release.Chart)))
 }
 
-// hasKey reports whether a release has a value or a default at a path, and whether its templates ask for it by name.
-func hasKey(r *lint.Release, path values.Path) (has, reads bool) {
-	if r.Chart != nil && r.Tools.Schemas != nil {
-		_, has, _ = unstructured.NestedFieldNoCopy(r.Tools.Schemas.Known(r.Chart), path...)
-		reads = r.Tools.Schemas.Reads(r.Chart, path)
-	}
-	return has || r.Effective.SetAnywhere(path), reads
-}
-
-// mayUse reports whether a release gets a value and has no finding that it, or a map around it, is unused.
-func (w purposes) mayUse(e *lint.Entry, path values.Path) bool {
-	return e.Release.Effective.SetAnywhere(path) && !slices.ContainsFunc(w.unused[e], func(unused values.Path) bool {
-		return unused != nil && len(unused) <= len(path) && slices.Equal(unused, path[:len(unused)])
-	})
-}
-
-// holdsAnchor reports whether the key in a column of the first line has an anchor in its block that
-// the lines after the block use.
-func holdsAnchor(lines []string, column int) bool {
-	end := min(1, len(lines))
-	for ; end < len(lines); end++ {
-		text := strings.TrimLeft(lines[end], " \r")
-		indent := len(lines[end]) - len(text)
-		if text != "" && text[0] != '#' && indent < column && (indent < column-1 || !strings.HasPrefix(text, "- ")) {
-			break
-		}
+// lookUpKey reports whether a release has a value or a default for a key, and whether its templates read it by name.
+func lookUpKey(release *lint.Release, key values.Path) (hasKey, readsKey bool) {
+	if !canInspectChart(release) {
+		return release.Effective.SetAnywhere(key), false
 	}
 
+	// An error only means that a parent of the key is not a map.
+	_, hasDefault, _ := unstructured.NestedFieldNoCopy(release.Tools.Schemas.Known(release.Chart), key...)
+	hasKey = hasDefault || release.Effective.SetAnywhere(key)
+	return hasKey, release.Tools.Schemas.Reads(release.Chart, key)
+}
+
+// canInspectChart reports whether the keys and defaults of a release's chart can be looked up.
+func canInspectChart(release *lint.Release) bool {
+	return release.Chart != nil && release.Tools.Schemas != nil
+}
+
+// definesUsedAnchor reports whether the block of the key on the first line defines an anchor that a later line uses:
+//
+//	common: &defaults
+//	  replicas: 2
+//	web: *defaults
+func definesUsedAnchor(lines []string, keyColumn int) bool {
+	end := findBlockEnd(lines, keyColumn)
 	block := strings.Join(lines[:end], "\n")
 	if !strings.Contains(block, "&") {
 		return false
 	}
 
-	for _, anchor := range regexp.MustCompile(`[\s\[,]&([\w.-]+)`).FindAllStringSubmatch(block, -1) {
-		if slices.ContainsFunc(lines[end:], func(line string) bool { return strings.Contains(line, "*"+anchor[1]) }) {
+	for _, match := range anchorPattern.FindAllStringSubmatch(block, -1) {
+		alias := "*" + match[1]
+		if slices.ContainsFunc(lines[end:], func(line string) bool { return strings.Contains(line, alias) }) {
 			return true
 		}
 	}
 
 	return false
+}
+
+// findBlockEnd returns the index of the line after the block of the key on the first line. Columns start at 1.
+func findBlockEnd(lines []string, keyColumn int) int {
+	keyIndent := keyColumn - 1
+
+	for i := 1; i < len(lines); i++ {
+		text := strings.TrimLeft(lines[i], " \r")
+		if text == "" || text[0] == '#' {
+			continue
+		}
+
+		// YAML allows the items of a list to have the same indentation as their key.
+		indent := len(lines[i]) - len(text)
+		isOwnListItem := indent == keyIndent && strings.HasPrefix(text, "- ")
+		if indent <= keyIndent && !isOwnListItem {
+			return i
+		}
+	}
+
+	return len(lines)
 }

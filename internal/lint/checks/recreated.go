@@ -17,91 +17,118 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// recreatedObjects warns of objects with data that each upgrade or sync deletes and creates again.
-// The first one loses nothing, so the error comes from the comparison of a later change. For our
-// own kinds it is an error now, since no webhook can refuse it then.
-func recreatedObjects(_ context.Context, c *lint.Cluster) error {
-	for o := range c.Objects() {
-		p, recreated := recreation(o)
-		if !recreated || o.GetName() == "" {
+// checkRecreatedObjects reports the objects with data that every upgrade or sync deletes and creates again, such as
+// a PersistentVolumeClaim that is a pre-upgrade hook.
+//
+// The first install loses nothing, so this is a warning, and the error comes from the comparison of a later change.
+// For the operator's own kinds it is an error at once, because no webhook can refuse the deletion later.
+func checkRecreatedObjects(_ context.Context, cluster *lint.Cluster) error {
+	for obj := range cluster.Objects() {
+		problem, isRecreated := findRecreation(obj)
+		if !isRecreated || obj.GetName() == "" {
 			continue
 		}
 
-		own := repo.IsOperatorResource(o.Unstructured)
-		data := hazard.DescribeData(o.Unstructured)
-		if !own && data == "" {
+		if repo.IsOperatorResource(obj.Unstructured) {
+			reportRecreatedOperatorResource(obj, problem)
 			continue
 		}
 
-		p.Code = finding.RecreatedOnSync
-		if own {
-			p.Rule += ", and no webhook can prevent that"
-			o.Entry.Hide(lint.Replaced, func(_ int, f lint.Finding) bool {
-				return f.Code == p.Code && f.Severity == finding.Warning && !o.Rendered
-			})
-		} else {
-			p = objectcheck.Problem{
+		if data := hazard.DescribeData(obj.Unstructured); data != "" {
+			obj.Report(objectcheck.Problem{
 				Severity: finding.Warning,
-				Code:     p.Code,
-				Path:     p.Path,
-				Rule:     p.Rule + ", with " + data,
-				Remedy:   p.Remedy,
-				Fixes:    p.Fixes,
-			}
+				Code:     problem.Code,
+				Path:     problem.Path,
+				Rule:     problem.Rule + ", with " + data,
+				Remedy:   problem.Remedy,
+				Fixes:    problem.Fixes,
+			})
 		}
-
-		o.Report(p)
 	}
 
 	return nil
 }
 
-// recreation returns the annotation that has an object deleted whenever its applier runs.
-func recreation(o lint.Object) (objectcheck.Problem, bool) {
-	at := func(annotation string) values.Path { return values.Path{"metadata", "annotations", annotation} }
-	if o.Rendered && o.Entry.Release.Applier.RunsHelm() {
-		h := helm.HookOf(o.Unstructured, o.Entry.Release.Check.SkippedHooks)
-		return objectcheck.Problem{
-			Path:   at(h.Annotation),
-			Rule:   "makes Helm delete the object in every upgrade",
-			Remedy: "remove pre-upgrade and post-upgrade from it",
-		}, h.PersistsBetweenRuns() && h.DeletedOnUpdate()
+// reportRecreatedOperatorResource adds an error in place of any warning that the resource's own check has given.
+func reportRecreatedOperatorResource(obj lint.Object, problem objectcheck.Problem) {
+	obj.Entry.Hide(lint.Replaced, func(_ int, f lint.Finding) bool {
+		return !obj.Rendered && f.Code == problem.Code && f.Severity == finding.Warning
+	})
+
+	problem.Rule += ", and no webhook can prevent that"
+	obj.Report(problem)
+}
+
+// findRecreation returns a problem at the annotation that makes Helm or Argo CD delete an object on every run.
+func findRecreation(obj lint.Object) (objectcheck.Problem, bool) {
+	if obj.Rendered && obj.Entry.Release.Applier.RunsHelm() {
+		return findRecreationByHelm(obj)
+	}
+	if deploy.KindOf(obj.Owner) == argocd.KindApplication {
+		return findRecreationByArgoCD(obj, obj.Owner)
 	}
 
-	application, mayBeArgo := applicationOf(o)
-	if !mayBeArgo {
+	// If the object's owner does not show which tool applies it, that tool may be Argo CD.
+	isRenderedByKustomize := obj.Rendered && obj.Entry.Release.Applier == chartcheck.Kustomize
+	if obj.Owner == nil || isRenderedByKustomize {
+		return findRecreationByArgoCD(obj, nil)
+	}
+
+	return objectcheck.Problem{}, false
+}
+
+func findRecreationByHelm(obj lint.Object) (objectcheck.Problem, bool) {
+	hook := helm.HookOf(obj.Unstructured, obj.Entry.Release.Check.SkippedHooks)
+	if !isRecreatedHook(hook) {
 		return objectcheck.Problem{}, false
 	}
 
-	h := argocd.HookOf(o.Unstructured)
-	if h.PersistsBetweenRuns() && h.DeletedOnUpdate() && (application != nil || h.Annotation == argocd.AnnotationHook) {
+	return objectcheck.Problem{
+		Code:   finding.RecreatedOnSync,
+		Path:   annotationPath(hook.Annotation),
+		Rule:   "makes Helm delete the object in every upgrade",
+		Remedy: "remove pre-upgrade and post-upgrade from it",
+	}, true
+}
+
+// findRecreationByArgoCD checks the hook annotations and sync options of an object. The Application may be nil.
+func findRecreationByArgoCD(obj lint.Object, application *unstructured.Unstructured) (objectcheck.Problem, bool) {
+	// Argo CD also runs Helm hooks, but only its own annotation shows that an object is meant for Argo CD.
+	hook := argocd.HookOf(obj.Unstructured)
+	isForArgoCD := application != nil || hook.Annotation == argocd.AnnotationHook
+	if isForArgoCD && isRecreatedHook(hook) {
 		return objectcheck.Problem{
-			Path:   at(h.Annotation),
+			Code:   finding.RecreatedOnSync,
+			Path:   annotationPath(hook.Annotation),
 			Rule:   "makes Argo CD delete the object in every sync",
 			Remedy: "remove the annotation (a sync wave orders an object without deleting it)",
 		}, true
 	}
 
-	s := argocd.Application{Resource: application}.Apply(o.DeployObject(), nil)
-	when := "in every sync"
-	if s.OnlyChanged {
-		when = "whenever it changes"
+	apply := argocd.Application{Resource: application}.Apply(obj.DeployObject(), nil)
+	isTemporaryHook := hook.Annotation != "" && !hook.PersistsBetweenRuns()
+	if !apply.Recreates || isTemporaryHook {
+		return objectcheck.Problem{}, false
+	}
+
+	frequency := "in every sync"
+	if apply.OnlyChanged {
+		frequency = "whenever it changes"
 	}
 
 	return objectcheck.Problem{
-		Path:  at(argocd.AnnotationSyncOptions),
-		Rule:  "has Force=true, which with Replace=true makes Argo CD delete the object " + when,
+		Code:  finding.RecreatedOnSync,
+		Path:  annotationPath(argocd.AnnotationSyncOptions),
+		Rule:  "has Force=true, which with Replace=true makes Argo CD delete the object " + frequency,
 		Fixes: []finding.Fix{argocd.StopRecreationFix()},
-	}, s.Recreates && (h.Annotation == "" || h.PersistsBetweenRuns())
+	}, true
 }
 
-// applicationOf returns the Application that applies an object. Where the files name no applier, it may be Argo CD.
-func applicationOf(o lint.Object) (application *unstructured.Unstructured, mayBeArgo bool) {
-	switch {
-	case o.Owner == nil:
-		return nil, true
-	case deploy.KindOf(o.Owner) == argocd.KindApplication:
-		return o.Owner, true
-	}
-	return nil, o.Rendered && o.Entry.Release.Applier == chartcheck.Kustomize
+// isRecreatedHook reports whether a hook stays in the cluster, where it can gather data, until the next run deletes it.
+func isRecreatedHook(hook deploy.HookRun) bool {
+	return hook.PersistsBetweenRuns() && hook.DeletedOnUpdate()
+}
+
+func annotationPath(key string) values.Path {
+	return values.Path{"metadata", "annotations", key}
 }

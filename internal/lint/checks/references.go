@@ -1,7 +1,6 @@
 package checks
 
 import (
-	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -17,148 +16,200 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// objectsFit reports the objects that do not work together with the others of their API server.
-func objectsFit(ctx context.Context, c *lint.Cluster) error {
-	servers := map[*lint.APIServer]*crosscheck.Cluster{}
-	for _, at := range c.APIServers {
-		servers[at] = crosscheck.New(crossInput(c, at))
-		for _, o := range at.Objects {
-			if !o.Rendered && isAppliedAsWritten(c, o) {
-				reportProven(o, servers[at].Check(o.Unstructured))
-			}
-		}
+// checkReferences reports the objects that do not fit the other objects of their API server, such as a pod that
+// mounts a missing Secret. Package crosscheck has the rules; this file prepares their input and filters the result.
+func checkReferences(ctx context.Context, cluster *lint.Cluster) error {
+	checkers := map[*lint.APIServer]*crosscheck.Cluster{}
+	for _, server := range cluster.APIServers {
+		checkers[server] = crosscheck.New(newCrosscheckInput(cluster, server))
+		crosscheckManifests(cluster, server, checkers[server])
 	}
 
-	return c.ForEachRendered(ctx, func(e *lint.Entry) {
-		if r := e.Release; !e.UsesGuessedValues() {
-			faults := r.Check.CrossCheck(ctx, r.Tools, *r.Rendered, servers[c.APIServerOfRelease(e)])
-			for _, f := range slices.DeleteFunc(faults, func(f finding.Fault) bool {
-				return isReported(e, f) || dependsOnUnknownValues(r, f)
-			}) {
-				e.AddRendered(atNamespaceField(e, f))
-			}
+	return cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
+		if !entry.UsesGuessedValues() {
+			crosscheckRelease(ctx, entry, checkers[cluster.APIServerOfRelease(entry)])
 		}
 	})
 }
 
-// atNamespaceField moves the finding of a missing namespace to the field that sends the whole release there.
-func atNamespaceField(e *lint.Entry, f finding.Fault) finding.Fault {
-	namespace := e.Release.Key.Namespace
-	if f.Code != finding.NamespaceMissing || cmp.Or(f.Object.Namespace, namespace) != namespace {
-		return f
-	}
-	for _, field := range []values.Path{
-		{"spec", "targetNamespace"}, {"spec", "destination", "namespace"}, {"spec", "template", "spec", "destination", "namespace"},
-	} {
-		if values.StringAt(e.Object.Object, field...) != "" {
-			return f.At(values.Origin{Field: field.String()})
+// crosscheckManifests checks the objects that do not come from a chart.
+func crosscheckManifests(cluster *lint.Cluster, server *lint.APIServer, checker *crosscheck.Cluster) {
+	for _, obj := range server.Objects {
+		if obj.Rendered || obj.Entry.HasError() || !isAppliedAsWritten(cluster, obj) {
+			continue
 		}
-	}
-	return f
-}
 
-func reportProven(o lint.Object, problems []crosscheck.Problem) {
-	for _, p := range problems {
-		if !p.Unproven {
-			o.Report(chartcheck.AsWarning(p))
+		for _, problem := range checker.Check(obj.Unstructured) {
+			// Objects are also created outside the repository, so a missing object needs evidence of a mistake.
+			if !problem.Unproven {
+				obj.Report(chartcheck.AsWarning(problem))
+			}
 		}
 	}
 }
 
-// isAppliedAsWritten is false for a file that may be a patch, or that its kustomization leaves out.
-func isAppliedAsWritten(c *lint.Cluster, o lint.Object) bool {
-	d := o.Entry.Document
-	if o.Entry.HasError() {
+// isAppliedAsWritten is false for a manifest that may be a patch, or that the kustomization of its folder leaves out.
+func isAppliedAsWritten(cluster *lint.Cluster, obj lint.Object) bool {
+	doc := obj.Entry.Document
+	if obj.Owner != nil || doc.Built != nil {
+		return true
+	}
+	return !convention.IsPatch(doc.File) && !cluster.IsInKustomizationFolder(doc)
+}
+
+// crosscheckRelease checks the objects that one release renders.
+func crosscheckRelease(ctx context.Context, entry *lint.Entry, checker *crosscheck.Cluster) {
+	release := entry.Release
+	faults := release.Check.CrossCheck(ctx, release.Tools, *release.Rendered, checker)
+
+	// Filter before adding any fault, so that the new faults do not count as duplicates of each other.
+	faults = slices.DeleteFunc(faults, func(fault finding.Fault) bool {
+		return isAlreadyReported(entry, fault) || dependsOnUnknownValues(release, fault)
+	})
+
+	for _, fault := range faults {
+		entry.AddRendered(relocateMissingNamespace(entry, fault))
+	}
+}
+
+// isAlreadyReported reports whether the resource's own check has found a fault, as happens for the operator's kinds.
+func isAlreadyReported(entry *lint.Entry, fault finding.Fault) bool {
+	return slices.ContainsFunc(entry.Findings, func(existing lint.Finding) bool {
+		if existing.Code != fault.Code {
+			return false
+		}
+
+		isAtSameValue := isCausedByValue(entry.Release, fault) && existing.OriginalFault().Field == fault.Field
+		return isAtSameValue || existing.Object == fault.Object
+	})
+}
+
+// dependsOnUnknownValues reports whether values that only the cluster has may resolve a fault.
+func dependsOnUnknownValues(release *lint.Release, fault finding.Fault) bool {
+	if len(release.DecisiveSources) == 0 || fault.Code == finding.NamespaceMissing {
 		return false
 	}
-	return o.Owner != nil || d.Built != nil || (!convention.IsPatch(d.File) && !c.IsInKustomizationFolder(d))
+	return !isCausedByValue(release, fault) || fault.Code == finding.QuotaViolated
 }
 
-// isReported reports whether the check of the resource has found the same, as that of the operator's kinds does.
-func isReported(e *lint.Entry, f finding.Fault) bool {
-	return slices.ContainsFunc(e.Findings, func(old lint.Finding) bool {
-		sameValue := old.OriginalFault().Field == f.Field && f.Field != e.Release.Check.Fields.Spec
-		return old.Code == f.Code && (old.Object == f.Object || sameValue)
+// isCausedByValue reports whether a fault was traced to a written value. Other faults point at the whole spec.
+func isCausedByValue(release *lint.Release, fault finding.Fault) bool {
+	return fault.Field != release.Check.Fields.Spec
+}
+
+// relocateMissingNamespace moves the fault that a release's namespace is missing to the field that selects it.
+// It returns any other fault unchanged.
+func relocateMissingNamespace(entry *lint.Entry, fault finding.Fault) finding.Fault {
+	isInReleaseNamespace := fault.Object.Namespace == "" || fault.Object.Namespace == entry.Release.Key.Namespace
+	if fault.Code != finding.NamespaceMissing || !isInReleaseNamespace {
+		return fault
+	}
+
+	namespaceFields := []values.Path{
+		{"spec", "targetNamespace"},                              // HelmRelease
+		{"spec", "destination", "namespace"},                     // Application
+		{"spec", "template", "spec", "destination", "namespace"}, // ApplicationSet
+	}
+	for _, field := range namespaceFields {
+		if values.StringAt(entry.Object.Object, field...) != "" {
+			return fault.At(values.Origin{Field: field.String()})
+		}
+	}
+
+	return fault
+}
+
+// newCrosscheckInput describes the objects of one API server to package crosscheck.
+func newCrosscheckInput(cluster *lint.Cluster, server *lint.APIServer) crosscheck.Input {
+	index := cluster.ProviderIndex(server)
+
+	// Without any resource of Flux or Argo CD, the objects are only those of a single Application.
+	isWholeCluster := cluster.Name != "" && slices.ContainsFunc(server.Objects, func(obj lint.Object) bool {
+		return tools.IsGitOpsResource(obj.Unstructured)
 	})
-}
 
-// dependsOnUnknownValues reports whether values that are not known may remove a finding that no written value causes.
-func dependsOnUnknownValues(r *lint.Release, f finding.Fault) bool {
-	return len(r.DecisiveSources) > 0 && f.Code != finding.NamespaceMissing &&
-		(f.Field == r.Check.Fields.Spec || f.Code == finding.QuotaViolated)
-}
-
-// crossInput returns what an API server gets.
-func crossInput(c *lint.Cluster, at *lint.APIServer) crosscheck.Input {
-	index := c.ProviderIndex(at)
 	input := crosscheck.Input{
 		Table:         index.Table,
 		Index:         index.Index,
 		Gaps:          index.Gaps,
 		Complete:      true,
-		MadeElsewhere: c.Layout.Terraformed.Has,
+		Whole:         isWholeCluster,
+		MadeElsewhere: cluster.Layout.Terraformed.Has,
+		OnHiddenByGap: func(problem crosscheck.Problem) {
+			if !problem.Unproven {
+				cluster.RecordGapAssumption(problem.Gap, problem.Needed())
+			}
+		},
 	}
-	input.OnHiddenByGap = func(p crosscheck.Problem) {
-		if !p.Unproven {
-			c.RecordGapAssumption(p.Gap, p.Needed())
-		}
-	}
-	// A cluster without a resource of Flux or Argo CD is only what one Application applies.
-	input.Whole = c.Name != "" && slices.ContainsFunc(at.Objects, func(o lint.Object) bool {
-		return tools.IsGitOpsResource(o.Unstructured)
-	})
-	for _, o := range at.Objects {
-		namespaced, known := c.Namespaced(o.Unstructured, at)
-		namespaced = (namespaced && known) || tools.IsGitOpsResource(o.Unstructured)
-		one := crosscheck.Object{
-			Unstructured:     o.Unstructured,
-			Namespace:        o.AppliedNamespace(),
-			Group:            groupOf(o.Entry),
-			Scope:            scopeOf(o.Entry),
-			Namespaced:       o.Owner != nil && !o.Entry.UsesGuessedValues() && namespaced,
-			NamespaceAssumed: namespaceAssumed(o),
-		}
-		if created := tools.ForOwner(o.Owner).Destination().Created; created != nil {
-			one.Creates = created.GetName()
-		}
-
-		input.Objects = append(input.Objects, one)
+	for _, obj := range server.Objects {
+		input.Objects = append(input.Objects, newCrosscheckObject(cluster, server, obj))
 	}
 
 	return input
 }
 
-// namespaceAssumed is true for a manifest without a namespace or an applier, and for what a root
-// chart puts into the namespace that is named after its folder because none is declared.
-func namespaceAssumed(o lint.Object) bool {
-	e := o.Entry
-	if !o.Rendered {
-		return o.Owner == nil && o.GetNamespace() == ""
+func newCrosscheckObject(cluster *lint.Cluster, server *lint.APIServer, obj lint.Object) crosscheck.Object {
+	namespaced, scopeKnown := cluster.Namespaced(obj.Unstructured, server)
+	isCertainlyNamespaced := (namespaced && scopeKnown) || tools.IsGitOpsResource(obj.Unstructured)
+	hasKnownOwner := obj.Owner != nil && !obj.Entry.UsesGuessedValues()
+
+	converted := crosscheck.Object{
+		Unstructured:     obj.Unstructured,
+		Namespace:        obj.AppliedNamespace(),
+		Group:            crosscheckGroup(obj.Entry),
+		Scope:            crosscheckScope(obj.Entry),
+		Namespaced:       hasKnownOwner && isCertainlyNamespaced,
+		NamespaceAssumed: isNamespaceAssumed(obj),
 	}
-	isRoot := e.Document.ChartFolder != "" && e.Parent == nil
-	return isRoot && gitops.InstallNamespace(e.Object) == "" && o.AppliedNamespace() == e.Release.Key.Namespace
+	if createdNamespace := tools.ForOwner(obj.Owner).Destination().Created; createdNamespace != nil {
+		converted.Creates = createdNamespace.GetName()
+	}
+
+	return converted
 }
 
-// groupOf is equal for the entries of one applier, or else of one build or folder. What a release
-// renders belongs with its resource.
-func groupOf(e *lint.Entry) string {
-	by := e.Applier()
-	d := e.Document
+// isNamespaceAssumed reports whether the namespace of an object is a guess, because nothing declares it.
+func isNamespaceAssumed(obj lint.Object) bool {
+	if !obj.Rendered {
+		return obj.Owner == nil && obj.GetNamespace() == ""
+	}
+
+	// A root chart without a declared namespace is rendered into a namespace that is named after its folder.
+	entry := obj.Entry
+	isRootChart := entry.Document.ChartFolder != "" && entry.Parent == nil
+	if !isRootChart || gitops.InstallNamespace(entry.Object) != "" {
+		return false
+	}
+	return obj.AppliedNamespace() == entry.Release.Key.Namespace
+}
+
+// crosscheckGroup returns a key that is equal for the entries of one Application or Kustomization, or else of one
+// build or folder. The objects of a release are in the same group as the resource that installs it.
+func crosscheckGroup(entry *lint.Entry) string {
+	applier := entry.Applier()
+	doc := entry.Document
+
 	switch {
-	case e.Release != nil && e.Release.Applier == chartcheck.ArgoCD:
-		return object.RefOf(e.Installer()).String()
-	case by != nil:
-		return object.RefOf(by).String()
-	case d.Built != nil && len(d.Built.Inputs) > 0:
-		return path.Dir(d.Built.Inputs[0])
+	case isArgoCDRelease(entry):
+		return object.RefOf(entry.Installer()).String()
+	case applier != nil:
+		return object.RefOf(applier).String()
+	case doc.Built != nil && len(doc.Built.Inputs) > 0:
+		return path.Dir(doc.Built.Inputs[0])
+	default:
+		return path.Dir(doc.File)
 	}
-	return path.Dir(d.File)
 }
 
-// scopeOf is empty for what the repository applies to the cluster. Other files belong together only within their group.
-func scopeOf(e *lint.Entry) string {
-	if e.Cluster != "" || e.Applier() != nil || (e.Release != nil && e.Release.Applier == chartcheck.ArgoCD) {
+// crosscheckScope returns a key that is equal for entries that certainly go to one cluster. It is empty for every
+// entry that is known to be applied. Other files belong together only within their group.
+func crosscheckScope(entry *lint.Entry) string {
+	if entry.Cluster != "" || entry.Applier() != nil || isArgoCDRelease(entry) {
 		return ""
 	}
-	return groupOf(e)
+	return crosscheckGroup(entry)
+}
+
+func isArgoCDRelease(entry *lint.Entry) bool {
+	return entry.Release != nil && entry.Release.Applier == chartcheck.ArgoCD
 }

@@ -27,7 +27,7 @@ func TestAReleaseIsCompressedOnlyAsFarAsItMayBeTooLarge(t *testing.T) {
 		var r lint.Release
 		r.Chart, r.Rendered = c, &render.Result{}
 		store := &countingStore{}
-		if faults := tooLarge(memo.New(store, ""), &r); faults != nil || store.results != want {
+		if faults := releaseSizeFaults(memo.New(store, ""), &r); faults != nil || store.results != want {
 			t.Errorf("a chart of %d bytes is compressed %d times, want %d: %v", size, store.results, want, faults)
 		}
 	}

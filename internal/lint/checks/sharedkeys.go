@@ -3,7 +3,6 @@ package checks
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -11,71 +10,108 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// sharedKeys removes the warnings about an unknown key that is also given to another chart of the
-// cluster, which does not call it unknown. Such a key cannot be deleted.
-func sharedKeys(_ context.Context, c *lint.Cluster) error {
-	type key struct {
-		at    repo.Position
-		topic string
-	}
-	unknown := map[*lint.Entry][]values.Path{}
-	decided := map[key]bool{}
-	releases := slices.DeleteFunc(c.Releases(), func(e *lint.Entry) bool { return e.Release.GitOps == nil })
-	for _, e := range releases {
-		unknown[e] = unknownKeys(e)
+// writtenKey identifies a key in a file, however many releases get it.
+type writtenKey struct {
+	position repo.Position
+	// topic is the path of the key, which tells several keys at one position apart.
+	topic string
+}
+
+// hideSharedKeys hides the warning that a chart does not know a key, if another chart of the cluster gets the key
+// from the same line and accepts it. For example, two charts may share a values file, and each read only its part.
+// The user could not delete such a key.
+func hideSharedKeys(_ context.Context, cluster *lint.Cluster) error {
+	releases := slices.DeleteFunc(cluster.Releases(), func(entry *lint.Entry) bool {
+		return entry.Release.GitOps == nil
+	})
+
+	// Collect the keys first, because hiding a warning would make its chart seem to accept the key.
+	unknownKeys := map[*lint.Entry][]values.Path{}
+	for _, entry := range releases {
+		unknownKeys[entry] = unknownKeysOfFindings(entry)
 	}
 
-	for _, e := range releases {
-		e.Hide(lint.UsedElsewhere, func(i int, f lint.Finding) bool {
-			k := key{f.Position, f.Topic}
-			if _, ok := decided[k]; !ok && unknown[e][i] != nil {
-				decided[k] = readElsewhere(e, f.Position, unknown[e][i], releases, unknown)
+	isShared := map[writtenKey]bool{}
+	for _, entry := range releases {
+		entry.Hide(lint.UsedElsewhere, func(i int, f lint.Finding) bool {
+			written := writtenKey{position: f.Position, topic: f.Topic}
+			key := unknownKeys[entry][i]
+
+			_, isDecided := isShared[written]
+			if !isDecided && key != nil {
+				isShared[written] = isUsedByOtherChart(entry, key, f.Position, releases, unknownKeys)
 			}
-			return decided[k]
+			return isShared[written]
 		})
 	}
 
 	return nil
 }
 
-// unknownKeys returns for each finding the key that it calls unknown, or nil.
-func unknownKeys(e *lint.Entry) []values.Path {
-	out := make([]values.Path, len(e.Findings))
-	paths := sync.OnceValue(func() map[string]values.Path {
-		byField := map[string]values.Path{}
-		for _, leaf := range e.Release.Effective.Leaves() {
-			for i := range leaf.Path {
-				byField[e.Release.Effective.Origin(leaf.Path[:i+1]).Field] = leaf.Path[:i+1]
-			}
+// isUsedByOtherChart reports whether a release of another chart gets a key from the same position, and may use it.
+func isUsedByOtherChart(
+	entry *lint.Entry,
+	key values.Path,
+	position repo.Position,
+	releases []*lint.Entry,
+	unknownKeys map[*lint.Entry][]values.Path,
+) bool {
+	sourceName := entry.Release.Effective.Origin(key).In.Name
+
+	for _, other := range releases {
+		isSameChart := other.Release.GitOps.Chart.Name == entry.Release.GitOps.Chart.Name
+		if isSameChart || !mayUseKey(other.Release, key, unknownKeys[other]) {
+			continue
 		}
-		return byField
-	})
-	for i, f := range e.Findings {
-		if f.Code == finding.UnknownValue {
-			out[i] = paths()[f.OriginalFault().Field]
+
+		for _, origin := range other.Release.Effective.Origins(key) {
+			if origin.In.Name == sourceName && other.Locate(finding.Fault{}.At(origin)) == position {
+				return true
+			}
 		}
 	}
 
-	return out
+	return false
 }
 
-func readElsewhere(
-	e *lint.Entry,
-	at repo.Position,
-	key values.Path,
-	releases []*lint.Entry,
-	unknown map[*lint.Entry][]values.Path,
-) bool {
-	covers := func(p values.Path) bool { return p != nil && len(p) <= len(key) && slices.Equal(p, key[:len(p)]) }
-	source := e.Release.Effective.Origin(key).In.Name
-	return slices.ContainsFunc(releases, func(other *lint.Entry) bool {
-		r := other.Release
-		if r.GitOps.Chart.Name == e.Release.GitOps.Chart.Name || !r.Effective.SetAnywhere(key) ||
-			slices.ContainsFunc(unknown[other], covers) {
-			return false
-		}
-		return slices.ContainsFunc(r.Effective.Origins(key), func(origin values.Origin) bool {
-			return origin.In.Name == source && other.Locate(finding.Fault{}.At(origin)) == at
-		})
+// mayUseKey reports whether a release gets a key, and neither the key nor one of its parents is unknown to the chart.
+func mayUseKey(release *lint.Release, key values.Path, unknownKeys []values.Path) bool {
+	if !release.Effective.SetAnywhere(key) {
+		return false
+	}
+
+	return !slices.ContainsFunc(unknownKeys, func(unknown values.Path) bool {
+		return unknown != nil && key.Within(unknown)
 	})
+}
+
+// unknownKeysOfFindings returns one item for each finding of a release: the key that it reports as unknown, or nil.
+func unknownKeysOfFindings(entry *lint.Entry) []values.Path {
+	keys := make([]values.Path, len(entry.Findings))
+
+	var keyByField map[string]values.Path // Most releases have no unknown key, so this is built on first use.
+	for i, f := range entry.Findings {
+		if f.Code != finding.UnknownValue {
+			continue
+		}
+
+		if keyByField == nil {
+			keyByField = indexKeysByField(entry.Release.Effective)
+		}
+		keys[i] = keyByField[f.OriginalFault().Field]
+	}
+
+	return keys
+}
+
+// indexKeysByField maps each field that sets a value, such as spec.values.image.tag, to its key, image.tag.
+func indexKeysByField(effective values.Effective) map[string]values.Path {
+	keyByField := map[string]values.Path{}
+	for _, leaf := range effective.Leaves() {
+		for i := range leaf.Path {
+			key := leaf.Path[:i+1]
+			keyByField[effective.Origin(key).Field] = key
+		}
+	}
+	return keyByField
 }

@@ -8,29 +8,29 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// standInCharts names the charts that are not those that a cluster would get: imitations of a
-// published chart, and charts that were taken by name for a source that could not be read.
-func standInCharts(_ context.Context, c *lint.Cluster) error {
-	for _, e := range c.Releases() {
-		if chart := e.Release.Chart; chart != nil && chart.StandIn {
-			c.Notes = append(
-				c.Notes,
-				fmt.Sprintf(
-					"chart %s is a stand-in for demos and tests; check your own values with the published chart",
-					chart.Ref,
-				),
-			)
+// noteStandInCharts adds a note to the summary for each checked chart that may differ from the chart which the
+// cluster would install, so that users know the limits of the result.
+func noteStandInCharts(_ context.Context, cluster *lint.Cluster) error {
+	for _, entry := range cluster.Releases() {
+		release := entry.Release
+		if release.Chart == nil {
+			continue
 		}
-		if r := e.Release; r.GitOps != nil && r.Chart != nil && r.GitOps.Chart.Unreadable() {
-			c.Notes = append(
-				c.Notes,
-				fmt.Sprintf(
-					"chart %s was taken by its name, because %s",
-					r.Chart.Ref,
-					finding.WithoutCredentials(r.GitOps.Chart.Unresolved),
-				),
-			)
+
+		// A stand-in only imitates a published chart.
+		if release.Chart.StandIn {
+			note := fmt.Sprintf("chart %s is a stand-in for demos and tests; "+
+				"check your own values with the published chart", release.Chart.Ref)
+			cluster.Notes = append(cluster.Notes, note)
+		}
+
+		// If the source of the chart cannot be read, an available chart of the same name is used instead.
+		if release.GitOps != nil && release.GitOps.Chart.Unreadable() {
+			reason := finding.WithoutCredentials(release.GitOps.Chart.Unresolved)
+			note := fmt.Sprintf("chart %s was taken by its name, because %s", release.Chart.Ref, reason)
+			cluster.Notes = append(cluster.Notes, note)
 		}
 	}
+
 	return nil
 }

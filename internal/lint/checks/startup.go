@@ -10,225 +10,168 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/fluxchecks"
 )
 
-// step is a point that an owner passes on a new cluster: its start, the end of a stage, or readiness.
-type step struct {
-	owner *lint.Owner
-	// stage is nil for the start and for readiness.
-	stage *lint.Stage
-	// after are the steps that come before it by the plans and by what the owners declare.
-	after []*step
-	// needs are what its objects add to that.
-	needs []*requirement
-}
-
-// ownerSteps are those of one owner. Stages has the step at the end of each stage of the plan.
-type ownerSteps struct {
-	plan                lint.Plan
-	start, ready, later *step
-	stages              []*step
-}
-
-// next returns the step that waits for the objects of a stage.
-func (s *ownerSteps) next(stage int) *step {
-	if stage+1 < len(s.stages) {
-		return s.stages[stage+1]
-	}
-	return s.ready
-}
-
-// startup is how a cluster comes up from nothing.
+// startup models how an empty cluster comes up, as a graph of steps that wait for each other.
+// Each owner, such as a Flux Kustomization, a HelmRelease or an Argo CD Application, contributes one chain:
+//
+//	start -> stage 1 -> ... -> stage n -> ready
+//
+// A stage is a set of objects that are applied together, such as a sync wave. The chains are linked by dependsOn,
+// by health checks, and by owners that apply other owners. These edges together are called the declared order.
 type startup struct {
-	steps  []*step
-	owners map[*lint.Owner]*ownerSteps
-	// applies has the step that applies an object. Releases with equal inputs share their objects,
-	// so the entry is a part of the key.
-	applies map[placed]*step
-	// starts has the start of each owner, by its resource.
-	starts map[*unstructured.Unstructured]*step
+	steps        []*step
+	stepsByOwner map[*lint.Owner]*ownerSteps
+	// stepByObject maps each object to the step that applies it.
+	stepByObject map[objectInEntry]*step
+	// startByResource maps the resource of each owner to the owner's first step.
+	startByResource map[*unstructured.Unstructured]*step
 }
 
-type placed struct {
+// objectInEntry identifies an object. The pointer alone does not, since releases with equal inputs share objects.
+type objectInEntry struct {
 	object *unstructured.Unstructured
 	entry  *lint.Entry
 }
 
-func (s *startup) stepOf(o lint.Object) *step { return s.applies[placed{o.Unstructured, o.Entry}] }
+// step is a point that an owner passes on a new cluster: its start, the end of a stage, or becoming ready.
+type step struct {
+	owner *lint.Owner
+	// stage is nil for the start and for becoming ready.
+	stage *lint.Stage
+	// predecessors are the steps that come directly before this step in the declared order.
+	predecessors []*step
+	// requirements are the objects that must also exist, such as the CRD of a custom resource.
+	requirements []*requirement
+}
 
-func newStartup(c *lint.Cluster) *startup {
+// ownerSteps is the chain of steps of one owner.
+type ownerSteps struct {
+	plan  lint.Plan
+	start *step
+	// stages has the step at the end of each stage of the plan.
+	stages []*step
+	ready  *step
+}
+
+// newStartup returns the steps of all owners of a cluster in their declared order, without any requirements.
+func newStartup(cluster *lint.Cluster) *startup {
 	s := &startup{
-		owners:  map[*lint.Owner]*ownerSteps{},
-		applies: map[placed]*step{},
-		starts:  map[*unstructured.Unstructured]*step{},
-	}
-	installed := c.Tools()
-	for _, o := range c.Owners.All {
-		plan := o.Plan(installed)
-		if flux.IsOwner(o.Kind) {
-			plan.Inputs, plan.Checked = fluxchecks.AwaitedInputs(o), fluxchecks.HealthChecks(o)
-		}
-		s.owners[o] = s.addOwner(o, plan)
-		s.starts[o.Object.Unstructured] = s.owners[o].start
+		stepsByOwner:    map[*lint.Owner]*ownerSteps{},
+		stepByObject:    map[objectInEntry]*step{},
+		startByResource: map[*unstructured.Unstructured]*step{},
 	}
 
-	declared := cyclesOf(milestones(c.Owners), lint.Milestone.Prerequisites)
-	for _, m := range milestones(c.Owners) {
-		at := s.owners[m.Owner].start
-		if m.Ready {
-			at = s.owners[m.Owner].ready
+	installedTools := cluster.Tools()
+	for _, owner := range cluster.Owners.All {
+		plan := owner.Plan(installedTools)
+		if flux.IsOwner(owner.Kind) {
+			plan.Inputs = fluxchecks.AwaitedInputs(owner)
+			plan.Checked = fluxchecks.HealthChecks(owner)
 		}
-
-		for _, before := range m.Prerequisites() {
-			switch {
-			case before.Owner == m.Owner, declared.joins(m, before): // The check of dependencies reports such a cycle.
-			case before.Ready:
-				at.after = append(at.after, s.owners[before.Owner].ready)
-			case s.stepOf(m.Owner.Object) != nil:
-				at.after = append(at.after, s.stepOf(m.Owner.Object))
-			default:
-				at.after = append(at.after, s.owners[before.Owner].start)
-			}
-		}
+		s.addOwner(owner, plan)
 	}
 
-	for _, o := range c.Owners.All {
-		s.awaitChildren(o)
+	s.linkOwners(cluster.Owners)
+	for _, owner := range cluster.Owners.All {
+		s.linkAwaitedChildren(owner)
 	}
 
 	return s
 }
 
-func (s *startup) awaitChildren(o *lint.Owner) {
-	steps := s.owners[o]
-	if !steps.plan.AwaitsChildren {
-		return
-	}
-	for _, child := range o.Children {
-		stage := slices.Index(steps.stages, s.stepOf(child.Object))
-		if stage >= 0 && child.Kind == o.Kind && !child.Shared {
-			steps.next(stage).after = append(steps.next(stage).after, s.owners[child].ready)
-		}
-	}
-}
+// addOwner adds the chain of steps for the plan of one owner.
+func (s *startup) addOwner(owner *lint.Owner, plan lint.Plan) {
+	start := &step{owner: owner}
+	s.steps = append(s.steps, start)
+	chain := &ownerSteps{plan: plan, start: start}
 
-func (s *startup) addOwner(o *lint.Owner, plan lint.Plan) *ownerSteps {
-	var last *step
-	add := func(stage *lint.Stage) *step {
-		next := &step{owner: o, stage: stage}
-		if last != nil {
-			next.after = []*step{last}
-		}
-		if stage != nil {
-			for _, applied := range stage.Objects {
-				s.applies[placed{applied.Unstructured, applied.Entry}] = next
-			}
-		}
-		s.steps = append(s.steps, next)
-		last = next
-		return next
-	}
-	out := &ownerSteps{plan: plan, start: add(nil)}
+	last := start
 	for i := range plan.Stages {
-		out.stages = append(out.stages, add(&plan.Stages[i]))
+		last = s.addStepAfter(last, &plan.Stages[i])
+		chain.stages = append(chain.stages, last)
 	}
+	chain.ready = s.addStepAfter(last, nil)
 
-	out.ready = add(nil)
-	out.later = add(&lint.Stage{Name: "as a hook that the first run leaves out", Objects: plan.Later})
-	return out
+	// Objects such as upgrade hooks can only exist after the first install has succeeded.
+	s.addStepAfter(chain.ready, &lint.Stage{Name: "as a hook that the first run leaves out", Objects: plan.Later})
+
+	s.stepsByOwner[owner] = chain
+	s.startByResource[owner.Object.Unstructured] = start
 }
 
-// deadlocks returns the requirements that keep their own providers from being applied.
-func (s *startup) deadlocks(reached map[*step]bool) []*requirement {
-	blocking := func(at *step) []*requirement {
-		return slices.DeleteFunc(slices.Clone(at.needs), func(r *requirement) bool {
-			return slices.ContainsFunc(r.providers, func(p *step) bool { return reached[p] })
-		})
-	}
-	stuck := slices.DeleteFunc(slices.Clone(s.steps), func(at *step) bool { return reached[at] })
-	cycles := cyclesOf(stuck, func(at *step) []*step {
-		next := slices.Clone(at.after)
-		for _, r := range blocking(at) {
-			next = append(next, r.providers...)
-		}
-		return next
-	})
-	// A cycle also holds requirements that are in the right order. Those against the declared order
-	// are the cause, if there are any.
-	var against, unordered []*requirement
-	explained := map[int]bool{}
-	earlier := map[*step]map[*step]bool{}
-	precedes := func(a, b *step) bool {
-		if earlier[b] == nil {
-			earlier[b] = b.earlier()
-		}
-		return earlier[b][a]
-	}
-	for _, at := range stuck {
-		for _, r := range blocking(at) {
-			switch {
-			case slices.ContainsFunc(r.providers, func(p *step) bool {
-				return !cycles.joins(at, p) || precedes(p, at)
-			}):
-			case !slices.ContainsFunc(r.providers, func(p *step) bool { return p != at && !precedes(at, p) }):
-				against = append(against, r)
-				explained[cycles[at]] = true
-			default:
-				r.mutual, unordered = true, append(unordered, r)
-			}
+// addStepAfter extends an owner's chain by one step. The stage is nil for a step that applies nothing.
+func (s *startup) addStepAfter(previous *step, stage *lint.Stage) *step {
+	added := &step{owner: previous.owner, stage: stage, predecessors: []*step{previous}}
+	s.steps = append(s.steps, added)
+
+	if stage != nil {
+		for _, obj := range stage.Objects {
+			s.stepByObject[objectInEntry{object: obj.Unstructured, entry: obj.Entry}] = added
 		}
 	}
 
-	return append(against, slices.DeleteFunc(unordered, func(r *requirement) bool {
-		return explained[cycles[r.blocks]]
-	})...)
+	return added
 }
 
-// reached returns the steps that the cluster gets to if every failed attempt is repeated.
-func (s *startup) reached() map[*step]bool {
-	open := map[*step]int{}
-	waiting := map[*step][]*requirement{}
-	var todo []*step
-	for _, at := range s.steps {
-		conditions := slices.Clone(at.needs)
-		for _, before := range at.after {
-			conditions = append(conditions, &requirement{blocks: at, providers: []*step{before}})
-		}
-		for _, r := range conditions {
-			for _, p := range r.providers {
-				waiting[p] = append(waiting[p], r)
-			}
-		}
-		open[at] = len(conditions)
-		if open[at] == 0 {
-			todo = append(todo, at)
-		}
-	}
+// linkOwners makes each owner wait for its dependencies, the owners in its health checks, and its parent.
+func (s *startup) linkOwners(owners *lint.Owners) {
+	milestones := allMilestones(owners)
+	graph := findComponents(milestones, lint.Milestone.Prerequisites)
 
-	reached := map[*step]bool{}
-	met := map[*requirement]bool{}
-	for ; len(todo) > 0; todo = todo[1:] {
-		reached[todo[0]] = true
-		for _, r := range waiting[todo[0]] {
-			if met[r] {
+	for _, milestone := range milestones {
+		waiting := s.stepsByOwner[milestone.Owner].start
+		if milestone.Ready {
+			waiting = s.stepsByOwner[milestone.Owner].ready
+		}
+
+		for _, prerequisite := range milestone.Prerequisites() {
+			// An owner's own steps are already linked, and checkDependencies reports the cycles between owners.
+			if prerequisite.Owner == milestone.Owner || graph.isEdgeOnCycle(milestone, prerequisite) {
 				continue
 			}
-			met[r] = true
-			open[r.blocks]--
-			if open[r.blocks] == 0 {
-				todo = append(todo, r.blocks)
-			}
+			waiting.predecessors = append(waiting.predecessors, s.stepOfPrerequisite(milestone.Owner, prerequisite))
 		}
 	}
-
-	return reached
 }
 
-// earlier returns the steps that come before one by the declared order.
-func (at *step) earlier() map[*step]bool {
-	found := map[*step]bool{}
-	for todo := slices.Clone(at.after); len(todo) > 0; todo = todo[1:] {
-		if !found[todo[0]] {
-			found[todo[0]], todo = true, append(todo, todo[0].after...)
+// stepOfPrerequisite returns the step of another owner at which a prerequisite of the given owner is met.
+func (s *startup) stepOfPrerequisite(owner *lint.Owner, prerequisite lint.Milestone) *step {
+	if prerequisite.Ready {
+		return s.stepsByOwner[prerequisite.Owner].ready
+	}
+
+	// The prerequisite is the parent, which only has to get as far as applying the owner's resource.
+	if applying := s.stepThatApplies(owner.Object); applying != nil {
+		return applying
+	}
+	return s.stepsByOwner[prerequisite.Owner].start
+}
+
+// linkAwaitedChildren handles an owner, such as an app of apps, that continues only when the child owners of a stage
+// are ready.
+func (s *startup) linkAwaitedChildren(owner *lint.Owner) {
+	chain := s.stepsByOwner[owner]
+	if !chain.plan.AwaitsChildren {
+		return
+	}
+
+	for _, child := range owner.Children {
+		stageIndex := slices.Index(chain.stages, s.stepThatApplies(child.Object))
+		if stageIndex >= 0 && child.Kind == owner.Kind && !child.Shared {
+			waiting := chain.stepAfterStage(stageIndex)
+			waiting.predecessors = append(waiting.predecessors, s.stepsByOwner[child].ready)
 		}
 	}
-	return found
+}
+
+// stepThatApplies returns the step that applies an object, or nil if no owner's plan has the object.
+func (s *startup) stepThatApplies(obj lint.Object) *step {
+	return s.stepByObject[objectInEntry{object: obj.Unstructured, entry: obj.Entry}]
+}
+
+// stepAfterStage returns the step that waits for the objects of a stage.
+func (s *ownerSteps) stepAfterStage(stageIndex int) *step {
+	if stageIndex+1 < len(s.stages) {
+		return s.stages[stageIndex+1]
+	}
+	return s.ready
 }

@@ -21,117 +21,152 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// unstableOutput warns of an object that Argo CD keeps changing, or renders differently from Helm.
-func unstableOutput(ctx context.Context, c *lint.Cluster) error {
-	return c.ForEachRendered(ctx, func(e *lint.Entry) {
-		r := e.Release
-		if r.Applier != chartcheck.ArgoCD {
+// checkUnstableOutput warns of charts that work with Helm but not with Argo CD, which renders them repeatedly and
+// without access to the cluster. A random password then keeps changing, and the lookup function finds nothing.
+func checkUnstableOutput(ctx context.Context, cluster *lint.Cluster) error {
+	return cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
+		if entry.Release.Applier != chartcheck.ArgoCD {
 			return
 		}
 
-		e.AddRendered(
-			remembered(
-				ctx,
-				c,
-				r,
-				[]any{"unstable output", values.At(e.Installer().Object, "spec", "ignoreDifferences")},
-				func() ([]finding.Fault, error) {
-					u, p, err := randomOutput(ctx, e)
-					if u == nil {
-						u, p = lookupOutput(e)
-					}
-					if u == nil {
-						return nil, err
-					}
-					f := r.Check.FaultOf(u, p, *r.Rendered)
-					f.Value = finding.Digest(
-						f.Object.Template + "\x00" + p.Rule,
-					) // The value of the field differs in every render.
-					return []finding.Fault{f}, err
-				},
-			)...)
+		cacheKey := []any{"unstable output", values.At(entry.Installer().Object, "spec", "ignoreDifferences")}
+		faults := cachedFaults(ctx, cluster, entry.Release, cacheKey, func() ([]finding.Fault, error) {
+			randomFaults, err := checkRandomOutput(ctx, entry)
+			if len(randomFaults) > 0 {
+				return randomFaults, err
+			}
+
+			// Lookups can be checked even if the second render has failed.
+			return checkLookups(entry), err
+		})
+		entry.AddRendered(faults...)
 	})
 }
 
-// randomOutput returns the first object that differs in a second render. Secrets come before the
-// workloads that hash them.
-func randomOutput(ctx context.Context, e *lint.Entry) (*unstructured.Unstructured, objectcheck.Problem, error) {
-	r := e.Release
-	if !r.Rendered.Volatile || len(r.Missing) > 0 {
-		return nil, objectcheck.Problem{}, nil
+// checkRandomOutput renders a release again, and returns a fault for the first object that differs.
+// Secrets come first in the output, so a random Secret is reported instead of the workloads that hash it.
+func checkRandomOutput(ctx context.Context, entry *lint.Entry) ([]finding.Fault, error) {
+	release := entry.Release
+
+	// Only randomness or the clock can change the output, and values that are missing here may replace them.
+	if !release.Rendered.Volatile || len(release.Missing) > 0 {
+		return nil, nil
 	}
 
-	again, err := r.Rerender(ctx, r.Check.Chart, r.Check.Effective)
-	if err != nil || len(again.Objects) != len(r.Rendered.Objects) {
-		return nil, objectcheck.Problem{}, err
+	secondRender, err := release.Rerender(ctx, release.Check.Chart, release.Check.Effective)
+	if err != nil {
+		return nil, err
+	}
+	if len(secondRender.Objects) != len(release.Rendered.Objects) {
+		return nil, nil
 	}
 
-	for i, u := range r.Rendered.Objects {
-		if !reflect.DeepEqual(u.Object, again.Objects[i].Object) && compared(e, u) {
-			return u, objectcheck.Problem{
-				Severity: finding.Warning,
-				Code:     finding.RenderUnstable,
-				Path:     difference(u.Object, again.Objects[i].Object),
-				Rule:     "differs in every render, so Argo CD keeps changing it",
-				Fixes: []finding.Fix{
-					{Do: "set a fixed value in the release's values"},
-					{Do: "use an existing Secret"},
-					{Do: "add the field to ignoreDifferences of the Application"},
-				},
-			}, nil
+	for i, first := range release.Rendered.Objects {
+		second := secondRender.Objects[i]
+		if reflect.DeepEqual(first.Object, second.Object) || !isFullyCompared(entry, first) {
+			continue
 		}
+
+		problem := objectcheck.Problem{
+			Severity: finding.Warning,
+			Code:     finding.RenderUnstable,
+			Path:     firstDifferingField(first.Object, second.Object),
+			Rule:     "differs in every render, so Argo CD keeps changing it",
+			Fixes: []finding.Fix{
+				{Do: "set a fixed value in the release's values"},
+				{Do: "use an existing Secret"},
+				{Do: "add the field to ignoreDifferences of the Application"},
+			},
+		}
+		return []finding.Fault{unstableOutputFault(release, first, problem)}, nil
 	}
 
-	return nil, objectcheck.Problem{}, nil
+	return nil, nil
 }
 
-func difference(a, b any) values.Path {
+// firstDifferingField returns the path of the first field of a that differs in b. It does not descend into lists.
+func firstDifferingField(a, b any) values.Path {
 	first, _ := a.(map[string]any)
 	second, _ := b.(map[string]any)
+
 	for _, key := range slices.Sorted(maps.Keys(first)) {
 		if !reflect.DeepEqual(first[key], second[key]) {
-			return slices.Insert(difference(first[key], second[key]), 0, key)
+			return slices.Insert(firstDifferingField(first[key], second[key]), 0, key)
 		}
 	}
+
 	return nil
 }
 
-// lookupOutput returns an object whose template reads others from the cluster. A chart that looks
-// up its own objects only keeps generated values, which randomOutput covers.
-func lookupOutput(e *lint.Entry) (*unstructured.Unstructured, objectcheck.Problem) {
-	rendered := e.Release.Rendered
-	foreign := slices.IndexFunc(rendered.Lookups, func(key render.LookupKey) bool {
-		return !slices.ContainsFunc(rendered.Objects, func(u *unstructured.Unstructured) bool {
-			return u.GetKind() == key.Kind && u.GetName() == key.Name
+// checkLookups returns a fault for the first object whose template calls lookup, if the chart looks up an object
+// from outside the release.
+func checkLookups(entry *lint.Entry) []finding.Fault {
+	release := entry.Release
+	lookup, found := findExternalLookup(release.Rendered)
+	if !found {
+		return nil
+	}
+
+	for _, obj := range release.Rendered.Objects {
+		template := release.Rendered.Templates[object.RefOf(obj)]
+		if !slices.Contains(release.Rendered.LookedUp, template) || !isFullyCompared(entry, obj) {
+			continue
+		}
+
+		target := strings.TrimSpace(lookup.Kind + " " + lookup.Name)
+		problem := objectcheck.Problem{
+			Severity: finding.Warning,
+			Code:     finding.RenderUnstable,
+			Rule:     fmt.Sprintf("uses lookup (%s), but under Argo CD lookup finds nothing", target),
+			Remedy:   "check the rendered object, and set the looked-up value yourself if it is needed",
+			Minor:    release.Check.IsPublished(template),
+		}
+		return []finding.Fault{unstableOutputFault(release, obj, problem)}
+	}
+
+	return nil
+}
+
+// findExternalLookup returns the first lookup of an object that the chart does not render. A chart looks up its own
+// objects only to keep generated values, which checkRandomOutput covers.
+func findExternalLookup(rendered *render.Result) (render.LookupKey, bool) {
+	for _, lookup := range rendered.Lookups {
+		isOwnObject := slices.ContainsFunc(rendered.Objects, func(obj *unstructured.Unstructured) bool {
+			return obj.GetKind() == lookup.Kind && obj.GetName() == lookup.Name
 		})
-	})
-	for _, u := range rendered.Objects {
-		if foreign >= 0 && slices.Contains(rendered.LookedUp, rendered.Templates[object.RefOf(u)]) && compared(e, u) {
-			key := rendered.Lookups[foreign]
-			return u, objectcheck.Problem{
-				Severity: finding.Warning,
-				Code:     finding.RenderUnstable,
-				Rule: fmt.Sprintf(
-					"uses lookup (%s), but under Argo CD lookup finds nothing",
-					strings.TrimSpace(key.Kind+" "+key.Name),
-				),
-				Remedy: "check the rendered object, and set the looked-up value yourself if it is needed",
-				Minor:  e.Release.Check.IsPublished(rendered.Templates[object.RefOf(u)]),
-			}
+		if !isOwnObject {
+			return lookup, true
 		}
 	}
 
-	return nil, objectcheck.Problem{}
+	return render.LookupKey{}, false
 }
 
-// compared reports whether Argo CD compares all of an object with the live one.
-func compared(e *lint.Entry, u *unstructured.Unstructured) bool {
-	return argocd.RoleOf(u) == deploy.Regular &&
-		!slices.ContainsFunc(
-			values.MapsAt(e.Installer().Object, "spec", "ignoreDifferences"),
-			func(rule map[string]any) bool {
-				return (rule["kind"] == u.GetKind() || rule["kind"] == "*") &&
-					(rule["name"] == nil || rule["name"] == u.GetName())
-			},
-		)
+// isFullyCompared reports whether Argo CD compares every field of an object with the live object.
+// It does not for a hook, or for an object that spec.ignoreDifferences of the Application selects.
+func isFullyCompared(entry *lint.Entry, obj *unstructured.Unstructured) bool {
+	if argocd.RoleOf(obj) != deploy.Regular {
+		return false
+	}
+
+	for _, rule := range values.MapsAt(entry.Installer().Object, "spec", "ignoreDifferences") {
+		matchesKind := rule["kind"] == obj.GetKind() || rule["kind"] == "*"
+		matchesName := rule["name"] == nil || rule["name"] == obj.GetName()
+		if matchesKind && matchesName {
+			return false
+		}
+	}
+
+	return true
+}
+
+// unstableOutputFault identifies the fault by its template and rule, since the field's value differs in every render.
+func unstableOutputFault(
+	release *lint.Release,
+	obj *unstructured.Unstructured,
+	problem objectcheck.Problem,
+) finding.Fault {
+	fault := release.Check.FaultOf(obj, problem, *release.Rendered)
+	fault.Value = finding.Digest(fault.Object.Template + "\x00" + problem.Rule)
+	return fault
 }

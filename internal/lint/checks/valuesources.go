@@ -3,49 +3,69 @@ package checks
 import (
 	"context"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// valuesFromElsewhere drops the warning that no file has an object of valuesFrom, if an operator or
-// a chart of the cluster makes it. Secrets are also made outside the files, so a missing one needs
-// an object that shows what was meant.
-func valuesFromElsewhere(_ context.Context, c *lint.Cluster) error {
-	for _, e := range c.Releases() {
-		at := c.APIServerOfDocument(e)
-		if at == nil || deploy.KindOf(e.Object) != flux.KindHelmRelease {
+// hideProvidedValueSources hides the warning that no file has a ConfigMap or Secret from spec.valuesFrom of a
+// HelmRelease, if the object reaches the cluster in another way. For example, an ExternalSecret may create it.
+func hideProvidedValueSources(_ context.Context, cluster *lint.Cluster) error {
+	for _, entry := range cluster.Releases() {
+		server := cluster.APIServerOfDocument(entry)
+		if server == nil || deploy.KindOf(entry.Object) != flux.KindHelmRelease {
 			continue
 		}
 
-		e.Hide(lint.ProvidedElsewhere, func(_ int, f lint.Finding) bool {
-			path := values.PathOf(e.Object.Object, f.OriginalFault().Field)
-			if f.Code != finding.ReferenceMissing || f.Severity != finding.Warning || len(path) != 3 ||
-				path[1] != "valuesFrom" {
-				return false
-			}
-
-			ref, _ := values.Nearest(e.Object.Object, path)
-			index := c.ProviderIndex(at)
-			id := references.IDOfKind(
-				values.StringAt(ref, "kind"),
-				e.Object.GetNamespace(),
-				values.StringAt(ref, "name"),
-			)
-			if index.Has(id) {
-				return true
-			}
-			if _, isMistake := index.FindClosestMatch(id, references.IsExactMatch); isMistake || id.Kind != "Secret" {
-				return false
-			}
-
-			c.RecordGapAssumption(references.LiveClusterGap(), id.String())
-			return true
+		entry.Hide(lint.ProvidedElsewhere, func(_ int, f lint.Finding) bool {
+			source, found := missingValueSource(entry.Object, f)
+			return found && acceptValueSource(cluster, server, source)
 		})
 	}
 
 	return nil
+}
+
+// missingValueSource returns the object that a finding is about, if it warns of a missing item of spec.valuesFrom.
+func missingValueSource(helmRelease *unstructured.Unstructured, f lint.Finding) (object.ID, bool) {
+	if f.Code != finding.ReferenceMissing || f.Severity != finding.Warning {
+		return object.ID{}, false
+	}
+
+	path := values.PathOf(helmRelease.Object, f.OriginalFault().Field)
+	isValuesFromItem := len(path) == 3 && path[1] == "valuesFrom" // spec.valuesFrom[i]
+	if !isValuesFromItem {
+		return object.ID{}, false
+	}
+
+	ref, _ := values.Nearest(helmRelease.Object, path)
+	kind := values.StringAt(ref, "kind")
+	name := values.StringAt(ref, "name")
+	return references.IDOfKind(kind, helmRelease.GetNamespace(), name), true
+}
+
+// acceptValueSource decides whether the cluster can be expected to have a ConfigMap or Secret.
+// If that is only an assumption, it records the assumption for the summary.
+func acceptValueSource(cluster *lint.Cluster, server *lint.APIServer, source object.ID) bool {
+	index := cluster.ProviderIndex(server)
+	if index.Has(source) {
+		return true // An operator or a chart of the cluster creates it.
+	}
+	if source.Kind != "Secret" {
+		return false
+	}
+
+	// Secrets are often created outside the repository. Only a close match, such as a typo, shows a mistake.
+	if _, hasCloseMatch := index.FindClosestMatch(source, references.IsExactMatch); hasCloseMatch {
+		return false
+	}
+
+	cluster.RecordGapAssumption(references.LiveClusterGap(), source.String())
+	return true
 }

@@ -11,32 +11,41 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// literalVariables reports the variables of a release that Flux leaves in its objects.
-func literalVariables(ctx context.Context, c *lint.Cluster) error {
-	return c.ForEachRendered(ctx, func(e *lint.Entry) {
-		if e.SkipsSubstitution() && e.Parent == nil {
-			e.AddRendered(unsubstituted(ctx, e.Release)...)
+// checkUnsubstitutedVariables warns of variables such as ${DOMAIN} in the values of a release that Flux applies
+// without substitution. The text then reaches the rendered objects, where it may be invalid, as in an Ingress host.
+func checkUnsubstitutedVariables(ctx context.Context, cluster *lint.Cluster) error {
+	return cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
+		if entry.SkipsSubstitution() && entry.Parent == nil {
+			entry.AddRendered(unsubstitutedVariableFaults(ctx, entry.Release)...)
 		}
 	})
 }
 
-// unsubstituted checks the variables of a release as the text that they stay without postBuild.
-func unsubstituted(ctx context.Context, r *lint.Release) []finding.Fault {
-	lenient := r.Check.ObjectTarget()
-	if !lenient.HasPlaceholder(r.Effective.Values()) {
+// unsubstitutedVariableFaults validates the rendered objects again, with each variable taken as literal text.
+// The first validation accepted variables, because they usually stand for a value that only the cluster knows.
+func unsubstitutedVariableFaults(ctx context.Context, release *lint.Release) []finding.Fault {
+	target := release.Check.ObjectTarget()
+	if !target.HasPlaceholder(release.Effective.Values()) {
 		return nil
 	}
 
-	strict := lenient
-	strict.Literal = true
-	return r.Check.CheckObjects(ctx, r.Tools, *r.Rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
-		var out []objectcheck.Problem
-		for _, p := range objectcheck.Check(ctx, u, strict) {
-			// A warning, since the value may come from a ConfigMap that another Kustomization applies.
-			if lenient.HasPlaceholder(values.StringAt(u.Object, p.Path...)) && p.Code != finding.FieldUnknown {
-				out = append(out, p.Warn("Flux replaces variables only if the Kustomization sets spec.postBuild"))
+	literalTarget := target
+	literalTarget.Literal = true
+
+	validate := func(obj *unstructured.Unstructured) []objectcheck.Problem {
+		var warnings []objectcheck.Problem
+		for _, problem := range objectcheck.Check(ctx, obj, literalTarget) {
+			hasVariable := target.HasPlaceholder(values.StringAt(obj.Object, problem.Path...))
+			if !hasVariable || problem.Code == finding.FieldUnknown {
+				continue
 			}
+
+			// This is not an error, since the value may come from a ConfigMap that another Kustomization applies.
+			warning := problem.Warn("Flux replaces variables only if the Kustomization sets spec.postBuild")
+			warnings = append(warnings, warning)
 		}
-		return out
-	})
+		return warnings
+	}
+
+	return release.Check.CheckObjects(ctx, release.Tools, *release.Rendered, validate)
 }

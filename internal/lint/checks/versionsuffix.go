@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -15,65 +17,108 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// versionSuffix reports what breaks once Flux appends the digest or the commit to the version of the chart.
-func versionSuffix(ctx context.Context, c *lint.Cluster) error {
-	return c.ForEachRendered(ctx, func(e *lint.Entry) {
-		spec := e.Installer().Object["spec"]
-		byCommit := e.VersionHasRevision()
-		byDigest := values.StringAt(spec, "chartRef", "kind") == "OCIRepository" ||
-			values.StringAt(spec, "chart", "kind") == "OCIRepository"
-		// With valuesFiles the chart has a suffix already.
-		if e.Release.Applier == chartcheck.Flux && (byCommit || byDigest) &&
-			len(e.Release.GitOps.Chart.ValuesFiles) == 0 {
-			e.AddRendered(
-				remembered(ctx, c, e.Release, []any{"version suffix", byCommit}, func() ([]finding.Fault, error) {
-					return brokenBySuffix(ctx, e.Release, byCommit)
-				})...)
+// checkVersionSuffix reports charts that break when Flux appends a commit or a digest to their version, as in
+// 1.2.3+0123456789ab. For example, a template may copy .Chart.Version into a label, where "+" is not allowed.
+func checkVersionSuffix(ctx context.Context, cluster *lint.Cluster) error {
+	return cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
+		release := entry.Release
+		if release.Applier != chartcheck.Flux {
+			return
 		}
+
+		appendsCommit := entry.VersionHasRevision()
+		appendsDigest := usesOCIRepository(entry.Installer())
+		if !appendsCommit && !appendsDigest {
+			return
+		}
+		if len(release.GitOps.Chart.ValuesFiles) > 0 {
+			return // With valuesFiles, the chart was already rendered with a suffix.
+		}
+
+		cacheKey := []any{"version suffix", appendsCommit}
+		faults := cachedFaults(ctx, cluster, release, cacheKey, func() ([]finding.Fault, error) {
+			return versionSuffixFaults(ctx, release, appendsCommit)
+		})
+		entry.AddRendered(faults...)
 	})
 }
 
-func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]finding.Fault, error) {
-	suffixed := withSuffix(r.Check.Chart)
-	if suffixed == nil {
+func usesOCIRepository(helmRelease *unstructured.Unstructured) bool {
+	spec := helmRelease.Object["spec"]
+	return values.StringAt(spec, "chartRef", "kind") == "OCIRepository" ||
+		values.StringAt(spec, "chart", "kind") == "OCIRepository"
+}
+
+// versionSuffixFaults renders a release with a suffixed version, and returns a fault for the first field that breaks.
+func versionSuffixFaults(ctx context.Context, release *lint.Release, appendsCommit bool) ([]finding.Fault, error) {
+	if !mayPrintRawVersion(release.Check.Chart) {
 		return nil, nil
 	}
 
-	rendered, err := r.Rerender(ctx, suffixed, r.Check.Effective)
+	suffixedChart := lint.WithVersionSuffix(release.Check.Chart)
+	if suffixedChart == nil {
+		return nil, nil
+	}
+
+	rendered, err := release.Rerender(ctx, suffixedChart, release.Check.Effective)
 	if err != nil {
 		return nil, err
 	}
 
-	for _, u := range r.Check.Applied(*rendered) {
-		target := r.Check.ObjectTarget()
-		for _, p := range slices.Concat(objectcheck.Check(ctx, u, target), objectcheck.CheckKubeletRules(u, target)) {
-			if !strings.Contains(values.StringAt(u.Object, p.Path...), lint.VersionSuffix[:2]) {
-				continue
-			}
-			p.Note = "with reconcileStrategy Revision, Flux appends +commit to the chart version"
-			if !byCommit {
-				p = p.Warn(
-					"Flux appends +digest to the version of an OCIRepository's chart, unless DisableChartDigestTracking is on",
-				)
-			}
-			f := r.Check.FaultOf(u, p, *rendered).WithoutFixes()
-			f.Field, f.Remedy = r.Check.Fields.Chart, gitops.VersionSuffixRemedy(p.Path.String())
-			return []finding.Fault{f}, nil
+	for _, obj := range release.Check.Applied(*rendered) {
+		problem, found := findProblemWithSuffix(ctx, obj, release.Check.ObjectTarget())
+		if !found {
+			continue
 		}
+
+		problem.Note = "with reconcileStrategy Revision, Flux appends +commit to the chart version"
+		if !appendsCommit {
+			problem = problem.Warn("Flux appends +digest to the version of an OCIRepository's chart, " +
+				"unless DisableChartDigestTracking is on")
+		}
+
+		fault := release.Check.FaultOf(obj, problem, *rendered).WithoutFixes()
+		fault.Field = release.Check.Fields.Chart
+		fault.Remedy = gitops.VersionSuffixRemedy(problem.Path.String())
+		return []finding.Fault{fault}, nil
 	}
 
 	return nil, nil
 }
 
-// withSuffix returns the chart with Flux's version, or nil if every use of the version replaces the plus sign.
-func withSuffix(c *chart.Chart) *chart.Chart {
-	if !slices.ContainsFunc(c.AllFiles(), func(f chart.File) bool {
-		return !strings.HasSuffix(f.Name, "NOTES.txt") &&
-			slices.ContainsFunc(bytes.Split(f.Data, []byte("\n")), func(line []byte) bool {
-				return lint.MayReadVersion(line) && !bytes.Contains(line, []byte(`replace "+"`))
-			})
-	}) {
-		return nil
+// findProblemWithSuffix validates an object, and returns the first problem of a field that contains the suffix.
+func findProblemWithSuffix(
+	ctx context.Context,
+	obj *unstructured.Unstructured,
+	target objectcheck.Target,
+) (objectcheck.Problem, bool) {
+	// A template may truncate the version, so look only for the start of the suffix.
+	suffixStart := lint.VersionSuffix[:2]
+
+	problems := slices.Concat(objectcheck.Check(ctx, obj, target), objectcheck.CheckKubeletRules(obj, target))
+	for _, problem := range problems {
+		if strings.Contains(values.StringAt(obj.Object, problem.Path...), suffixStart) {
+			return problem, true
+		}
 	}
-	return lint.WithVersionSuffix(c)
+
+	return objectcheck.Problem{}, false
+}
+
+// mayPrintRawVersion reports whether a chart may read its version without replacing the plus sign.
+// This saves a render for the many charts that only write {{ .Chart.Version | replace "+" "_" }}.
+func mayPrintRawVersion(helmChart *chart.Chart) bool {
+	for _, file := range helmChart.AllFiles() {
+		if strings.HasSuffix(file.Name, "NOTES.txt") {
+			continue
+		}
+
+		for line := range bytes.SplitSeq(file.Data, []byte("\n")) {
+			if lint.MayReadVersion(line) && !bytes.Contains(line, []byte(`replace "+"`)) {
+				return true
+			}
+		}
+	}
+
+	return false
 }
