@@ -11,20 +11,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// APIVersions reports the resources of Flux whose version the cluster's Flux does not serve. Where
-// the cluster gets the CRD, that decides instead.
-func APIVersions(_ context.Context, c *lint.Cluster) error {
-	for _, server := range c.APIServers {
-		for _, o := range server.Objects {
-			if !flux.IsGroup(o.GroupVersionKind().Group) {
+// APIVersions reports the Flux resources whose apiVersion is too new or too old for the Flux that the cluster runs.
+// If the cluster's own CRD of a resource is known, the validation against that CRD decides instead.
+func APIVersions(_ context.Context, cluster *lint.Cluster) error {
+	for _, server := range cluster.APIServers {
+		for _, obj := range server.Objects {
+			if !flux.IsGroup(obj.GroupVersionKind().Group) {
 				continue
 			}
-			schema, _ := server.Schema(o.Unstructured)
-			if !schema.Bundled { // The check of the object reports the error.
-				continue
-			}
-			if p, found := notServed(o, c.Flux); found {
-				o.Report(p)
+
+			crdSchema, _ := server.Schema(obj.Unstructured) // The validation of the object reports the error.
+			if crdSchema.Bundled {
+				reportUnservedVersion(obj, cluster.Flux)
 			}
 		}
 	}
@@ -32,34 +30,40 @@ func APIVersions(_ context.Context, c *lint.Cluster) error {
 	return nil
 }
 
-func notServed(o lint.Object, running flux.Version) (objectcheck.Problem, bool) {
-	life, known := flux.LifetimeOf(o.GroupVersionKind())
-	p := objectcheck.Problem{Code: finding.APINotServed, Path: values.Path{"apiVersion"}, Local: true}
+// reportUnservedVersion compares the running Flux with the releases that added and removed an object's API version.
+func reportUnservedVersion(obj lint.Object, running flux.Version) {
+	lifetime, known := flux.LifetimeOf(obj.GroupVersionKind())
+	if !known {
+		return
+	}
+
+	problem := objectcheck.Problem{Code: finding.APINotServed, Path: values.Path{"apiVersion"}, Local: true}
 	switch {
-	case !known:
-		return p, false
-	case running.Before(life.Added):
-		p.Rule = fmt.Sprintf(
-			"%s needs Flux 2.%d for this kind, and the cluster runs %s",
-			o.GetAPIVersion(),
-			life.Added,
-			running,
-		)
-	case life.Removed == 0 || running.Before(life.Removed):
-		return p, false
-	case running.LikelyBefore != 0 && running.LikelyBefore <= life.Removed:
-		return p, false
-	default:
-		p.Rule = fmt.Sprintf("%s was removed in Flux 2.%d", o.GetAPIVersion(), life.Removed)
-		p.Remedy = "use " + life.Newest
-		if !running.AtLeast(life.Removed) {
-			p = p.Warn("for an older cluster, " + flux.VersionRemedy)
+	case running.Before(lifetime.Added):
+		problem.Rule = fmt.Sprintf("%s needs Flux 2.%d for this kind, and the cluster runs %s",
+			obj.GetAPIVersion(), lifetime.Added, running)
+	case lifetime.Removed != 0 && !isProbablyBefore(running, lifetime.Removed):
+		problem.Rule = fmt.Sprintf("%s was removed in Flux 2.%d", obj.GetAPIVersion(), lifetime.Removed)
+		problem.Remedy = "use " + lifetime.Newest
+		if !running.AtLeast(lifetime.Removed) { // The repository does not show the exact version.
+			problem = problem.Warn("for an older cluster, " + flux.VersionRemedy)
 		}
+	default:
+		return
 	}
 
-	if o.Owner == nil {
-		p = p.Warn("this matters if the file is applied unchanged")
+	if obj.Owner == nil {
+		problem = problem.Warn("this matters if the file is applied unchanged")
 	}
 
-	return p, true
+	obj.Report(problem)
+}
+
+// isProbablyBefore reports whether the cluster runs an earlier release than Flux 2.minor, either certainly or
+// judging by the other clusters of the repository.
+func isProbablyBefore(running flux.Version, minor int) bool {
+	if running.Before(minor) {
+		return true
+	}
+	return running.LikelyBefore != 0 && running.LikelyBefore <= minor
 }

@@ -16,71 +16,86 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// expressionField is a field with CEL: below spec, or in each item of a list there.
+// expressionField describes a field of Flux's resources that holds a CEL expression.
 type expressionField struct {
-	kinds       []string
-	list, field string
-	// typed says that the controller also checks its types, with self and dep as variables and a boolean as the result.
-	typed bool
+	kinds []string
+	// list is the list in spec whose items have the field. It is empty if the field is directly in spec.
+	list string
+	name string
+	// typeChecked is true if the controller checks types as well as syntax. The expression can then use the
+	// variables "self" and "dep", and must return a boolean.
+	typeChecked bool
 }
 
 func expressionFields() []expressionField {
-	appliers := []string{flux.KindKustomization.Name(), flux.KindHelmRelease.Name()}
+	applierKinds := []string{flux.KindKustomization.Name(), flux.KindHelmRelease.Name()}
+
 	return []expressionField{
-		{kinds: appliers, list: "dependsOn", field: "readyExpr", typed: true},
-		{kinds: appliers, list: "healthCheckExprs", field: "current"},
-		{kinds: appliers, list: "healthCheckExprs", field: "failed"},
-		{kinds: appliers, list: "healthCheckExprs", field: "inProgress"},
-		{kinds: []string{flux.KindResourceSet.Name()}, list: "dependsOn", field: "readyExpr"},
-		{kinds: []string{"Receiver"}, field: "resourceFilter"},
-		{kinds: []string{"Provider"}, field: "commitStatusExpr"},
+		{kinds: applierKinds, list: "dependsOn", name: "readyExpr", typeChecked: true},
+		{kinds: applierKinds, list: "healthCheckExprs", name: "current"},
+		{kinds: applierKinds, list: "healthCheckExprs", name: "failed"},
+		{kinds: applierKinds, list: "healthCheckExprs", name: "inProgress"},
+		{kinds: []string{flux.KindResourceSet.Name()}, list: "dependsOn", name: "readyExpr"},
+		{kinds: []string{"Receiver"}, name: "resourceFilter"},
+		{kinds: []string{"Provider"}, name: "commitStatusExpr"},
 	}
 }
 
-// invalidExpressions returns the CEL expressions of a resource that its controller cannot compile.
-func invalidExpressions(cache *memo.Cache, o lint.Object) []objectcheck.Problem {
-	var out []objectcheck.Problem
-	for _, f := range expressionFields() {
-		if !slices.Contains(f.kinds, o.GetKind()) {
+// checkExpressions returns a problem for each CEL expression of a Flux resource that its controller cannot compile.
+// The CRDs accept any string, so a typo such as the single "=" here would only show in the cluster:
+//
+//	readyExpr: dep.status.conditions.exists(c, c.type = "Ready")
+func checkExpressions(cache *memo.Cache, resource lint.Object) []objectcheck.Problem {
+	var problems []objectcheck.Problem
+	for _, field := range expressionFields() {
+		if !slices.Contains(field.kinds, resource.GetKind()) {
 			continue
 		}
 
-		check := func(holder any, path ...string) {
-			text := values.StringAt(holder, f.field)
-			if text == "" || values.Unknown(text) {
-				return
+		for _, path := range field.pathsIn(resource) {
+			expression := values.StringAt(resource.Object, path...)
+			if expression == "" || values.Unknown(expression) {
+				continue
 			}
 
-			// A patch often gives one expression to every Kustomization.
-			reason := memo.Value(cache, memo.Sum("CEL of Flux", text, f.typed), func() (string, bool) {
-				return compileError(text, f.typed), true
-			})
-			if reason != "" {
-				out = append(out, objectcheck.Problem{
+			if message := cachedCompileError(cache, expression, field.typeChecked); message != "" {
+				problems = append(problems, objectcheck.Problem{
 					Code:  finding.FieldInvalid,
-					Path:  append(path, f.field),
+					Path:  path,
 					Local: true,
-					Rule:  "is not valid CEL, so Flux stops reconciling the resource: " + reason,
+					Rule:  "is not valid CEL, so Flux stops reconciling the resource: " + message,
 				})
 			}
 		}
-		if f.list == "" {
-			check(o.Object["spec"], "spec")
-			continue
-		}
-
-		items, _ := values.At(o.Object, "spec", f.list).([]any)
-		for i, item := range items {
-			check(item, "spec", f.list, strconv.Itoa(i))
-		}
 	}
 
-	return out
+	return problems
 }
 
-// compileError says why an expression is refused in the environment that Flux sets up, and is empty for a valid one.
-func compileError(text string, typed bool) string {
-	object := cel.ObjectType("google.protobuf.Struct")
+// pathsIn returns every path at which a resource can have the field.
+func (f expressionField) pathsIn(resource lint.Object) []values.Path {
+	if f.list == "" {
+		return []values.Path{{"spec", f.name}}
+	}
+
+	items, _ := values.At(resource.Object, "spec", f.list).([]any)
+	paths := make([]values.Path, len(items))
+	for i := range items {
+		paths[i] = values.Path{"spec", f.list, strconv.Itoa(i), f.name}
+	}
+	return paths
+}
+
+// cachedCompileError caches compileError, because a patch often adds one expression to every Kustomization.
+func cachedCompileError(cache *memo.Cache, expression string, typeChecked bool) string {
+	return memo.Value(cache, memo.Sum("CEL of Flux", expression, typeChecked), func() (string, bool) {
+		return compileError(expression, typeChecked), true
+	})
+}
+
+// compileError compiles an expression with the CEL options that Flux uses. It returns the first error message, or "".
+func compileError(expression string, typeChecked bool) string {
+	objectType := cel.ObjectType("google.protobuf.Struct")
 	env, err := cel.NewEnv(
 		cel.HomogeneousAggregateLiterals(),
 		cel.CrossTypeNumericComparisons(true),
@@ -88,24 +103,24 @@ func compileError(text string, typed bool) string {
 		ext.Strings(),
 		ext.Sets(),
 		ext.Encoders(),
-		cel.Variable("self", object),
-		cel.Variable("dep", object),
+		cel.Variable("self", objectType),
+		cel.Variable("dep", objectType),
 	)
 	if err != nil {
-		return "" // This says nothing about the expression.
+		return "" // A failure to set up the environment says nothing about the expression.
 	}
 
-	read := env.Parse
-	if typed {
-		read = env.Compile
+	compile := env.Parse
+	if typeChecked {
+		compile = env.Compile
 	}
 
-	tree, issues := read(text)
+	ast, issues := compile(expression)
 	if issues.Err() != nil {
 		return issues.Errors()[0].Message
 	}
-	if typed && !tree.OutputType().IsExactType(cel.BoolType) {
-		return fmt.Sprintf("its result is of type %s, not bool", tree.OutputType())
+	if typeChecked && !ast.OutputType().IsExactType(cel.BoolType) {
+		return fmt.Sprintf("its result is of type %s, not bool", ast.OutputType())
 	}
 
 	return ""

@@ -14,35 +14,26 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// HealthCheckTargets reports the health checks of objects that nothing makes. Operators make
-// objects too, so it takes evidence.
-func HealthCheckTargets(_ context.Context, c *lint.Cluster) error {
-	for _, k := range c.Owners.All {
-		checks := HealthChecks(k)
-		server := c.APIServerOfOwned(k)
-		if len(checks) == 0 || k.Object.Entry == nil || server == nil {
+// HealthCheckTargets warns if spec.healthChecks of a Kustomization names an object that nothing creates, so that the
+// Kustomization never becomes ready. Operators create objects that are in no file, so a warning needs more evidence
+// than the absence, such as an object whose name differs by one letter.
+func HealthCheckTargets(_ context.Context, cluster *lint.Cluster) error {
+	for _, kustomization := range cluster.Owners.All {
+		healthChecks := HealthChecks(kustomization)
+		server := cluster.APIServerOfOwned(kustomization)
+		if len(healthChecks) == 0 || kustomization.Object.Entry == nil || server == nil {
 			continue
 		}
 
-		index := c.ProviderIndex(server)
-		for _, check := range checks {
-			if check.Name == "" || values.Unknown(check.String()) || isProvided(c, server, check.ID) {
+		index := cluster.ProviderIndex(server)
+		for _, target := range healthChecks {
+			if target.Name == "" || values.Unknown(target.String()) || isTargetProvided(cluster, server, target.ID) {
 				continue
 			}
 
-			hint, against, missing := missingTarget(index, k, check.ID, checks)
-			if missing && !index.GapMayProvide(check.ID, against) {
-				k.Object.Report(objectcheck.Problem{
-					Severity: finding.Warning,
-					Code:     finding.DependencyMissing,
-					Path:     check.Path,
-					Note:     hint,
-					Rule: fmt.Sprintf(
-						"waits for %s, which nothing in this cluster creates, so the Kustomization never becomes ready",
-						check.ID,
-					),
-					Remedy: "correct the health check",
-				})
+			diagnosis := diagnoseMissingTarget(index, kustomization, target.ID, healthChecks)
+			if diagnosis.isMistake && !index.GapMayProvide(target.ID, diagnosis.evidence) {
+				kustomization.Object.Report(missingTargetProblem(target, diagnosis.hint))
 			}
 		}
 	}
@@ -50,79 +41,132 @@ func HealthCheckTargets(_ context.Context, c *lint.Cluster) error {
 	return nil
 }
 
-// missingTarget reports whether nothing that is known makes a checked object, with a hint at what was meant.
-func missingTarget(
-	index *lint.Index,
-	k *lint.Owner,
-	id object.ID,
-	checks []references.Need,
-) (hint string, against references.Evidence, missing bool) {
-	own, known := appliedBelow(k)
-	isUnchecked := func(other object.ID) bool {
-		return !slices.ContainsFunc(checks, func(c references.Need) bool { return c.ID == other })
+// isTargetProvided reports whether the cluster gets the object that a health check names.
+func isTargetProvided(cluster *lint.Cluster, server *lint.APIServer, target object.ID) bool {
+	index := cluster.ProviderIndex(server)
+	if index.Has(target) {
+		return true
 	}
-	// An operator that it installs may make a CRD or a custom resource, and a custom resource may stand for a workload.
-	isWorkload := id.Group == "apps" || id.Group == "batch"
-	mustBeWritten := flux.IsGroup(id.Group) || (known && isWorkload)
-	meant, found := index.FindClosestMatch(id, func(m references.Match) bool {
-		switch m.Evidence {
-		case references.OtherNamespace:
-			return slices.Contains(own, m.ID) || id.Namespace == ""
-		case references.OtherKind:
-			return mustBeWritten
-		case references.OnRequest, references.Hash, references.OneLetter, references.TwoLetters, references.Similar:
+
+	// A cluster-scoped object matches whichever namespace the health check names.
+	return slices.ContainsFunc(index.FindByName(target.Name), func(provided references.Provided) bool {
+		if !provided.Itself || provided.GroupKind != target.GroupKind {
+			return false
 		}
-		return references.IsExactMatch(m) && slices.Contains(own, m.ID) && isUnchecked(m.ID)
+
+		namespaced, scopeKnown := cluster.Namespaced(provided.By, server)
+		if !namespaced {
+			return true
+		}
+
+		// Without a CRD, assume cluster scope if neither the object nor the health check has a namespace.
+		// That says nothing about an object from a chart, because Helm adds the namespace.
+		isRendered := slices.ContainsFunc(index.ProvidingObjects(provided), func(obj lint.Object) bool {
+			return obj.Rendered
+		})
+		hasNoNamespace := target.Namespace == "" && provided.By.GetNamespace() == ""
+		return !scopeKnown && hasNoNamespace && !isRendered
 	})
-	if meant.Evidence == references.OtherKind {
-		return "the object of that name is a " + meant.Kind, meant.Evidence, true
+}
+
+// targetDiagnosis is the conclusion about a health check whose target is not among the known objects.
+type targetDiagnosis struct {
+	isMistake bool
+	// hint names the objects that the user may have meant. It can be empty.
+	hint string
+	// evidence says how the closest known object differs from the target. It is zero if no object is close.
+	evidence references.Evidence
+}
+
+// diagnoseMissingTarget decides whether a missing target is a mistake, or may be created at run time.
+func diagnoseMissingTarget(
+	index *lint.Index,
+	kustomization *lint.Owner,
+	target object.ID,
+	healthChecks []references.Need,
+) targetDiagnosis {
+	applied, isComplete := appliedObjectIDs(kustomization)
+
+	// An operator may create CRDs and custom resources, and a custom resource may result in a workload.
+	// So only Flux resources must have a manifest, and workloads if nothing can create further objects.
+	isWorkload := target.Group == "apps" || target.Group == "batch"
+	needsManifest := flux.IsGroup(target.Group) || (isComplete && isWorkload)
+
+	closest, found := index.FindClosestMatch(target, func(match references.Match) bool {
+		if match.Evidence == references.OtherKind {
+			return needsManifest
+		}
+
+		isApplied := slices.Contains(applied, match.ID)
+		if match.Evidence == references.OtherNamespace {
+			return isApplied || target.Namespace == ""
+		}
+		return isApplied && references.IsExactMatch(match) && !hasHealthCheck(healthChecks, match.ID)
+	})
+	if closest.Evidence == references.OtherKind {
+		hint := "the object of that name is a " + closest.Kind
+		return targetDiagnosis{isMistake: true, hint: hint, evidence: closest.Evidence}
 	}
 	if found {
-		return meant.Hint(), meant.Evidence, true
+		return targetDiagnosis{isMistake: true, hint: closest.Hint(), evidence: closest.Evidence}
 	}
 
-	var unchecked []string
-	usesNamespace := false
-	for _, other := range own {
-		// Another repository or the distribution may bring what is in a namespace that the Kustomization does not use.
-		usesNamespace = usesNamespace || (other.Namespace == id.Namespace && id.Namespace != "kube-system")
-		if other.GroupKind == id.GroupKind && other.Namespace == id.Namespace && isUnchecked(other) {
-			unchecked = append(unchecked, other.Name)
+	if names := alternativeTargets(applied, target, healthChecks); len(names) > 0 {
+		const maxListed = 3
+		hint := "it applies " + target.Kind + " " + finding.List(names, maxListed)
+		return targetDiagnosis{isMistake: needsManifest, hint: hint}
+	}
+
+	// Another repository or the Kubernetes distribution may fill kube-system, or a namespace that is not used here.
+	usesNamespace := slices.ContainsFunc(applied, func(id object.ID) bool { return id.Namespace == target.Namespace })
+	return targetDiagnosis{isMistake: needsManifest && usesNamespace && target.Namespace != "kube-system"}
+}
+
+// alternativeTargets names the applied objects of the target's kind and namespace that have no health check yet.
+func alternativeTargets(applied []object.ID, target object.ID, healthChecks []references.Need) []string {
+	var names []string
+	for _, id := range applied {
+		if id.GroupKind == target.GroupKind && id.Namespace == target.Namespace && !hasHealthCheck(healthChecks, id) {
+			names = append(names, id.Name)
 		}
 	}
-
-	if len(unchecked) > 0 {
-		return "it applies " + id.Kind + " " + finding.List(unchecked, 3), 0, mustBeWritten
-	}
-
-	return "", 0, mustBeWritten && usesNamespace
+	return names
 }
 
-// isProvided also finds a cluster-scoped object that a health check names with a namespace. Without
-// a CRD, an object counts as cluster-scoped if neither it nor the health check has a namespace.
-func isProvided(c *lint.Cluster, server *lint.APIServer, id object.ID) bool {
-	index := c.ProviderIndex(server)
-	return index.Has(id) || slices.ContainsFunc(index.FindByName(id.Name), func(p references.Provided) bool {
-		namespaced, known := c.Namespaced(p.By, server)
-		isRendered := slices.ContainsFunc(index.ProvidingObjects(p), func(o lint.Object) bool {
-			return o.Rendered
-		}) // Helm adds the namespace.
-		seemsClusterScoped := !known && !isRendered && id.Namespace == "" && p.By.GetNamespace() == ""
-		return p.Itself && p.GroupKind == id.GroupKind && (!namespaced || seemsClusterScoped)
+func hasHealthCheck(healthChecks []references.Need, id object.ID) bool {
+	return slices.ContainsFunc(healthChecks, func(check references.Need) bool { return check.ID == id })
+}
+
+// appliedObjectIDs returns the objects that an owner and its descendants apply. The list is not complete if a chart
+// was not rendered, or if a controller may create further objects from one of them.
+func appliedObjectIDs(owner *lint.Owner) (ids []object.ID, isComplete bool) {
+	isComplete = !slices.ContainsFunc(owner.Releases, func(entry *lint.Entry) bool {
+		return entry.Release.Rendered == nil
 	})
+
+	for _, obj := range owner.Objects {
+		ids = append(ids, references.IDOf(obj.Unstructured, obj.AppliedNamespace()))
+		isComplete = isComplete && !references.MayMakeObjects(obj.GroupVersionKind().GroupKind())
+	}
+
+	for _, child := range owner.Children {
+		childIDs, isChildComplete := appliedObjectIDs(child)
+		ids = append(ids, childIDs...)
+		isComplete = isComplete && isChildComplete
+	}
+
+	return ids, isComplete
 }
 
-// appliedBelow returns what an owner and those below it apply, and whether that is all that comes of them.
-func appliedBelow(o *lint.Owner) (ids []object.ID, known bool) {
-	known = !slices.ContainsFunc(o.Releases, func(e *lint.Entry) bool { return e.Release.Rendered == nil })
-	for _, applied := range o.Objects {
-		ids = append(ids, references.IDOf(applied.Unstructured, applied.AppliedNamespace()))
-		known = known && !references.MayMakeObjects(applied.GroupVersionKind().GroupKind())
+func missingTargetProblem(target references.Need, hint string) objectcheck.Problem {
+	const format = "waits for %s, which nothing in this cluster creates, so the Kustomization never becomes ready"
+
+	return objectcheck.Problem{
+		Severity: finding.Warning,
+		Code:     finding.DependencyMissing,
+		Path:     target.Path,
+		Rule:     fmt.Sprintf(format, target.ID),
+		Note:     hint,
+		Remedy:   "correct the health check",
 	}
-	for _, child := range o.Children {
-		more, all := appliedBelow(child)
-		ids = append(ids, more...)
-		known = known && all
-	}
-	return ids, known
 }

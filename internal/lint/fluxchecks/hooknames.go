@@ -13,70 +13,100 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// UnnamedObjects reports the objects of a release that have no name of their own. Flux labels every
-// release with Kustomize, which refuses them. Whether it gets the hooks too depends on
-// spec.postRenderStrategy, even if they are disabled.
-func UnnamedObjects(_ context.Context, c *lint.Cluster) error {
-	for _, e := range c.Releases() {
-		if e.Release.Applier != chartcheck.Flux || e.Release.Rendered == nil {
-			continue
-		}
-		if u, p := firstUnnamed(e, c.Flux); u != nil {
-			p.Code = finding.PostRenderFailed
-			if len(e.Release.DecisiveSources) > 0 {
-				p = p.Warn("this may change once all values are known")
-			}
-			lint.Object{Unstructured: u, Entry: e, Rendered: true}.Report(p)
+// UnnamedObjects reports the first object of each HelmRelease that has no unique name, such as a Job with
+// generateName. Flux post-renders every release with Kustomize to add its labels, and Kustomize refuses such objects.
+func UnnamedObjects(_ context.Context, cluster *lint.Cluster) error {
+	for _, entry := range cluster.Releases() {
+		if entry.Release.Applier == chartcheck.Flux && entry.Release.Rendered != nil {
+			checkObjectNames(entry, cluster.Flux)
 		}
 	}
+
 	return nil
 }
 
-// kustomizeID is what Kustomize tells objects apart by.
-type kustomizeID struct{ apiVersion, kind, namespace, name string }
-
-func kustomizeIDOf(u *unstructured.Unstructured) kustomizeID {
-	return kustomizeID{u.GetAPIVersion(), u.GetKind(), lint.NamespaceOf(u, ""), u.GetName()}
-}
-
-func firstUnnamed(e *lint.Entry, version flux.Version) (*unstructured.Unstructured, objectcheck.Problem) {
-	strategy := values.StringAt(e.Installer().Object, "spec", "postRenderStrategy")
-	seen := map[kustomizeID]bool{}
-	for _, u := range e.Release.Rendered.Objects {
-		if u.GetName() == "" {
-			return u, objectcheck.Problem{
+func checkObjectNames(entry *lint.Entry, version flux.Version) {
+	for _, obj := range entry.Release.Rendered.Objects {
+		if obj.GetName() == "" {
+			reportPostRenderFailure(entry, obj, objectcheck.Problem{
 				Rule:   "has generateName and no metadata.name, so Flux fails to post-render the release",
 				Remedy: "give it a name",
-			}
+			})
+			return
 		}
-		seen[kustomizeIDOf(u)] = strategy != "separate"
 	}
 
-	postRendered := flux.HelmRelease{Resource: e.Installer(), Version: version}.PostRendersHooks()
-	if postRendered == flux.No {
-		return nil, objectcheck.Problem{}
+	checkHookNames(entry, version)
+}
+
+// checkHookNames reports the first hook that Kustomize refuses. Whether Kustomize sees the hooks depends on
+// spec.postRenderStrategy and on the Flux version. Disabling the hooks makes no difference.
+func checkHookNames(entry *lint.Entry, version flux.Version) {
+	helmRelease := flux.HelmRelease{Resource: entry.Installer(), Version: version}
+	postRendersHooks := helmRelease.PostRendersHooks()
+	if postRendersHooks == flux.No {
+		return
 	}
 
-	for _, h := range e.Release.Rendered.Hooks {
-		p := objectcheck.Problem{
-			Rule:   "is a hook with the name of another object",
-			Remedy: "set spec.postRenderStrategy: nohooks",
+	hook, reason := findHookWithoutUniqueName(entry)
+	if hook == nil {
+		return
+	}
+
+	problem := objectcheck.Problem{
+		Rule:   reason + ", so Flux fails to post-render the release",
+		Remedy: "set spec.postRenderStrategy: nohooks",
+	}
+	if postRendersHooks == flux.Unknown {
+		problem = problem.Warn("this matters from Flux 2.9 on (" + flux.VersionRemedy + ")")
+	}
+
+	reportPostRenderFailure(entry, hook, problem)
+}
+
+// findHookWithoutUniqueName returns the first hook whose name is missing or already taken, or nil.
+func findHookWithoutUniqueName(entry *lint.Entry) (obj *unstructured.Unstructured, reason string) {
+	rendered := entry.Release.Rendered
+	taken := map[kustomizeID]bool{}
+
+	// With the strategy "separate", hooks are post-rendered on their own and can only collide with each other.
+	if values.StringAt(entry.Installer().Object, "spec", "postRenderStrategy") != "separate" {
+		for _, regular := range rendered.Objects {
+			taken[kustomizeIDOf(regular)] = true
 		}
-		id := kustomizeIDOf(h.Object)
+	}
+
+	for _, hook := range rendered.Hooks {
+		id := kustomizeIDOf(hook.Object)
 		if id.name == "" {
-			p.Rule = "is a hook with generateName and no metadata.name"
-		} else if !seen[id] {
-			seen[id] = true
-			continue
+			return hook.Object, "is a hook with generateName and no metadata.name"
 		}
-
-		p.Rule += ", so Flux fails to post-render the release"
-		if postRendered == flux.Unknown {
-			p = p.Warn("this matters from Flux 2.9 on (" + flux.VersionRemedy + ")")
+		if taken[id] {
+			return hook.Object, "is a hook with the name of another object"
 		}
-
-		return h.Object, p
+		taken[id] = true
 	}
 
-	return nil, objectcheck.Problem{}
+	return nil, ""
+}
+
+func reportPostRenderFailure(entry *lint.Entry, obj *unstructured.Unstructured, problem objectcheck.Problem) {
+	problem.Code = finding.PostRenderFailed
+	if len(entry.Release.DecisiveSources) > 0 {
+		problem = problem.Warn("this may change once all values are known")
+	}
+
+	lint.Object{Unstructured: obj, Entry: entry, Rendered: true}.Report(problem)
+}
+
+// kustomizeID holds the fields by which Kustomize tells objects apart.
+type kustomizeID struct{ apiVersion, kind, namespace, name string }
+
+func kustomizeIDOf(obj *unstructured.Unstructured) kustomizeID {
+	return kustomizeID{
+		apiVersion: obj.GetAPIVersion(),
+		kind:       obj.GetKind(),
+		namespace:  lint.NamespaceOf(obj, ""),
+		name:       obj.GetName(),
+	}
 }

@@ -3,7 +3,6 @@ package fluxchecks
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -13,73 +12,85 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// RenamedNamespaces reports a Namespace that spec.targetNamespace gives another name. Kustomize
-// does that to every Namespace of a build.
-func RenamedNamespaces(_ context.Context, c *lint.Cluster) error {
-	for _, server := range c.APIServers {
-		var renamed []lint.Object
-		// A name that several Kustomizations replace is a template for their namespaces.
-		uses := map[string]int{}
-		for _, o := range server.Objects {
-			if written, _ := nameBeforeTarget(o); written != "" {
-				renamed = append(renamed, o)
-				uses[written]++
+// renamedNamespace is a Namespace that is applied under another name than its file has.
+type renamedNamespace struct {
+	// applied is the Namespace with its new name.
+	applied     lint.Object
+	writtenName string
+	// position is the location of writtenName.
+	position repo.Position
+}
+
+// RenamedNamespaces warns of a Namespace that spec.targetNamespace of its Kustomization renames.
+// Kustomize gives that name to every Namespace of a build, so the namespace in the file is never created.
+func RenamedNamespaces(_ context.Context, cluster *lint.Cluster) error {
+	for _, server := range cluster.APIServers {
+		var renames []renamedNamespace
+		countByWrittenName := map[string]int{}
+		for _, obj := range server.Objects {
+			if rename, found := findRenamedNamespace(obj); found {
+				renames = append(renames, rename)
+				countByWrittenName[rename.writtenName]++
 			}
 		}
 
-		for _, o := range renamed {
-			written, at := nameBeforeTarget(o)
-			if uses[written] > 1 {
-				continue
+		for _, rename := range renames {
+			// A Namespace that several Kustomizations rename is a deliberate template.
+			if countByWrittenName[rename.writtenName] == 1 {
+				reportRenamedNamespace(rename)
 			}
-
-			o.Entry.State = lint.Checked
-			o.Entry.AddAt(repo.Located{
-				Position: at,
-				Fault: finding.Fault{
-					Severity: finding.Warning,
-					Code:     finding.NamespaceRenamed,
-					Field:    "metadata.name",
-					Message: fmt.Sprintf(
-						"spec.targetNamespace of Kustomization %s/%s renames %q to %q, so it owns that namespace and does not create this one",
-						o.Owner.GetNamespace(),
-						o.Owner.GetName(),
-						written,
-						o.GetName(),
-					),
-					Remedy: fmt.Sprintf("name it %q", o.GetName()),
-					Fixes:  []finding.Fix{{Do: "apply it from a Kustomization without targetNamespace"}},
-				},
-			})
 		}
 	}
 
 	return nil
 }
 
-// nameBeforeTarget returns the written name of a Namespace that its Kustomization renames, unless
-// that name is only a placeholder.
-func nameBeforeTarget(o lint.Object) (string, repo.Position) {
-	if o.Rendered || o.Owner == nil || o.GetKind() != "Namespace" || o.GetAPIVersion() != "v1" {
-		return "", repo.Position{}
+// findRenamedNamespace recognizes a Namespace manifest with a real name that its Kustomization has replaced.
+func findRenamedNamespace(obj lint.Object) (renamedNamespace, bool) {
+	isNamespaceManifest := !obj.Rendered && obj.GetKind() == "Namespace" && obj.GetAPIVersion() == "v1"
+	if !isNamespaceManifest || obj.Owner == nil {
+		return renamedNamespace{}, false
 	}
-	target := values.StringAt(o.Owner.Object, "spec", "targetNamespace")
-	if target != o.GetName() || values.Unknown(target) {
-		return "", repo.Position{}
+
+	targetNamespace := values.StringAt(obj.Owner.Object, "spec", "targetNamespace")
+	if targetNamespace != obj.GetName() || values.Unknown(targetNamespace) {
+		return renamedNamespace{}, false
 	}
-	written, at := o.Entry.Document.WrittenNamespace()
-	placeholders := []string{
-		"not-used",
-		"unused",
-		"placeholder",
-		"namespace",
-		"changeme",
-		"change-me",
-		"replace-me",
-		"dummy",
+
+	writtenName, position := obj.Entry.Document.WrittenNamespace()
+	if writtenName == targetNamespace || isPlaceholderName(writtenName) {
+		return renamedNamespace{}, false
 	}
-	if written == target || len(validation.IsDNS1123Label(written)) > 0 || slices.Contains(placeholders, written) {
-		return "", repo.Position{}
+
+	return renamedNamespace{applied: obj, writtenName: writtenName, position: position}, true
+}
+
+// isPlaceholderName reports whether a name is meant to be replaced, because it says so or is not valid for a Namespace.
+func isPlaceholderName(name string) bool {
+	switch name {
+	case "not-used", "unused", "placeholder", "namespace", "changeme", "change-me", "replace-me", "dummy":
+		return true
+	default:
+		return len(validation.IsDNS1123Label(name)) > 0
 	}
-	return written, at
+}
+
+func reportRenamedNamespace(rename renamedNamespace) {
+	namespace := rename.applied
+	kustomization := namespace.Owner
+
+	message := fmt.Sprintf("spec.targetNamespace of Kustomization %s/%s renames %q to %q, "+
+		"so it owns that namespace and does not create this one",
+		kustomization.GetNamespace(), kustomization.GetName(), rename.writtenName, namespace.GetName())
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.NamespaceRenamed,
+		Field:    "metadata.name",
+		Message:  message,
+		Remedy:   fmt.Sprintf("name it %q", namespace.GetName()),
+		Fixes:    []finding.Fix{{Do: "apply it from a Kustomization without targetNamespace"}},
+	}
+
+	namespace.Entry.State = lint.Checked
+	namespace.Entry.AddAt(repo.Located{Position: rename.position, Fault: fault})
 }

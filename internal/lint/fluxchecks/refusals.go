@@ -13,99 +13,121 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// AppliedObjects reports the manifests that kustomize-controller refuses or changes, although an
-// API server would take them from kubectl. One refused object keeps a Kustomization from applying
-// any.
-func AppliedObjects(_ context.Context, c *lint.Cluster) error {
-	for _, k := range c.Owners.All {
-		if k.Kind != flux.KindKustomization {
-			continue
+// AppliedObjects reports the manifests that kustomize-controller treats differently from kubectl. An object without
+// a namespace fails the whole Kustomization, and a label that is not a string removes all labels of its object.
+func AppliedObjects(_ context.Context, cluster *lint.Cluster) error {
+	for _, owner := range cluster.Owners.All {
+		if owner.Kind == flux.KindKustomization {
+			checkAppliedObjects(cluster, owner)
 		}
-
-		var withoutNamespace []lint.Object
-		for _, o := range k.Objects {
-			built := o.Entry.Document.Built
-			if o.Rendered || built == nil {
-				continue
-			}
-			if o.GetNamespace() == "" && isNamespaced(c, o) {
-				withoutNamespace = append(withoutNamespace, o)
-			}
-			if built.MistypedLabel != "" {
-				reportMistypedLabel(o)
-			}
-		}
-
-		reportFirst(k, withoutNamespace, objectcheck.Problem{
-			Code:   finding.FieldInvalid,
-			Path:   values.Path{"metadata", "namespace"},
-			Rule:   fmt.Sprintf("is not set and Flux has no default, so %s applies nothing", k),
-			Remedy: "set it",
-			Fixes:  []finding.Fix{{Do: "set spec.targetNamespace of the Kustomization"}},
-		})
 	}
 
 	return nil
 }
 
-// isNamespaced is false where the scope of the kind is not known.
-func isNamespaced(c *lint.Cluster, o lint.Object) bool {
-	namespaced, known := c.Namespaced(o.Unstructured, c.APIServerOfDocument(o.Entry))
-	return (known && namespaced) || (!known && tools.IsGitOpsResource(o.Unstructured))
+func checkAppliedObjects(cluster *lint.Cluster, kustomization *lint.Owner) {
+	var withoutNamespace []lint.Object
+	for _, obj := range kustomization.Objects {
+		if !isBuiltManifest(obj) {
+			continue
+		}
+
+		if obj.GetNamespace() == "" && isCertainlyNamespaced(cluster, obj) {
+			withoutNamespace = append(withoutNamespace, obj)
+		}
+		if obj.Entry.Document.Built.MistypedLabel != "" {
+			reportNonStringLabel(obj)
+		}
+	}
+
+	reportOnce(kustomization, withoutNamespace, objectcheck.Problem{
+		Code:   finding.FieldInvalid,
+		Path:   values.Path{"metadata", "namespace"},
+		Rule:   fmt.Sprintf("is not set and Flux has no default, so %s applies nothing", kustomization),
+		Remedy: "set it",
+		Fixes:  []finding.Fix{{Do: "set spec.targetNamespace of the Kustomization"}},
+	})
 }
 
-// reportFirst reports a problem once for all the objects of a Kustomization that have it, since one
-// edit usually cures them.
-func reportFirst(k *lint.Owner, objects []lint.Object, p objectcheck.Problem) {
-	if len(objects) == 0 {
+// isBuiltManifest reports whether an object comes from a Kustomize build, and not from a chart.
+func isBuiltManifest(obj lint.Object) bool {
+	return !obj.Rendered && obj.Entry.Document.Built != nil
+}
+
+func isCertainlyNamespaced(cluster *lint.Cluster, obj lint.Object) bool {
+	namespaced, scopeKnown := cluster.Namespaced(obj.Unstructured, cluster.APIServerOfDocument(obj.Entry))
+	if scopeKnown {
+		return namespaced
+	}
+
+	// The resources of Flux and Argo CD are known to be namespaced, even without their CRDs.
+	return tools.IsGitOpsResource(obj.Unstructured)
+}
+
+func reportNonStringLabel(obj lint.Object) {
+	doc := obj.Entry.Document
+	path := values.Path{"metadata", "labels", doc.Built.MistypedLabel}
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.FieldInvalid,
+		Field:    path.String(),
+		Message:  "is not a string, so Flux applies the object without any of its labels",
+		Remedy:   "make it a string",
+	}
+
+	obj.Entry.State = lint.Checked
+	obj.Entry.AddAt(repo.Located{Position: doc.PositionAt(path), Fault: fault})
+}
+
+// reportOnce reports a problem at the first of a Kustomization's affected objects, and lists the others in a note.
+// One finding is enough, because one edit usually fixes them all.
+func reportOnce(kustomization *lint.Owner, affected []lint.Object, problem objectcheck.Problem) {
+	if len(affected) == 0 {
 		return
 	}
-	p = whenApplied(k, objects[0], p)
-	if len(objects) > 1 {
-		names := make([]string, len(objects)-1)
-		for i, o := range objects[1:] {
-			names[i] = o.GetKind() + " " + o.GetName()
+
+	first := affected[0]
+	problem = lowerIfUncertain(kustomization, first, problem)
+
+	if others := affected[1:]; len(others) > 0 {
+		if problem.Note != "" {
+			problem.Note += "; "
 		}
-		p.Note = joinNotes(p.Note, "the same holds for "+finding.List(names, 3))
+		problem.Note += "the same holds for " + listObjects(others)
 	}
-	objects[0].Report(p)
+
+	first.Report(problem)
 }
 
-// whenApplied turns into a warning what depends on the settings of a Kustomization that may not be
-// the ones it runs with.
-func whenApplied(k *lint.Owner, o lint.Object, p objectcheck.Problem) objectcheck.Problem {
-	if built := o.Entry.Document.Built; built == nil || !built.Settled {
-		return p.Warn("this matters if the Kustomization is applied unchanged")
+func listObjects(objects []lint.Object) string {
+	const maxListed = 3
+
+	names := make([]string, len(objects))
+	for i, obj := range objects {
+		names[i] = obj.GetKind() + " " + obj.GetName()
 	}
-	return unlessSuspended(k, p)
+	return finding.List(names, maxListed)
 }
 
-func unlessSuspended(o *lint.Owner, p objectcheck.Problem) objectcheck.Problem {
-	if o != nil && o.Spec("suspend") == true {
-		return p.Warn("this matters once the " + o.Object.GetKind() + " is resumed")
+// lowerIfUncertain turns an error into a warning if the Kustomization of an object may not run as it is written.
+// It may be suspended, or reach the cluster in an unknown way, in which a patch could change its settings.
+func lowerIfUncertain(kustomization *lint.Owner, obj lint.Object, problem objectcheck.Problem) objectcheck.Problem {
+	if !hasSettledKustomization(obj) {
+		return problem.Warn("this matters if the Kustomization is applied unchanged")
 	}
-	return p
+	return lowerIfSuspended(kustomization, problem)
 }
 
-func joinNotes(first, second string) string {
-	if first == "" {
-		return second
-	}
-	return first + "; " + second
+// hasSettledKustomization reports whether the repository shows how an object's Kustomization reaches the cluster.
+func hasSettledKustomization(obj lint.Object) bool {
+	built := obj.Entry.Document.Built
+	return built != nil && built.Settled
 }
 
-func reportMistypedLabel(o lint.Object) {
-	d := o.Entry.Document
-	path := values.Path{"metadata", "labels", d.Built.MistypedLabel}
-	o.Entry.State = lint.Checked
-	o.Entry.AddAt(repo.Located{
-		Position: d.PositionAt(path),
-		Fault: finding.Fault{
-			Severity: finding.Warning,
-			Code:     finding.FieldInvalid,
-			Field:    path.String(),
-			Message:  "is not a string, so Flux applies the object without any of its labels",
-			Remedy:   "make it a string",
-		},
-	})
+// lowerIfSuspended turns an error into a warning if a Flux resource is suspended. The owner may be nil.
+func lowerIfSuspended(owner *lint.Owner, problem objectcheck.Problem) objectcheck.Problem {
+	if owner != nil && owner.Spec("suspend") == true {
+		return problem.Warn("this matters once the " + owner.Object.GetKind() + " is resumed")
+	}
+	return problem
 }

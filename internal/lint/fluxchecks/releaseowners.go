@@ -16,143 +16,197 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// SharedReleaseNames reports two HelmReleases that manage one Helm release. Each upgrades it to its
-// own chart and values.
-func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
-	type stored struct {
-		server *lint.APIServer
-		scope  string
-		flux.Storage
-	}
-	managers := map[stored]*lint.Entry{}
-	for _, e := range c.Releases() {
-		if e.Release.Applier != chartcheck.Flux || suspended(e) {
+// releaseKey is equal for HelmReleases that manage the same Helm release.
+type releaseKey struct {
+	server *lint.APIServer
+	// scope separates files that are not applied together. See lint.Entry.Scope.
+	scope   string
+	storage flux.Storage
+}
+
+// SharedReleaseNames reports two HelmReleases with the same release name and storage namespace.
+// They manage one Helm release, and each keeps upgrading it to its own chart and values.
+func SharedReleaseNames(_ context.Context, cluster *lint.Cluster) error {
+	firstByKey := map[releaseKey]*lint.Entry{}
+
+	for _, entry := range cluster.Releases() {
+		if !isActiveHelmRelease(entry) {
 			continue
 		}
 
-		key := stored{
-			c.APIServerOfDocument(e.Root()),
-			e.Scope(),
-			flux.HelmRelease{Resource: e.Installer()}.Storage(e.Release.Key.Name),
-		}
-		first := managers[key]
+		storage := flux.HelmRelease{Resource: entry.Installer()}.Storage(entry.Release.Key.Name)
+		key := releaseKey{server: cluster.APIServerOfDocument(entry.Root()), scope: entry.Scope(), storage: storage}
+
+		first := firstByKey[key]
 		if first == nil {
-			managers[key] = e
-		}
-		if first == nil || *first.Resource == *e.Resource || values.Unknown(fmt.Sprint(key.Storage)) {
+			firstByKey[key] = entry
 			continue
 		}
 
-		f := finding.Fault{
-			Code:   finding.OwnerConflict,
-			Field:  "spec.releaseName",
-			Remedy: "give it another spec.releaseName",
-			Fixes:  []finding.Fix{{Do: "suspend the HelmRelease that hands the release over"}},
-			Message: fmt.Sprintf(
-				"%s has the release name %q in the storage namespace %q too, so each replaces the release of the other, and deletes its objects",
-				first.Resource,
-				key.Name,
-				key.Namespace,
-			),
+		isSameResource := *first.Resource == *entry.Resource
+		if !isSameResource && !values.Unknown(fmt.Sprint(storage)) {
+			entry.Add(sharedReleaseNameFault(first, entry, storage))
 		}
-		if values.At(e.Installer().Object, "spec", "releaseName") == nil {
-			f.Field = "metadata.name"
-		}
-		if e.Applier() == nil && e.Document.File != first.Document.File {
-			f = f.Lower(finding.If("one cluster gets both"))
-		}
-
-		e.Add(f)
 	}
 
 	return nil
 }
 
-func suspended(e *lint.Entry) bool { return values.At(e.Installer().Object, "spec", "suspend") == true }
-
-// RenderedAndApplied reports the objects that a HelmRelease renders and a Kustomization applies as
-// well, once for each release.
-func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
-	type place struct {
-		server *lint.APIServer
-		object.ID
-	}
-	applied := map[place]lint.Object{}
-	for o := range c.Objects() {
-		if !o.Rendered && deploy.KindOf(o.Owner) == flux.KindKustomization && !sharesFields(o) {
-			applied[place{c.APIServerOfDocument(o.Entry), references.IDOf(o.Unstructured, "")}] = o
-		}
+func sharedReleaseNameFault(first, second *lint.Entry, storage flux.Storage) finding.Fault {
+	field := "spec.releaseName"
+	if values.At(second.Installer().Object, "spec", "releaseName") == nil {
+		field = "metadata.name"
 	}
 
-	for _, e := range c.Releases() {
-		if e.Release.Applier != chartcheck.Flux || e.Release.Rendered == nil || suspended(e) {
+	message := fmt.Sprintf("%s has the release name %q in the storage namespace %q too, "+
+		"so each replaces the release of the other, and deletes its objects",
+		first.Resource, storage.Name, storage.Namespace)
+	fault := finding.Fault{
+		Code:    finding.OwnerConflict,
+		Field:   field,
+		Message: message,
+		Remedy:  "give it another spec.releaseName",
+		Fixes:   []finding.Fix{{Do: "suspend the HelmRelease that hands the release over"}},
+	}
+
+	mayGoToOtherCluster := second.Applier() == nil && second.Document.File != first.Document.File
+	if mayGoToOtherCluster {
+		return fault.Lower(finding.If("one cluster gets both"))
+	}
+	return fault
+}
+
+// isActiveHelmRelease reports whether Flux installs the release of an entry, and the release is not suspended.
+func isActiveHelmRelease(entry *lint.Entry) bool {
+	return entry.Release.Applier == chartcheck.Flux && values.At(entry.Installer().Object, "spec", "suspend") != true
+}
+
+// objectOnServer identifies an object among all API servers of a cluster.
+type objectOnServer struct {
+	server *lint.APIServer
+	id     object.ID
+}
+
+// sharedObject is an object that exists both in the output of a chart and as a plain manifest.
+type sharedObject struct {
+	id       object.ID
+	rendered lint.Object
+	manifest lint.Object
+}
+
+// RenderedAndApplied reports the objects that a HelmRelease renders and a Kustomization also applies, so that the two
+// controllers overwrite each other. Each release gets at most one finding.
+func RenderedAndApplied(_ context.Context, cluster *lint.Cluster) error {
+	manifests := map[objectOnServer]lint.Object{}
+	for obj := range cluster.Objects() {
+		if obj.Rendered || deploy.KindOf(obj.Owner) != flux.KindKustomization || isSharedOnPurpose(obj) {
 			continue
 		}
 
-		var first, written lint.Object
-		var others []string
-		for _, u := range e.Release.Rendered.Objects {
-			id := references.IDOf(u, e.Release.Key.Namespace)
-			if namespaced, known := c.Namespaced(u, c.APIServerOfRelease(e)); known && !namespaced {
-				id = references.IDOf(u, "")
-			}
-			switch o, both := applied[place{c.APIServerOfRelease(e), id}]; {
-			case !both || values.Unknown(id.String()):
-			case first.Entry == nil:
-				first = lint.Object{Unstructured: u, Entry: e, Rendered: true}
-				written = o
-			default:
-				others = append(others, id.String())
-			}
-		}
+		key := objectOnServer{server: cluster.APIServerOfDocument(obj.Entry), id: references.IDOf(obj.Unstructured, "")}
+		manifests[key] = obj
+	}
 
-		if first.Entry == nil {
-			continue
+	for _, entry := range cluster.Releases() {
+		if isActiveHelmRelease(entry) && entry.Release.Rendered != nil {
+			reportSharedObjects(cluster, findSharedObjects(cluster, entry, manifests))
 		}
-
-		p := sharedWith(c, written, e)
-		if len(others) > 0 {
-			const listed = 5
-			p.Note += "; the same goes for " + finding.List(others, listed)
-		}
-
-		first.Report(p)
 	}
 
 	return nil
 }
 
-// sharesFields reports whether a manifest is meant to add to an object of another owner, or only to create it.
-func sharesFields(o lint.Object) bool {
-	return flux.HasMergePolicy(o.Unstructured) || flux.IsCreateOnly(o.Unstructured)
+// isSharedOnPurpose reports whether a manifest tells Flux to merge it into an existing object, or only to create it.
+func isSharedOnPurpose(obj lint.Object) bool {
+	return flux.HasMergePolicy(obj.Unstructured) || flux.IsCreateOnly(obj.Unstructured)
 }
 
-func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objectcheck.Problem {
-	pruning := flux.Kustomization{Resource: written.Owner}.Delete(written.DeployObject(), deploy.OwnerState{})
-	p := objectcheck.Problem{
+// findSharedObjects returns the rendered objects of a release that are also among the manifests.
+func findSharedObjects(
+	cluster *lint.Cluster,
+	entry *lint.Entry,
+	manifests map[objectOnServer]lint.Object,
+) []sharedObject {
+	server := cluster.APIServerOfRelease(entry)
+
+	var shared []sharedObject
+	for _, obj := range entry.Release.Rendered.Objects {
+		defaultNamespace := entry.Release.Key.Namespace
+		if namespaced, scopeKnown := cluster.Namespaced(obj, server); scopeKnown && !namespaced {
+			defaultNamespace = ""
+		}
+
+		id := references.IDOf(obj, defaultNamespace)
+		manifest, found := manifests[objectOnServer{server: server, id: id}]
+		if found && !values.Unknown(id.String()) {
+			rendered := lint.Object{Unstructured: obj, Entry: entry, Rendered: true}
+			shared = append(shared, sharedObject{id: id, rendered: rendered, manifest: manifest})
+		}
+	}
+
+	return shared
+}
+
+// reportSharedObjects reports the first shared object of a release, and lists the others in a note.
+func reportSharedObjects(cluster *lint.Cluster, shared []sharedObject) {
+	const maxListed = 5
+
+	if len(shared) == 0 {
+		return
+	}
+
+	first := shared[0]
+	problem := sharedObjectProblem(cluster, first.manifest, first.rendered.Entry)
+
+	if others := shared[1:]; len(others) > 0 {
+		names := make([]string, len(others))
+		for i, other := range others {
+			names[i] = other.id.String()
+		}
+		problem.Note += "; the same goes for " + finding.List(names, maxListed)
+	}
+
+	first.rendered.Report(problem)
+}
+
+// sharedObjectProblem describes a manifest that the release of an entry also renders.
+func sharedObjectProblem(cluster *lint.Cluster, manifest lint.Object, entry *lint.Entry) objectcheck.Problem {
+	problem := objectcheck.Problem{
 		Severity: finding.Warning,
 		Code:     finding.OwnerConflict,
-		Rule:     object.RefOf(written.Owner).String() + " applies too",
-		Note:     "they overwrite each other, and removing either can delete it",
-		Fixes: []finding.Fix{{Steps: []finding.Step{
-			{Do: "give the manifest this annotation in a commit of its own:", Copy: pruning.KeepAnnotation},
-			{Do: "remove the manifest"},
-		}}},
-	}
-	labelled := deploy.Annotation(written.Unstructured, helm.AnnotationReleaseName) == release.Release.Key.Name
-	refuses := func(action string) bool {
-		return values.At(release.Installer().Object, "spec", action, "disableTakeOwnership") == true
-	}
-	if labelled || (!refuses("install") && !refuses("upgrade")) {
-		return p
+		Rule:     object.RefOf(manifest.Owner).String() + " applies too",
 	}
 
-	p.Note = "with disableTakeOwnership Helm fails if the object exists"
-	p.Fixes = []finding.Fix{lint.SingleOwnerFix(written.Unstructured, written.Owner, release.Installer())}
-	if refuses("install") && refuses("upgrade") && len(release.Release.DecisiveSources) == 0 &&
-		c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
-		p.Severity = finding.Error
+	helmRelease := entry.Installer()
+	installRefuses := values.At(helmRelease.Object, "spec", "install", "disableTakeOwnership") == true
+	upgradeRefuses := values.At(helmRelease.Object, "spec", "upgrade", "disableTakeOwnership") == true
+	alwaysTakesOwnership := !installRefuses && !upgradeRefuses
+	isMarkedForRelease := deploy.Annotation(manifest.Unstructured, helm.AnnotationReleaseName) == entry.Release.Key.Name
+
+	if alwaysTakesOwnership || isMarkedForRelease {
+		problem.Note = "they overwrite each other, and removing either can delete it"
+		problem.Fixes = []finding.Fix{removeManifestFix(manifest)}
+		return problem
 	}
 
-	return p
+	problem.Note = "with disableTakeOwnership Helm fails if the object exists"
+	problem.Fixes = []finding.Fix{lint.SingleOwnerFix(manifest.Unstructured, manifest.Owner, helmRelease)}
+
+	// The failure is certain only if no unknown value can remove the object, and the manifest is applied first.
+	alwaysRefuses := installRefuses && upgradeRefuses && len(entry.Release.DecisiveSources) == 0
+	if alwaysRefuses && cluster.Owners.OfRelease(entry).StartsAfter(cluster.Owners.Of(manifest)) {
+		problem.Severity = finding.Error
+	}
+
+	return problem
+}
+
+// removeManifestFix tells the user how to remove a manifest without making Flux prune its object.
+func removeManifestFix(manifest lint.Object) finding.Fix {
+	deleteRule := flux.Kustomization{Resource: manifest.Owner}.Delete(manifest.DeployObject(), deploy.OwnerState{})
+
+	return finding.Fix{Steps: []finding.Step{
+		{Do: "give the manifest this annotation in a commit of its own:", Copy: deleteRule.KeepAnnotation},
+		{Do: "remove the manifest"},
+	}}
 }

@@ -3,6 +3,8 @@ package fluxchecks
 import (
 	"context"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -12,38 +14,52 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// UninstallRemediation warns of a release with data that Flux uninstalls after a failed upgrade. A
-// pod that does not start is enough.
-func UninstallRemediation(_ context.Context, c *lint.Cluster) error {
-	for _, e := range c.Releases() {
-		r := e.Release
-		resource := e.Installer()
-		if r.Applier != chartcheck.Flux || r.Rendered == nil ||
-			!(flux.HelmRelease{Resource: resource}).UninstallsAfterFailure() ||
-			values.StringAt(resource.Object, "spec", "commonMetadata", "annotations", object.AnnotationResourcePolicy) == "keep" {
+// UninstallRemediation warns of a HelmRelease that holds data, such as a PersistentVolumeClaim, and uses the
+// remediation strategy "uninstall". One pod that fails to start during an upgrade is enough to delete that data.
+func UninstallRemediation(_ context.Context, cluster *lint.Cluster) error {
+	for _, entry := range cluster.Releases() {
+		if entry.Release.Applier != chartcheck.Flux || entry.Release.Rendered == nil {
 			continue
 		}
 
-		for _, u := range r.Rendered.Objects {
-			if data := hazard.DescribeData(u); data != "" && !object.Kept(u) {
-				e.AddRendered(finding.Fault{
-					Severity: finding.Warning,
-					Code:     finding.DataLoss,
-					Field:    "spec.upgrade.remediation.strategy",
-					Value:    "uninstall",
-					Object:   finding.Object{APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Name: u.GetName()},
-					Message: "after any failed upgrade Flux uninstalls the release, which deletes " + object.RefOf(u).
-						String() +
-						" with " + data,
-					Remedy: "set it to rollback",
-					Fixes: []finding.Fix{
-						{Do: "give the object the annotation", Copy: object.AnnotationResourcePolicy + ": keep"},
-					},
-				})
-				break
-			}
+		helmRelease := flux.HelmRelease{Resource: entry.Installer()}
+		if helmRelease.UninstallsAfterFailure() && !keepsAllObjects(helmRelease) {
+			reportDataLostOnUninstall(entry)
 		}
 	}
 
 	return nil
+}
+
+// keepsAllObjects reports whether a HelmRelease adds "helm.sh/resource-policy: keep" to every object.
+func keepsAllObjects(helmRelease flux.HelmRelease) bool {
+	annotations := values.At(helmRelease.Resource.Object, "spec", "commonMetadata", "annotations")
+	return values.StringAt(annotations, object.AnnotationResourcePolicy) == "keep"
+}
+
+// reportDataLostOnUninstall reports the first object of a release that holds data and that Helm would not keep.
+func reportDataLostOnUninstall(entry *lint.Entry) {
+	for _, obj := range entry.Release.Rendered.Objects {
+		data := hazard.DescribeData(obj)
+		if data != "" && !object.Kept(obj) {
+			entry.AddRendered(uninstallFault(obj, data))
+			return
+		}
+	}
+}
+
+func uninstallFault(obj *unstructured.Unstructured, data string) finding.Fault {
+	name := object.RefOf(obj).String()
+	keepFix := finding.Fix{Do: "give the object the annotation", Copy: object.AnnotationResourcePolicy + ": keep"}
+
+	return finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.DataLoss,
+		Field:    "spec.upgrade.remediation.strategy",
+		Value:    "uninstall",
+		Object:   finding.Object{APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Name: obj.GetName()},
+		Message:  "after any failed upgrade Flux uninstalls the release, which deletes " + name + " with " + data,
+		Remedy:   "set it to rollback",
+		Fixes:    []finding.Fix{keepFix},
+	}
 }

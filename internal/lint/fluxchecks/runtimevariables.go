@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
@@ -14,80 +15,90 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// isSetByController reports whether a controller may write a variable into a source of a Kustomization.
-// Where the files do not name the controller's keys, it adds a note that the variable was not checked.
-func (v *variableCheck) isSetByController(k *lint.Owner, name string) bool {
-	if k.Object.Entry == nil {
+// acceptRuntimeVariable decides whether a postBuild variable that no file defines may still be set in the cluster.
+// A controller can write it into an object of spec.postBuild.substituteFrom, as an ExternalSecret fills its Secret.
+// If the controller's keys are unknown, the variable is accepted, and a note says that it was not checked.
+func (c *variableChecker) acceptRuntimeVariable(kustomization *lint.Owner, name string) bool {
+	if kustomization.Object.Entry == nil {
 		return false
 	}
 
-	server := v.cluster.APIServerOf(k.Object)
-	var withUnknownKeys []string
-	for _, ref := range values.MapsAt(k.Object.Object, "spec", "postBuild", "substituteFrom") {
-		source := sourceID(k, ref)
-		keys, hasMore := providedKeys(v.cluster.ProviderIndex(server).Find(source))
-		if slices.Contains(keys, name) || slices.Contains(exportedKeys(server, source), name) {
+	server := c.cluster.APIServerOf(kustomization.Object)
+
+	var sourcesWithUnknownKeys []string
+	for _, ref := range values.MapsAt(kustomization.Object.Object, "spec", "postBuild", "substituteFrom") {
+		source := variableSourceID(kustomization, ref)
+		keys, hasUnknownKeys := keysAddedByControllers(c.cluster.ProviderIndex(server).Find(source))
+		if slices.Contains(keys, name) || slices.Contains(fieldExportKeys(server, source), name) {
 			return true
 		}
-		if hasMore {
-			withUnknownKeys = append(withUnknownKeys, source.String())
+		if hasUnknownKeys {
+			sourcesWithUnknownKeys = append(sourcesWithUnknownKeys, source.String())
 		}
 	}
 
-	for _, source := range withUnknownKeys {
+	for _, source := range sourcesWithUnknownKeys {
 		note := fmt.Sprintf("a controller fills %s, so the variables that may come from it are not checked", source)
-		v.cluster.Notes = append(v.cluster.Notes, note)
+		c.cluster.Notes = append(c.cluster.Notes, note)
 	}
 
-	return len(withUnknownKeys) > 0
+	return len(sourcesWithUnknownKeys) > 0
 }
 
-// sourceID names the ConfigMap or Secret of an entry of substituteFrom.
-func sourceID(k *lint.Owner, ref map[string]any) object.ID {
+// variableSourceID identifies the ConfigMap or Secret that an item of substituteFrom refers to.
+func variableSourceID(kustomization *lint.Owner, ref map[string]any) object.ID {
 	return object.ID{
 		GroupKind: schema.GroupKind{Kind: values.StringAt(ref, "kind")},
-		Namespace: k.Namespace,
+		Namespace: kustomization.Namespace,
 		Name:      values.StringAt(ref, "name"),
 	}
 }
 
-// providedKeys returns the keys that controllers add to a ConfigMap or Secret, and whether they add unknown keys too.
-// An empty object alone is no evidence of a controller, because a change may have removed its last key.
-func providedKeys(providers []references.Provided) (keys []string, hasMore bool) {
-	for _, p := range providers {
+// keysAddedByControllers returns the keys that the providers of a ConfigMap or Secret add to it at run time.
+func keysAddedByControllers(providers []references.Provided) (keys []string, hasUnknownKeys bool) {
+	for _, provided := range providers {
 		switch {
-		case p.Itself:
-			data, _ := p.By.Object["data"].(map[string]any)
-			stringData, _ := p.By.Object["stringData"].(map[string]any)
-			if len(data)+len(stringData) == 0 && references.GetsKeysAtRunTime(p.By) {
-				hasMore = true
+		case provided.Itself:
+			// An empty manifest alone is no evidence of a controller, because a change may have removed its last key.
+			if hasNoData(provided.By) && references.GetsKeysAtRunTime(provided.By) {
+				hasUnknownKeys = true
 			}
-		case p.Keys != nil:
-			keys = append(keys, p.Keys...)
-		case p.By == nil: // The configuration declares it.
-			hasMore = true
-		case !p.Assumed && !p.IsPattern():
-			hasMore = true
+		case provided.Keys != nil:
+			keys = append(keys, provided.Keys...)
+		case provided.By == nil:
+			// The user's configuration declares that the cluster has the object.
+			hasUnknownKeys = true
+		case !provided.Assumed && !provided.IsPattern():
+			// A controller certainly creates this object, but its resource does not list the keys.
+			hasUnknownKeys = true
 		}
 	}
 
-	return keys, hasMore
+	return keys, hasUnknownKeys
 }
 
-// exportedKeys returns the keys that the FieldExports of AWS Controllers for Kubernetes write into an object.
-// A FieldExport is no row of package references, because it only patches its target and does not create it.
-func exportedKeys(server *lint.APIServer, target object.ID) []string {
+func hasNoData(obj *unstructured.Unstructured) bool {
+	data, _ := obj.Object["data"].(map[string]any)
+	stringData, _ := obj.Object["stringData"].(map[string]any)
+	return len(data) == 0 && len(stringData) == 0
+}
+
+// fieldExportKeys returns the keys that the FieldExports of AWS Controllers for Kubernetes write into an object.
+// Package references does not list FieldExport as a provider, because it only patches its target and never creates it.
+func fieldExportKeys(server *lint.APIServer, target object.ID) []string {
 	var keys []string
-	for _, o := range server.Objects {
-		if o.GetKind() != "FieldExport" || o.GroupVersionKind().Group != "services.k8s.aws" {
+	for _, obj := range server.Objects {
+		if obj.GetKind() != "FieldExport" || obj.GroupVersionKind().Group != "services.k8s.aws" {
 			continue
 		}
 
-		to := values.At(o.Object, "spec", "to")
-		namespace := cmp.Or(values.StringAt(to, "namespace"), o.AppliedNamespace())
-		sameKind := strings.EqualFold(values.StringAt(to, "kind"), target.Kind)
-		if sameKind && namespace == target.Namespace && values.StringAt(to, "name") == target.Name {
-			keys = append(keys, values.StringAt(to, "key"))
+		destination := values.At(obj.Object, "spec", "to")
+		kind := values.StringAt(destination, "kind")
+		namespace := cmp.Or(values.StringAt(destination, "namespace"), obj.AppliedNamespace())
+		name := values.StringAt(destination, "name")
+
+		if strings.EqualFold(kind, target.Kind) && namespace == target.Namespace && name == target.Name {
+			keys = append(keys, values.StringAt(destination, "key"))
 		}
 	}
 

@@ -19,19 +19,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Settings reports the fields of Flux's resources that their CRDs admit and their controllers fail on.
-func Settings(_ context.Context, c *lint.Cluster) error {
-	for _, server := range c.APIServers {
-		for _, o := range server.Objects {
-			if group := repo.GroupOf(o.GetAPIVersion()); !flux.IsGroup(group) && group != flux.GroupOperator {
-				continue
-			}
-			problems := slices.Concat(invalidExpressions(c.Cache, o), repositoryType(o))
-			if kind := deploy.KindOf(o.Unstructured); kind == flux.KindKustomization || kind == flux.KindHelmRelease {
-				problems = slices.Concat(problems, nameAsLabel(o), commonMetadata(o))
-			}
-			for _, p := range problems {
-				o.Report(unlessSuspended(c.Owners.DeclaredByObject(o), p))
+// Settings reports the fields of Flux resources that pass the validation of their CRD but make the controller fail,
+// such as an oci:// URL in a HelmRepository without "type: oci".
+func Settings(_ context.Context, cluster *lint.Cluster) error {
+	for _, server := range cluster.APIServers {
+		for _, obj := range server.Objects {
+			group := repo.GroupOf(obj.GetAPIVersion())
+			if flux.IsGroup(group) || group == flux.GroupOperator {
+				reportInvalidSettings(cluster, obj)
 			}
 		}
 	}
@@ -39,87 +34,115 @@ func Settings(_ context.Context, c *lint.Cluster) error {
 	return nil
 }
 
-// repositoryType reports a HelmRepository whose address does not fit its type.
-func repositoryType(o lint.Object) []objectcheck.Problem {
-	url := values.StringAt(o.Object, "spec", "url")
-	kind := values.StringAt(o.Object, "spec", "type")
-	if o.GetKind() != "HelmRepository" || values.Unknown(kind) {
+func reportInvalidSettings(cluster *lint.Cluster, resource lint.Object) {
+	problems := slices.Concat(checkExpressions(cluster.Cache, resource), checkRepositoryType(resource))
+
+	kind := deploy.KindOf(resource.Unstructured)
+	if kind == flux.KindKustomization || kind == flux.KindHelmRelease {
+		problems = slices.Concat(problems, checkNameLength(resource), checkCommonMetadata(resource))
+	}
+
+	for _, problem := range problems {
+		resource.Report(lowerIfSuspended(cluster.Owners.DeclaredByObject(resource), problem))
+	}
+}
+
+// checkRepositoryType checks that the URL scheme of a HelmRepository matches its spec.type.
+func checkRepositoryType(resource lint.Object) []objectcheck.Problem {
+	url := values.StringAt(resource.Object, "spec", "url")
+	repositoryType := values.StringAt(resource.Object, "spec", "type")
+	if resource.GetKind() != "HelmRepository" || values.Unknown(repositoryType) {
 		return nil
 	}
 
-	p := objectcheck.Problem{Code: finding.FieldInvalid, Path: values.Path{"spec", "url"}, Local: true}
+	problem := objectcheck.Problem{Code: finding.FieldInvalid, Path: values.Path{"spec", "url"}, Local: true}
 	switch {
-	case strings.HasPrefix(url, "oci://") && kind != "oci":
-		p.Rule = "is an oci:// address, which Flux refuses in a repository of the default type"
-		p.Remedy = "set spec.type: oci"
-	case strings.HasPrefix(url, "http") && kind == "oci":
-		p.Rule = "must start with oci:// in a repository of type oci"
-		p.Remedy = "change the address"
-		p.Fixes = []finding.Fix{{Do: "remove spec.type"}}
+	case strings.HasPrefix(url, "oci://") && repositoryType != "oci":
+		problem.Rule = "is an oci:// address, which Flux refuses in a repository of the default type"
+		problem.Remedy = "set spec.type: oci"
+	case strings.HasPrefix(url, "http") && repositoryType == "oci":
+		problem.Rule = "must start with oci:// in a repository of type oci"
+		problem.Remedy = "change the address"
+		problem.Fixes = []finding.Fix{{Do: "remove spec.type"}}
 	default:
 		return nil
 	}
 
-	return []objectcheck.Problem{p}
+	return []objectcheck.Problem{problem}
 }
 
-func nameAsLabel(o lint.Object) []objectcheck.Problem {
-	if name := o.GetName(); len(name) <= validation.LabelValueMaxLength || values.Unknown(name) {
+// checkNameLength checks that the name of a Kustomization or HelmRelease fits into the label that marks its objects.
+func checkNameLength(resource lint.Object) []objectcheck.Problem {
+	const limit = validation.LabelValueMaxLength
+
+	name := resource.GetName()
+	if len(name) <= limit || values.Unknown(name) {
 		return nil
 	}
-	return []objectcheck.Problem{
-		{
-			Code:  finding.FieldInvalid,
-			Path:  values.Path{"metadata", "name"},
-			Local: true,
-			Rule: fmt.Sprintf(
-				"must have at most %d characters, since Flux puts it into a label of every object",
-				validation.LabelValueMaxLength,
-			),
-		},
-	}
+
+	return []objectcheck.Problem{{
+		Code:  finding.FieldInvalid,
+		Path:  values.Path{"metadata", "name"},
+		Local: true,
+		Rule:  fmt.Sprintf("must have at most %d characters, since Flux puts it into a label of every object", limit),
+	}}
 }
 
-// commonMetadata reports the labels and annotations that the API server refuses in every object of
-// a Kustomization or a release.
-func commonMetadata(o lint.Object) []objectcheck.Problem {
-	var out []objectcheck.Problem
+// checkCommonMetadata validates the labels and annotations in spec.commonMetadata. Flux copies them to every object
+// of a Kustomization or HelmRelease, so one invalid item makes the API server refuse all of those objects.
+func checkCommonMetadata(resource lint.Object) []objectcheck.Problem {
+	var problems []objectcheck.Problem
 	for _, field := range []string{"labels", "annotations"} {
-		path := values.Path{"spec", "commonMetadata", field}
-		pairs, _ := values.At(o.Object, path...).(map[string]any)
-		for _, key := range slices.Sorted(maps.Keys(pairs)) {
-			value, _ := pairs[key].(string)
-			text := key + value
-			refusals := slices.Concat(validation.IsQualifiedName(key), validation.IsValidLabelValue(value))
-			if field == "annotations" {
-				text, refusals = key, validation.IsQualifiedName(strings.ToLower(key))
+		items, _ := values.At(resource.Object, "spec", "commonMetadata", field).(map[string]any)
+		for _, key := range slices.Sorted(maps.Keys(items)) {
+			value, _ := items[key].(string)
+			if problem, found := checkCommonMetadataItem(resource, field, key, value); found {
+				problems = append(problems, problem)
 			}
-			if len(refusals) == 0 {
-				continue
-			}
-
-			p := objectcheck.Problem{
-				Code:  finding.FieldInvalid,
-				Path:  append(slices.Clip(path), key),
-				Local: true,
-				Rule: fmt.Sprintf(
-					"is not a valid %s, so the API server refuses every object: %s",
-					strings.TrimSuffix(field, "s"),
-					definition.Explain(refusals[0]),
-				),
-			}
-			built := o.Entry.Document.Built
-			if values.HasVariable(text) && o.Entry.SkipsSubstitution() && built.Settled && !o.Rendered {
-				p.Rule = "has a variable, but Flux adds these " + field + " after it has replaced variables, so the API server refuses every object"
-				p.Remedy = "write the value"
-				p.Fixes = []finding.Fix{{Do: "set the variable in the Kustomization that applies this resource"}}
-			} else if values.Unknown(text) {
-				continue
-			}
-
-			out = append(out, p)
 		}
 	}
 
-	return out
+	return problems
+}
+
+// checkCommonMetadataItem validates one item. The field is either "labels" or "annotations".
+func checkCommonMetadataItem(resource lint.Object, field, key, value string) (objectcheck.Problem, bool) {
+	validatedText, violations := validateMetadataItem(field, key, value)
+	if len(violations) == 0 {
+		return objectcheck.Problem{}, false
+	}
+
+	problem := objectcheck.Problem{
+		Code:  finding.FieldInvalid,
+		Path:  values.Path{"spec", "commonMetadata", field, key},
+		Local: true,
+	}
+
+	switch {
+	case values.HasVariable(validatedText) && isNeverSubstituted(resource):
+		problem.Rule = "has a variable, but Flux adds these " + field +
+			" after it has replaced variables, so the API server refuses every object"
+		problem.Remedy = "write the value"
+		problem.Fixes = []finding.Fix{{Do: "set the variable in the Kustomization that applies this resource"}}
+	case values.Unknown(validatedText):
+		return objectcheck.Problem{}, false // The real text may be valid.
+	default:
+		problem.Rule = fmt.Sprintf("is not a valid %s, so the API server refuses every object: %s",
+			strings.TrimSuffix(field, "s"), definition.Explain(violations[0]))
+	}
+
+	return problem, true
+}
+
+// validateMetadataItem applies the API server's rules, which cover a label's key and value, and an annotation's key.
+func validateMetadataItem(field, key, value string) (validatedText string, violations []string) {
+	if field == "annotations" {
+		return key, validation.IsQualifiedName(strings.ToLower(key))
+	}
+	return key + value, slices.Concat(validation.IsQualifiedName(key), validation.IsValidLabelValue(value))
+}
+
+// isNeverSubstituted reports whether the variables in a resource's manifest certainly reach the cluster unreplaced.
+func isNeverSubstituted(resource lint.Object) bool {
+	return resource.Entry.SkipsSubstitution() && hasSettledKustomization(resource) && !resource.Rendered
 }
