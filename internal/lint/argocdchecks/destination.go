@@ -2,8 +2,8 @@ package argocdchecks
 
 import (
 	"context"
-	"maps"
-	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -15,36 +15,53 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// ObjectsWithoutNamespace reports, once for each Application, a namespaced object to which neither
-// it nor the destination gives one. Argo CD has no default, and refuses to sync.
-func ObjectsWithoutNamespace(_ context.Context, c *lint.Cluster) error {
+// ObjectsWithoutNamespace reports a namespaced object that gets a namespace neither from its manifest nor from
+// spec.destination of its Application. Unlike kubectl, Argo CD has no default namespace, and refuses to sync.
+// Only the first such object of each Application is reported.
+func ObjectsWithoutNamespace(_ context.Context, cluster *lint.Cluster) error {
 	reported := map[object.Ref]bool{}
-	for _, name := range slices.Sorted(maps.Keys(c.APIServers)) {
-		for _, o := range c.APIServers[name].Objects {
-			if deploy.KindOf(o.Owner) != argocd.KindApplication || o.GetNamespace() != "" ||
-				argocd.RoleOf(o.Unstructured) != deploy.Regular {
-				continue
-			}
 
-			namespaced, known := c.Namespaced(o.Unstructured, c.APIServers[name])
-			if (!namespaced || !known) && !tools.IsGitOpsResource(o.Unstructured) {
-				continue
-			}
-
-			destination, complete := values.At(o.Owner.Object, "spec", "destination").(map[string]any)
-			ref := object.RefOf(o.Owner)
-			if complete && values.StringAt(destination, "namespace") == "" && !reported[ref] {
-				reported[ref] = true
-				o.Report(objectcheck.Problem{
-					Code:    finding.FieldInvalid,
-					Path:    values.Path{"metadata", "namespace"},
-					Missing: true,
-					Rule:    "must be set, since " + ref.String() + " has no spec.destination.namespace",
-					Note:    "Argo CD syncs nothing until one of the two is set",
-				})
-			}
+	for obj := range cluster.Objects() {
+		if deploy.KindOf(obj.Owner) != argocd.KindApplication || !needsDefaultNamespace(cluster, obj) {
+			continue
 		}
+
+		application := object.RefOf(obj.Owner)
+		if reported[application] || !hasDestinationWithoutNamespace(obj.Owner) {
+			continue
+		}
+
+		reported[application] = true
+		obj.Report(objectcheck.Problem{
+			Code:    finding.FieldInvalid,
+			Path:    values.Path{"metadata", "namespace"},
+			Missing: true,
+			Rule:    "must be set, since " + application.String() + " has no spec.destination.namespace",
+			Note:    "Argo CD syncs nothing until one of the two is set",
+		})
 	}
 
 	return nil
+}
+
+// needsDefaultNamespace reports whether an object has no namespace although its kind certainly needs one.
+// It is false for hooks, and for objects that Argo CD ignores.
+func needsDefaultNamespace(cluster *lint.Cluster, obj lint.Object) bool {
+	if obj.GetNamespace() != "" || argocd.RoleOf(obj.Unstructured) != deploy.Regular {
+		return false
+	}
+
+	namespaced, scopeKnown := cluster.Namespaced(obj.Unstructured, cluster.APIServerOf(obj))
+	if namespaced && scopeKnown {
+		return true
+	}
+
+	// The resources of Flux and Argo CD are known to be namespaced, even without their CRDs.
+	return tools.IsGitOpsResource(obj.Unstructured)
+}
+
+// hasDestinationWithoutNamespace is false if spec.destination is absent, because such an Application is incomplete.
+func hasDestinationWithoutNamespace(application *unstructured.Unstructured) bool {
+	destination, found := values.At(application.Object, "spec", "destination").(map[string]any)
+	return found && values.StringAt(destination, "namespace") == ""
 }

@@ -16,184 +16,193 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// RepeatedObjects reports an object that one source has twice, and, once per pair, one that two
-// Applications or ApplicationSets have. Another check has the objects that two charts render.
-func RepeatedObjects(_ context.Context, c *lint.Cluster) error {
-	for name, server := range c.APIServers {
-		if values.Unknown(name) {
-			continue
-		}
-
-		r := repeats{map[scopedID]lint.Object{}, map[[2]object.Ref]bool{}}
-		var rendered []lint.Object
-		for _, o := range server.Objects {
-			switch {
-			case o.Rendered:
-				rendered = append(rendered, o)
-			case deploy.KindOf(o.Unstructured) == argocd.KindApplicationSet:
-				r.addManifest(o)
-				r.addGenerated(o)
-			default:
-				r.addManifest(o)
-			}
-		}
-
-		for _, o := range rendered {
-			r.compareRendered(o)
+// RepeatedObjects reports an object that appears twice in one source of an Application, or that belongs to two
+// Applications or ApplicationSets. Objects that two charts both render are left to package checks.
+func RepeatedObjects(_ context.Context, cluster *lint.Cluster) error {
+	for name, server := range cluster.APIServers {
+		// A name with an unresolved variable may stand for several servers.
+		if !values.Unknown(name) {
+			reportDuplicates(server)
 		}
 	}
 
 	return nil
 }
 
-// repeats are those of one API server.
-type repeats struct {
-	first    map[scopedID]lint.Object
-	reported map[[2]object.Ref]bool
+// duplicateFinder collects the objects of one API server, and reports those that it has seen before.
+type duplicateFinder struct {
+	firstByKey map[objectKey]lint.Object
+	// reportedPairs limits the findings to one for each pair of owners, however many objects they share.
+	reportedPairs map[ownerPair]bool
 }
 
-// scopedID is an identity among the files that are applied together.
-type scopedID struct {
+// objectKey is equal for manifests that become the same object in a cluster.
+type objectKey struct {
+	// scope separates files that are not applied together. See lint.Entry.ConflictScope.
 	scope string
 	id    object.ID
 }
 
-// trackedID returns the identity of an object that an Application certainly has.
-func trackedID(o lint.Object) (scopedID, bool) {
-	by := o.Entry.Document.AppliedBy()
-	if deploy.KindOf(o.Owner) != argocd.KindApplication || !argocd.IsTracked(o.Unstructured) || (by != nil && by.Assumed) {
-		return scopedID{}, false
-	}
-	return scopedID{o.Entry.ConflictScope(), object.IDIn(o.Unstructured, argocd.DestinationOf(o.Owner).Namespace)}, true
-}
+// ownerPair names the two Applications or ApplicationSets that have the same object.
+type ownerPair struct{ first, second object.Ref }
 
-func (r repeats) addManifest(o lint.Object) {
-	if id, tracked := trackedID(o); tracked {
-		r.add(id, o)
-	}
-}
+func reportDuplicates(server *lint.APIServer) {
+	finder := duplicateFinder{firstByKey: map[objectKey]lint.Object{}, reportedPairs: map[ownerPair]bool{}}
 
-func (r repeats) addGenerated(set lint.Object) {
-	expanded := set.Entry.ExpandApplicationSet()
-	for i, content := range expanded.Applications {
-		if application := (&unstructured.Unstructured{Object: content}); !expanded.Assumed[i] {
-			id := object.IDIn(application, argocd.DestinationOf(set.Owner).Namespace)
-			r.add(scopedID{set.Entry.ConflictScope(), id}, lint.Object{
-				Unstructured: application,
-				Entry:        set.Entry,
-				Owner:        set.Unstructured,
-			})
+	for _, obj := range server.Objects {
+		if obj.Rendered {
+			continue
+		}
+		if key, isTracked := trackedKey(obj); isTracked {
+			finder.add(key, obj)
+		}
+		if deploy.KindOf(obj.Unstructured) == argocd.KindApplicationSet {
+			finder.addGeneratedApplications(obj)
+		}
+	}
+
+	// The output of charts is compared once all plain manifests are known.
+	for _, obj := range server.Objects {
+		if obj.Rendered {
+			finder.checkRendered(obj)
 		}
 	}
 }
 
-func (r repeats) add(id scopedID, second lint.Object) {
-	first, seen := r.first[id]
+// trackedKey returns the key of an object, if an Application certainly tracks the object as its own.
+func trackedKey(obj lint.Object) (objectKey, bool) {
+	if deploy.KindOf(obj.Owner) != argocd.KindApplication || !argocd.IsTracked(obj.Unstructured) {
+		return objectKey{}, false
+	}
+	if applier := obj.Entry.Document.AppliedBy(); applier != nil && applier.Assumed {
+		return objectKey{}, false // Only Argo CD knows whether this Application is generated.
+	}
+
+	id := object.IDIn(obj.Unstructured, argocd.DestinationOf(obj.Owner).Namespace)
+	return objectKey{scope: obj.Entry.ConflictScope(), id: id}, true
+}
+
+// addGeneratedApplications adds the Applications that an ApplicationSet certainly generates.
+func (f duplicateFinder) addGeneratedApplications(set lint.Object) {
+	expanded := set.Entry.ExpandApplicationSet()
+	for i, content := range expanded.Applications {
+		if expanded.Assumed[i] {
+			continue
+		}
+
+		application := &unstructured.Unstructured{Object: content}
+		key := objectKey{
+			scope: set.Entry.ConflictScope(),
+			id:    object.IDIn(application, argocd.DestinationOf(set.Owner).Namespace),
+		}
+		f.add(key, lint.Object{Unstructured: application, Entry: set.Entry, Owner: set.Unstructured})
+	}
+}
+
+// add records an object, or reports it if an earlier object has the same key.
+func (f duplicateFinder) add(key objectKey, obj lint.Object) {
+	first, seen := f.firstByKey[key]
 	if !seen {
-		r.first[id] = second
+		f.firstByKey[key] = obj
+		return
 	}
-	if !seen || values.Unknown(id.id.Name+id.id.Namespace) {
+	if values.Unknown(key.id.Name + key.id.Namespace) {
 		return
 	}
 
-	pair := [2]object.Ref{object.RefOf(first.Owner), object.RefOf(second.Owner)}
-	// A later source is meant to replace an object. One name twice in a set, and one owner twice, have findings of their own.
-	if r.reported[pair] || (pair[0] == pair[1] && !first.Entry.Document.SharesSource(second.Entry.Document)) {
+	owners := ownerPair{first: object.RefOf(first.Owner), second: object.RefOf(obj.Owner)}
+	if owners.first == owners.second {
+		// A later source of an Application is meant to override an earlier source. Other checks report an owner that
+		// is declared twice, and an ApplicationSet that generates a name twice.
+		if first.Entry.Document.SharesSource(obj.Entry.Document) {
+			obj.Entry.State = lint.Checked
+			obj.Entry.Add(duplicateInSourceFault(key.id, first))
+		}
 		return
 	}
 
-	r.reported[pair] = pair[0] != pair[1]
-	second.Entry.State = lint.Checked
-	second.Entry.Add(repeatFault(id.id, first, second.Owner))
-}
-
-func (r repeats) compareRendered(o lint.Object) {
-	id, tracked := trackedID(o)
-	manifest, found := r.first[id]
-	if !tracked || !found || deploy.KindOf(manifest.Owner) != argocd.KindApplication ||
-		manifest.Owner.GetName() == o.Owner.GetName() {
-		return
-	}
-
-	pair := [2]object.Ref{object.RefOf(manifest.Owner), object.RefOf(o.Owner)}
-	if !r.reported[pair] {
-		r.reported[pair] = true
-		o.Report(objectcheck.Problem{
-			Severity: finding.Warning,
-			Code:     finding.OwnerConflict,
-			Rule:     pair[0].String() + " applies too",
-			Note:     "they overwrite each other, and removing either can delete it",
-			Fixes:    []finding.Fix{lint.SingleOwnerFix(o.Unstructured, manifest.Owner, o.Owner)},
-		})
+	if !f.reportedPairs[owners] {
+		f.reportedPairs[owners] = true
+		obj.Entry.State = lint.Checked
+		obj.Entry.Add(ownerConflictFault(key.id, first.Owner, obj.Owner))
 	}
 }
 
-func repeatFault(name object.ID, earlier lint.Object, second *unstructured.Unstructured) finding.Fault {
-	first := earlier.Owner
-	one := object.RefOf(first)
-	other := object.RefOf(second)
-	if one == other {
-		return chartcheck.Fault(
-			finding.Warning,
-			finding.DuplicateObject,
-			"metadata.name",
-			fmt.Sprintf(
-				"%s is in %s too, and %s applies only the last one",
-				name,
-				earlier.Entry.Document.File,
-				one,
-			),
-		).Advise("rename or remove one of the two")
+// checkRendered reports an object of a chart that another Application applies as a plain manifest.
+func (f duplicateFinder) checkRendered(obj lint.Object) {
+	key, isTracked := trackedKey(obj)
+	manifest, found := f.firstByKey[key]
+	if !isTracked || !found {
+		return
+	}
+	if deploy.KindOf(manifest.Owner) != argocd.KindApplication || manifest.Owner.GetName() == obj.Owner.GetName() {
+		return
 	}
 
-	f := chartcheck.Fault(
-		finding.Warning,
-		finding.OwnerConflict,
-		"metadata.name",
-		fmt.Sprintf(
-			"%s belongs to both %s and %s; they overwrite each other, and removing either can delete it",
-			name,
-			one,
-			other,
-		),
-	)
-	generated := deploy.KindOf(second) == argocd.KindApplicationSet
-	if one.String() == name.String() {
-		one, other = other, one
+	owners := ownerPair{first: object.RefOf(manifest.Owner), second: object.RefOf(obj.Owner)}
+	if f.reportedPairs[owners] {
+		return
 	}
+
+	f.reportedPairs[owners] = true
+	obj.Report(objectcheck.Problem{
+		Severity: finding.Warning,
+		Code:     finding.OwnerConflict,
+		Rule:     owners.first.String() + " applies too",
+		Note:     "they overwrite each other, and removing either can delete it",
+		Fixes:    []finding.Fix{lint.SingleOwnerFix(obj.Unstructured, manifest.Owner, obj.Owner)},
+	})
+}
+
+func duplicateInSourceFault(id object.ID, first lint.Object) finding.Fault {
+	message := fmt.Sprintf("%s is in %s too, and %s applies only the last one",
+		id, first.Entry.Document.File, object.RefOf(first.Owner))
+
+	fault := chartcheck.Fault(finding.Warning, finding.DuplicateObject, "metadata.name", message)
+	return fault.Advise("rename or remove one of the two")
+}
+
+// ownerConflictFault describes an object with two owners. It is an error if one of them certainly fails.
+func ownerConflictFault(id object.ID, firstOwner, secondOwner *unstructured.Unstructured) finding.Fault {
+	first := object.RefOf(firstOwner)
+	second := object.RefOf(secondOwner)
+
+	// The identity of the fault is derived from this general message, even if a case below replaces the text.
+	message := fmt.Sprintf("%s belongs to both %s and %s; they overwrite each other, and removing either can delete it",
+		id, first, second)
+	fault := chartcheck.Fault(finding.Warning, finding.OwnerConflict, "metadata.name", message)
+
+	// If the shared object is one of its own owners, name the other owner first.
+	if first.String() == id.String() {
+		first, second = second, first
+	}
+	appliesItself := second.String() == id.String()
+	isGenerated := deploy.KindOf(secondOwner) == argocd.KindApplicationSet
 
 	switch {
-	case generated && deploy.KindOf(first) == argocd.KindApplicationSet:
-		f.Severity, f.Message = finding.Error, fmt.Sprintf(
-			"%s is generated by %s too, so the second ApplicationSet fails",
-			name,
-			one,
-		)
-	case failsOnShared(first) && failsOnShared(second):
-		f.Severity, f.Message = finding.Error, fmt.Sprintf(
-			"%s belongs to both %s and %s, so the second to apply it fails",
-			name,
-			one,
-			other,
-		)
-	case other.String() == name.String(): // Without its name, all such Applications of one parent are one line.
-		f.Message = fmt.Sprintf(
-			"the Application applies its own manifest, and so does %s; they overwrite each other",
-			one,
-		)
-		return f.WithFix(finding.Fix{Steps: []finding.Step{
+	case isGenerated && deploy.KindOf(firstOwner) == argocd.KindApplicationSet:
+		fault.Severity = finding.Error
+		fault.Message = fmt.Sprintf("%s is generated by %s too, so the second ApplicationSet fails", id, first)
+	case failsOnSharedResource(firstOwner) && failsOnSharedResource(secondOwner):
+		fault.Severity = finding.Error
+		fault.Message = fmt.Sprintf("%s belongs to both %s and %s, so the second to apply it fails", id, first, second)
+	case appliesItself:
+		// The message omits the Application's name, so that the report can merge all such children of one parent.
+		const format = "the Application applies its own manifest, and so does %s; they overwrite each other"
+		fault.Message = fmt.Sprintf(format, first)
+		return fault.WithFix(finding.Fix{Steps: []finding.Step{
 			{Do: "annotate it with the sync option Prune=false in a commit of its own"},
 			{Do: "exclude it from its own source"},
 		}})
 	}
 
-	if generated {
-		f.Field = "spec.template.metadata.name"
+	if isGenerated {
+		fault.Field = "spec.template.metadata.name"
 	}
 
-	return f.Advise("keep it in one of the two")
+	return fault.Advise("keep it in one of the two")
 }
 
-func failsOnShared(application *unstructured.Unstructured) bool {
+func failsOnSharedResource(application *unstructured.Unstructured) bool {
 	return argocd.SyncOptions(application).Has("FailOnSharedResource=true")
 }
