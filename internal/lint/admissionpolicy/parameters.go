@@ -2,96 +2,86 @@ package admissionpolicy
 
 import (
 	"cmp"
-	"slices"
-	"sync"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/policy/validating"
 )
 
-// LostParameter is a binding that had a parameter in the earlier revision, and has none now.
-type LostParameter struct {
-	// Binding is of the checked revision, and Parameter of the earlier one.
-	Binding, Parameter lint.Object
-	// Denies says that the binding refuses the requests that it covers. Otherwise the policy no longer checks them.
-	Denies bool
-	// Covered names an object that the binding certainly covers. It is empty if the files have none.
-	Covered string
+// parameter is an object, such as a ConfigMap, that spec.paramRef of a binding selects, and that the expressions of
+// the policy read as "params". A binding that uses no parameters is evaluated once, with the zero value.
+type parameter struct {
+	// object is the parameter with the defaults that the API server adds.
+	object *unstructured.Unstructured
+	// digest identifies the content of the object in cache keys.
+	digest memo.Digest
+	// source is the object as it is written or rendered.
+	source lint.Object
 }
 
-// losses collects the lost parameters. It is safe for concurrent use.
-type losses struct {
-	lock sync.Mutex
-	all  []LostParameter
+// parametersFor returns the parameters of a binding for the requests in a namespace.
+// The result is empty if the binding needs a parameter that the cluster does not get.
+func (s *server) parametersFor(b binding, namespace string) []parameter {
+	return b.parametersByNamespace.Get(namespace, func() []parameter { return s.findParameters(b, namespace) })
 }
 
-// add keeps one loss for each binding and parameter. The choice does not depend on the order of the calls.
-func (l *losses) add(lost LostParameter) {
-	l.lock.Lock()
-	defer l.lock.Unlock()
-	i := slices.IndexFunc(l.all, func(other LostParameter) bool {
-		return other.Binding == lost.Binding && other.Parameter == lost.Parameter
-	})
-	switch {
-	case i < 0:
-		l.all = append(l.all, lost)
-	case lost.Covered != "" && (l.all[i].Covered == "" || lost.Covered < l.all[i].Covered):
-		l.all[i] = lost
+func (s *server) findParameters(b binding, requestNamespace string) []parameter {
+	paramKind := b.Policy.ParamKind()
+	ref := b.ParamRef
+	if paramKind == nil || ref == nil {
+		return []parameter{{}}
 	}
-}
 
-func (l *losses) sorted() []LostParameter {
-	slices.SortFunc(l.all, func(a, b LostParameter) int {
-		return cmp.Or(
-			cmp.Compare(a.Binding.GetName(), b.Binding.GetName()),
-			cmp.Compare(a.Parameter.GetNamespace(), b.Parameter.GetNamespace()),
-		)
+	selector, err := metav1.LabelSelectorAsSelector(ref.Selector)
+	if err != nil {
+		selector = labels.Nothing() // An invalid selector selects no parameter.
+	}
+
+	kind := schema.FromAPIVersionAndKind(paramKind.APIVersion, paramKind.Kind).GroupKind()
+	namespace := cmp.Or(ref.Namespace, requestNamespace)
+	selected := s.findReferencedObjects(b.manifest, kind, func(obj *unstructured.Unstructured) bool {
+		if obj.GetNamespace() != "" && obj.GetNamespace() != namespace {
+			return false
+		}
+		if ref.Name != "" {
+			return obj.GetName() == ref.Name
+		}
+		return selector.Matches(labels.Set(obj.GetLabels()))
 	})
-	return l.all
+
+	parameters := make([]parameter, len(selected))
+	for i, applied := range selected {
+		defaulted, _ := s.withDefaults(applied.Submitted) // A parameter is used even if its defaults are unknown.
+		parameters[i] = parameter{object: defaulted, digest: memo.Sum(defaulted.Object), source: applied.Source}
+	}
+
+	return parameters
 }
 
-// noteLostParameter records a binding that has no parameter for the requests in a namespace, if it
-// had one in the earlier revision.
-func (s *server) noteLostParameter(b binding, namespace, covered string) {
-	if s.earlier == nil {
+// recordMissingParameter records that the reviewed object was not checked, because a binding has no parameter for it.
+func (r review) recordMissingParameter(b binding, match validating.Match, namespace string) {
+	if r.isTrial {
 		return
 	}
 
-	earlier := s.earlier()
-	i := slices.IndexFunc(earlier.bindings, func(old binding) bool {
-		return identityOf(old.written) == identityOf(b.written)
-	})
-	if i < 0 {
-		return
-	}
-	if had := earlier.params(earlier.bindings[i], namespace); len(had) > 0 && had[0].object != nil {
-		s.losses.add(LostParameter{
-			Binding:   b.written.Source,
-			Parameter: had[0].source,
-			Denies:    b.DeniesWithoutParams(),
-			Covered:   covered,
-		})
-	}
-}
-
-// withoutParams records that a binding has no parameter for a request.
-func (r review) withoutParams(b binding, match validating.Match, namespace string) {
 	reason := "its parameter " + b.Policy.ParamKind().Kind
 	if b.ParamRef.Name != "" {
 		reason += " " + b.ParamRef.Name
 	}
-
 	reason += " is not among the objects of the cluster"
 	if b.DeniesWithoutParams() && match >= validating.Probably {
-		reason += ", and binding " + b.written.Submitted.GetName() + " denies every request without it"
+		reason += ", and binding " + b.manifest.Submitted.GetName() + " denies every request without it"
 	}
+	r.recordGap(b, reason)
 
-	r.gap(b, reason)
-	switch {
-	case r.trial:
-	case match == validating.Always && r.together(r.applied, b.written):
-		r.noteLostParameter(b, namespace, r.name())
-	default:
-		r.noteLostParameter(b, namespace, "")
+	coveredObject := ""
+	if match == validating.Always && r.server.areInSameCluster(r.applied, b.manifest) {
+		coveredObject = r.objectName()
 	}
+	r.server.recordIfParameterLost(b, namespace, coveredObject)
 }

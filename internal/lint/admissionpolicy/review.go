@@ -4,219 +4,209 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
 
-	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
-	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/policy/validating"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// review is the way of one object through admission.
+// review checks one object against all ValidatingAdmissionPolicyBindings of its API server.
+// A certain denial becomes an error, a likely denial a warning, and an undecided policy a note in the summary.
 type review struct {
-	*server
+	server  *server
 	applied lint.Applied
-	// old is nil if the object is created. Unchanged says that it is equal to the applied one.
-	old       *unstructured.Unstructured
-	unchanged bool
-	// trial says that the object comes from a render with other values, so that no gap is recorded.
-	trial bool
+	// oldObject is the object in the base revision. It is nil if the request creates the object.
+	oldObject *unstructured.Unstructured
+	// isUnchanged is true if the applied object equals oldObject.
+	isUnchanged bool
+	// isTrial is true if the object was rendered with other values, to find the value that causes a denial.
+	// Such a review adds nothing to the summary.
+	isTrial bool
 }
 
-// problems returns what the policies say about the object, and about the pods that a controller makes of it.
-func (r review) problems(ctx context.Context) []objectcheck.Problem {
-	var out []objectcheck.Problem
-	request := r.question(r.applied.Submitted, r.old)
-	pod, template := podOf(r.applied.Submitted)
-	ofPod := sync.OnceValue(func() question { return r.question(pod, nil) })
-	for _, b := range r.bindings {
-		found := r.ask(ctx, b, request, r.subject())
-		if len(found) == 0 && pod != nil {
-			found = r.ask(ctx, b, ofPod(), "makes its pods fail")
-			for i, p := range found {
-				p.Path = slices.Concat(template, p.Path)
-				found[i] = p.Warn("the workload is applied, but its pods are refused")
-			}
-		} else if r.unchanged && !dryRuns(r.applied.Applier) {
-			for i, p := range found {
-				found[i] = p.Warn("the object exists, and its next update is refused")
-			}
+// newReview returns the review of an update if the base revision has the object, and of a creation otherwise.
+func (s *server) newReview(applied lint.Applied) review {
+	r := review{server: s, applied: applied}
+
+	obj := applied.Submitted
+	live := s.liveObjects[keyOf(applied)]
+	isCreatedEveryTime := applied.Hook != "" || obj.GetName() == ""
+	if live == nil || isCreatedEveryTime || live.GetAPIVersion() != obj.GetAPIVersion() {
+		return r
+	}
+
+	// DeepEqual is fast if the revisions share the object, but only the digests treat nil and empty lists as equal.
+	r.oldObject = live
+	r.isUnchanged = reflect.DeepEqual(live.Object, obj.Object) || memo.Sum(live.Object) == memo.Sum(obj.Object)
+	return r
+}
+
+// run returns the denials of the object. If a binding allows a workload, it also checks the workload's pods.
+func (r review) run(ctx context.Context) []objectcheck.Problem {
+	request := r.newLazyRequest(r.applied.Submitted, r.oldObject)
+	pod, templatePath := podFromTemplate(r.applied.Submitted)
+	podRequest := sync.OnceValue(func() lazyRequest { return r.newLazyRequest(pod, nil) })
+
+	var problems []objectcheck.Problem
+	for _, b := range r.server.bindings {
+		objectProblems := r.checkObject(ctx, b, request)
+		problems = append(problems, objectProblems...)
+		if len(objectProblems) > 0 || pod == nil {
+			continue
 		}
-		out = append(out, found...)
+
+		for _, problem := range r.checkRequest(ctx, b, podRequest(), "makes its pods fail") {
+			problem.Path = slices.Concat(templatePath, problem.Path)
+			problems = append(problems, problem.Warn("the workload is applied, but its pods are refused"))
+		}
 	}
 
-	return out
+	return problems
 }
 
-// subject starts the message. That of a changed object differs, so that it never counts as a
-// finding that the base has too.
-func (r review) subject() string {
-	if r.old != nil && !r.unchanged {
-		return "makes the update fail"
+// checkObject returns the denials of the reviewed object itself by one binding.
+func (r review) checkObject(ctx context.Context, b binding, request lazyRequest) []objectcheck.Problem {
+	// A changed object gets another message, so that its denial never counts as a finding that the base already has.
+	verb := "fails"
+	if r.oldObject != nil && !r.isUnchanged {
+		verb = "makes the update fail"
 	}
-	return "fails"
+
+	problems := r.checkRequest(ctx, b, request, verb)
+	if r.isUnchanged && !dryRunsUnchangedObjects(r.applied.Applier) {
+		for i, problem := range problems {
+			problems[i] = problem.Warn("the object exists, and its next update is refused")
+		}
+	}
+
+	return problems
 }
 
-// dryRuns reports whether an applier sends also unchanged objects through admission, each time it reconciles.
-func dryRuns(by *unstructured.Unstructured) bool {
-	kind := deploy.KindOf(by)
+// dryRunsUnchangedObjects reports whether a resource sends all its objects through admission on every reconcile.
+func dryRunsUnchangedObjects(applier *unstructured.Unstructured) bool {
+	kind := deploy.KindOf(applier)
 	return kind == flux.KindKustomization || kind == flux.KindResourceSet
 }
 
-// ask returns the problems that one binding has with a request.
-func (r review) ask(ctx context.Context, b binding, q question, verb string) []objectcheck.Problem {
-	written := q.written
-	match := b.Match(written)
+// checkRequest evaluates the policy of a binding once for each parameter. Each message starts with the verb.
+func (r review) checkRequest(ctx context.Context, b binding, request lazyRequest, verb string) []objectcheck.Problem {
+	submitted := request.submitted
+	match := b.Match(submitted)
 	if match == validating.Never {
 		return nil
 	}
-	if written.Placeholder(r.applied.Submitted.GetNamespace()) {
-		r.gap(b, "its namespace is not known")
+	if submitted.Placeholder(r.applied.Submitted.GetNamespace()) {
+		r.recordGap(b, "its namespace is not known")
 		return nil
 	}
 
-	params := r.params(b, written.Object.GetNamespace())
-	if len(params) == 0 {
-		r.withoutParams(b, match, written.Object.GetNamespace())
+	namespace := submitted.Object.GetNamespace()
+	parameters := r.server.parametersFor(b, namespace)
+	if len(parameters) == 0 {
+		r.recordMissingParameter(b, match, namespace)
 		return nil
 	}
 
-	var out []objectcheck.Problem
-	for _, param := range params {
-		said := r.answer(ctx, b.Policy, q, param, match)
-		switch {
-		case match == validating.Converted && written.Object.GetKind() == "HorizontalPodAutoscaler":
-			r.gap(b, "it reads another API version")
-		case match == validating.Possibly && len(said.denials) > 0:
-			r.gap(b, "its selectors need labels that the files do not show")
-		case len(said.denials) == 0:
-			r.gap(b, said.undecided)
-		default:
-			r.gap(b, said.undecided)
-			request, defaulted := q.defaulted()
-			out = append(out, problemsOf(b, said.denials, verb, r.doubt(b, request, match, defaulted))...)
+	var problems []objectcheck.Problem
+	for _, param := range parameters {
+		result := r.server.evaluate(ctx, b.Policy, request, param, match)
+		isDenied := len(result.denials) > 0
+
+		// The versions of a HorizontalPodAutoscaler have different fields, and the object was not converted.
+		if match == validating.Converted && submitted.Object.GetKind() == "HorizontalPodAutoscaler" {
+			r.recordGap(b, "it reads another API version")
+			continue
+		}
+		if match == validating.Possibly && isDenied {
+			r.recordGap(b, "its selectors need labels that the files do not show")
+			continue
+		}
+
+		if result.undecidedReason != "" {
+			r.recordGap(b, result.undecidedReason)
+		}
+		if isDenied {
+			warningReason := r.warningReason(b, request, match)
+			problems = append(problems, denialProblems(b, result.denials, verb, warningReason)...)
 		}
 	}
 
-	return out
+	return problems
 }
 
-func problemsOf(b binding, denials []denial, verb, doubt string) []objectcheck.Problem {
-	var out []objectcheck.Problem
-	for _, d := range denials {
-		message := strings.TrimSuffix(d.message, ".")
-		p := objectcheck.Problem{
-			Code:   finding.AdmissionDenied,
-			Rule:   fmt.Sprintf("%s ValidatingAdmissionPolicy %s: %s", verb, b.PolicyName, message),
-			Remedy: "change the object so that it meets the policy",
-			Fixes:  []finding.Fix{{Do: "exempt it in the policy's binding"}},
-		}
-		if !b.Denies() {
-			p = p.Warn("binding " + b.written.Submitted.GetName() + " only warns")
-		} else if doubt != "" {
-			p = p.Warn(doubt)
-		}
-		if len(d.fields) == 0 {
-			out = append(out, p)
-		}
+// warningReason says why the cluster may accept a request that fails a policy. It returns "" if the denial is certain.
+func (r review) warningReason(b binding, request lazyRequest, match validating.Match) string {
+	defaulted, defaultsKnown := request.defaulted()
 
-		for _, field := range d.fields {
-			p.Path = slices.Clone(field)
-			out = append(out, p)
-		}
-	}
-
-	return out
-}
-
-// doubt says why a denial may not happen, and is empty if it is certain.
-func (r review) doubt(b binding, request validating.Request, match validating.Match, defaulted bool) string {
-	mutated := slices.ContainsFunc(r.mutators, func(m admissionregistrationv1.MatchResources) bool {
-		return request.Match(&m) != validating.Never
-	})
-	limited := request.Resource.Resource == "pods" &&
-		slices.ContainsFunc(r.byKind[schema.GroupKind{Kind: "LimitRange"}], func(a lint.Applied) bool {
-			return a.Submitted.GetNamespace() == r.applied.Submitted.GetNamespace()
-		})
 	switch {
-	case !r.together(r.applied, b.written):
+	case !b.Denies():
+		return "binding " + b.manifest.Submitted.GetName() + " only warns"
+	case !r.server.areInSameCluster(r.applied, b.manifest):
 		return "this matters only if both go to one cluster (declare the clusters in .portcullis.yaml)"
 	case match == validating.Converted:
 		return "the policy reads another API version, whose fields may differ"
 	case match == validating.Probably:
 		return "this matters unless the Namespace has labels that the files do not show"
-	case request.Object != nil && (mutated || limited):
+	case defaulted.Object != nil && r.server.mayMutate(defaulted, r.applied.Submitted.GetNamespace()):
 		return "mutating admission may correct it first"
-	case !defaulted:
+	case !defaultsKnown:
 		return "defaults that are not known here may correct it"
-	}
-
-	return ""
-}
-
-// confidential reports whether the object may hold values from a Secret in a form that no mask finds.
-func (r review) confidential() bool {
-	source := r.applied.Source
-	return source.Rendered && slices.ContainsFunc(source.Entry.Release.Effective.Leaves(), func(l values.Leaf) bool {
-		return l.Origin.Sensitive
-	})
-}
-
-func (r review) gap(b binding, reason string) {
-	if reason != "" && !r.trial {
-		r.gaps.add(b.PolicyName, reason, r.name())
+	default:
+		return ""
 	}
 }
 
-// name returns the kind, namespace and name of the object.
-func (r review) name() string {
-	u := r.applied.Submitted
-	name := lint.Resource{
-		Kind:      u.GetKind(),
-		Namespace: u.GetNamespace(),
-		Name:      cmp.Or(u.GetName(), u.GetGenerateName()),
+// denialProblems returns one problem for each field of each denial, or for the whole object if no field is known.
+func denialProblems(b binding, denials []denial, verb, warningReason string) []objectcheck.Problem {
+	var problems []objectcheck.Problem
+	for _, denied := range denials {
+		message := strings.TrimSuffix(denied.message, ".")
+		problem := objectcheck.Problem{
+			Code:   finding.AdmissionDenied,
+			Rule:   fmt.Sprintf("%s ValidatingAdmissionPolicy %s: %s", verb, b.PolicyName, message),
+			Remedy: "change the object so that it meets the policy",
+			Fixes:  []finding.Fix{{Do: "exempt it in the policy's binding"}},
+		}
+		if warningReason != "" {
+			problem = problem.Warn(warningReason)
+		}
+
+		if len(denied.fields) == 0 {
+			problems = append(problems, problem)
+		}
+		for _, field := range denied.fields {
+			problem.Path = slices.Clone(field)
+			problems = append(problems, problem)
+		}
 	}
-	return name.String()
+
+	return problems
 }
 
-// podOf returns a pod as the controller of a workload creates it, with the path of its template. It
-// is nil for other objects.
-func podOf(workload *unstructured.Unstructured) (*unstructured.Unstructured, values.Path) {
-	found, ok := references.PodOf(workload)
-	if !ok || len(found.Path) == 0 {
-		return nil, nil
+// recordGap notes for the summary that the policy of a binding could not be evaluated for the object.
+func (r review) recordGap(b binding, reason string) {
+	if !r.isTrial {
+		r.server.gaps.add(b.PolicyName, reason, r.objectName())
 	}
+}
 
-	written, _ := values.At(values.At(workload.Object, found.Path...), "metadata").(map[string]any)
-	owner := map[string]string{"Deployment": "ReplicaSet", "CronJob": "Job"}[workload.GetKind()]
-	metadata := map[string]any{}
-	maps.Copy(metadata, written)
-	maps.Copy(metadata, map[string]any{
-		"name":         workload.GetName() + "-0",
-		"generateName": workload.GetName() + "-",
-		"namespace":    workload.GetNamespace(),
-		"ownerReferences": []any{map[string]any{
-			"apiVersion": workload.GetAPIVersion(),
-			"kind":       cmp.Or(owner, workload.GetKind()),
-			"name":       workload.GetName(),
-			"controller": true,
-		}},
-	})
-	return &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": "v1",
-		"kind":       "Pod",
-		"metadata":   metadata,
-		"spec":       found.Spec,
-	}}, found.Path
+// objectName returns the kind, namespace and name of the reviewed object.
+func (r review) objectName() string {
+	obj := r.applied.Submitted
+	resource := lint.Resource{
+		Kind:      obj.GetKind(),
+		Namespace: obj.GetNamespace(),
+		Name:      cmp.Or(obj.GetName(), obj.GetGenerateName()),
+	}
+	return resource.String()
 }
