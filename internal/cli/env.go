@@ -98,7 +98,8 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 
 	pullOptions := PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: c.logf}
 	if c.Puller != nil {
-		// The workspace records these warnings, so that a run from the cache repeats them. It does not exist yet.
+		// The workspace records these warnings, so that a run from the cache repeats them.
+		// c.work is still nil here, so the function reads it on each call.
 		recorded := pullOptions
 		recorded.Logf = func(format string, args ...any) { c.work.Logf(format, args...) }
 		system.Puller = c.Puller(recorded)

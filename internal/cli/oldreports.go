@@ -39,7 +39,8 @@ func holdsReport(dir fs.FS, name, format string) bool {
 }
 
 // isReport recognizes a report by the part that every report of its format has. For example, a text report ends with
-// a line such as "3 passed, 0 failed, 1 warning". An empty file counts too, because deleting it loses nothing.
+// a line such as "3 passed, 0 failed, 1 warning, 0 skipped".
+// An empty file counts too, because deleting it loses nothing.
 func isReport(format string, text []byte) bool {
 	if len(text) == 0 {
 		return true

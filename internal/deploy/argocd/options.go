@@ -43,7 +43,8 @@ func IgnoresExtraneous(obj *unstructured.Unstructured) bool {
 }
 
 // StopRecreationFix returns the steps that stop every sync from deleting an object with Force=true and Replace=true.
-// Argo CD also reads these options from the live object, so no sync may run until both places are edited.
+// The options may already be deployed, and Argo CD also reads them from the live object. So no sync may run until
+// both the manifest and the live object are edited.
 func StopRecreationFix() finding.Fix {
 	return finding.Fix{Steps: []finding.Step{
 		{Do: "first turn off automated sync (in the cluster before Git, if the Application manages itself) " +

@@ -186,7 +186,8 @@ func matchesNegatableGlob(pattern, text string) bool {
 	return matchesGlob(pattern, text)
 }
 
-// matchesGlob matches as Argo CD does. A lone "*" matches everything, and any other "*" stops at the separators.
+// matchesGlob matches as Argo CD does. A lone "*" matches everything. In a longer pattern, "*" stops at the
+// separators, and "**" does not.
 func matchesGlob(pattern, text string, separators ...rune) (matches bool) {
 	if pattern == "*" {
 		return true

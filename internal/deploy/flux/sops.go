@@ -19,7 +19,7 @@ func HasCiphertext(text string) bool { return strings.Contains(text, ciphertextP
 // IsEncryptedEnv reports whether Flux recognizes a text as an env file that SOPS has encrypted.
 func IsEncryptedEnv(text string) bool { return strings.Contains(text, "sops_mac=ENC[") }
 
-// HidesStructure reports whether a text cannot be read as YAML until Flux decrypts it. An encrypted YAML file keeps
+// HidesStructure reports whether the keys of a text are unknown until Flux decrypts it. An encrypted YAML file keeps
 // its keys, but a single ciphertext does not, and neither do the env, INI and binary formats of SOPS.
 func HidesStructure(text string) bool {
 	if !HasCiphertext(text) {

@@ -127,7 +127,7 @@ func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Sn
 		return snapshot, focus, nil
 	}
 
-	// The wider paths add nothing, so the named paths are checked by themselves.
+	// The named paths are self-contained, and the files of other environments would only disturb their check.
 	snapshot, err = w.load(ctx, paths)
 	return snapshot, nil, err
 }

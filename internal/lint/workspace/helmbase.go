@@ -213,7 +213,7 @@ func (r *HelmRun) runningChart(revision fs.FS) (helmChart, error) {
 		return running, err
 	}
 
-	// A committed archive is no evidence: the running release may use another archive of the same revision.
+	// A committed archive is no evidence: the base may hold several, and the release may run any of them.
 	isCommittedFolder := isCommitted && running.isFolder()
 	if !namedByFlag && !isCommittedFolder {
 		r.assumeChart(running, argument)

@@ -10,7 +10,7 @@ import (
 // lowerInferredErrors turns the errors in the manifests of inferred Applications into warnings.
 //
 // An Application is inferred if only a folder suggests it: an ApplicationSet deploys clusters/{{name}}, and there is a
-// folder clusters/north. No such cluster may exist, so an error in that folder is not certain.
+// folder clusters/north. That cluster may not exist, so an error in that folder is not certain.
 //
 // requested is true if the user has named or changed the files. The finding then also counts as not checked, so that
 // the run does not pass.

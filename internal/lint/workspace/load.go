@@ -103,8 +103,8 @@ func (w *Workspace) loadAll(ctx context.Context, paths []string) (*repo.Snapshot
 	return w.followRendered(ctx, snapshot)
 }
 
-// followRendered completes a snapshot with the parts that need Helm: the Applications that charts render, and the
-// helmCharts of overlays.
+// followRendered completes a snapshot with the parts that need Helm: the sources of the Applications that charts
+// render, and the helmCharts of overlays.
 func (w *Workspace) followRendered(ctx context.Context, snapshot *repo.Snapshot) (*repo.Snapshot, error) {
 	options := w.renderOptions(ctx, snapshot)
 	options.Cache = w.cache

@@ -20,7 +20,7 @@ import (
 
 // A matrix multiplies the results of its generators, so a short ApplicationSet can ask for unbounded work.
 const (
-	// maxApplications limits the Applications of one ApplicationSet.
+	// maxApplications limits the Applications of one ApplicationSet. It is more than a controller manages.
 	maxApplications = 5_000
 	// maxCombinations limits the parameter sets of all generators, including the sets that a selector drops.
 	maxCombinations = 200_000

@@ -12,7 +12,7 @@ import (
 type Problem struct {
 	// Field is the path in the ApplicationSet, such as "spec.generators[0].list".
 	Field string
-	// Passes is false if Argo CD certainly refuses the ApplicationSet or one of its Applications.
+	// Passes is true if Argo CD accepts, or may accept, the ApplicationSet despite the problem.
 	Passes bool
 	// Doubt explains how Argo CD may succeed, although it would fail with the files of this repository alone.
 	Doubt string
@@ -35,7 +35,7 @@ func (e *expansion) note(problem Problem) {
 	e.out.Problems = append(e.out.Problems, problem)
 }
 
-// problem reports a mistake that Argo CD refuses.
+// problem reports a mistake that Argo CD refuses, or an ApplicationSet that generates too much.
 func (e *expansion) problem(field, message string) {
 	e.note(Problem{Field: field, Message: message})
 }
