@@ -160,7 +160,7 @@ func (r *Snapshot) findArgoFiles() []argoFile {
 	keywords := argoinstall.Keywords()
 
 	var files []argoFile
-	r.forEachYAMLFile(func(name string, text []byte) {
+	r.forEachFile(isYAMLOrKustomization, func(name string, text []byte) {
 		if r.isSampleOrExcluded(name) {
 			return
 		}
@@ -180,6 +180,11 @@ func (r *Snapshot) findArgoFiles() []argoFile {
 	})
 
 	return files
+}
+
+// isYAMLOrKustomization accepts YAML files, and the kustomization file "Kustomization", which has no extension.
+func isYAMLOrKustomization(name string) bool {
+	return isYAMLFile(name) || slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(name))
 }
 
 // parseArgoFile parses the documents of a file that contain a keyword. It skips CRDs.

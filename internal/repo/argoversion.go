@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync"
 
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
@@ -158,6 +160,7 @@ func (r *Snapshot) inputFiles(doc *Document) []string {
 		return names
 	}
 
+	versionFiles := append([]string{"Chart.yaml", "values.yaml"}, konfig.RecognizedKustomizationFileNames()...)
 	singleSource, _ := values.At(doc.Object, "spec", "source").(map[string]any)
 	sources := append(values.MapsAt(doc.Object, "spec", "sources"), singleSource)
 	for _, source := range sources {
@@ -166,7 +169,7 @@ func (r *Snapshot) inputFiles(doc *Document) []string {
 			continue
 		}
 
-		for _, file := range []string{"Chart.yaml", "values.yaml", "kustomization.yaml"} {
+		for _, file := range versionFiles {
 			names = append(names, path.Join(dir, file))
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"io/fs"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -53,12 +52,16 @@ func (r *Snapshot) findGroup(group string) []*Document {
 }
 
 func (r *Snapshot) forEachYAMLFile(visit func(name string, text []byte)) {
-	r.forEachFile([]string{".yaml", ".yml"}, visit)
+	r.forEachFile(isYAMLFile, visit)
 }
 
-// forEachFile calls visit for every file with one of the extensions.
+func isYAMLFile(name string) bool {
+	return path.Ext(name) == ".yaml" || path.Ext(name) == ".yml"
+}
+
+// forEachFile calls visit for every file whose name is wanted.
 // It skips hidden folders, excluded folders and unreadable paths, so it cannot fail.
-func (r *Snapshot) forEachFile(extensions []string, visit func(name string, text []byte)) {
+func (r *Snapshot) forEachFile(wanted func(name string) bool, visit func(name string, text []byte)) {
 	_ = fs.WalkDir(r.Files, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return nil //nolint:nilerr // An unreadable folder must not end the search.
@@ -72,7 +75,7 @@ func (r *Snapshot) forEachFile(extensions []string, visit func(name string, text
 			return nil
 		}
 
-		if !slices.Contains(extensions, path.Ext(name)) {
+		if !wanted(name) {
 			return nil
 		}
 		if text, err := fs.ReadFile(r.Files, name); err == nil {

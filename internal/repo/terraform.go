@@ -1,6 +1,7 @@
 package repo
 
 import (
+	"path"
 	"regexp"
 	"strings"
 )
@@ -46,7 +47,7 @@ func (r *Snapshot) TerraformObjects() TerraformObjects {
 
 func (r *Snapshot) readTerraform() TerraformObjects {
 	objects := TerraformObjects{}
-	r.forEachFile([]string{".tf", ".tofu"}, func(_ string, text []byte) {
+	r.forEachFile(isTerraformFile, func(_ string, text []byte) {
 		for _, match := range terraformResource.FindAllStringSubmatch(string(text), -1) {
 			resourceType, body := match[1], match[2]
 			if name, found := parseTerraformName(body); found {
@@ -56,6 +57,10 @@ func (r *Snapshot) readTerraform() TerraformObjects {
 	})
 
 	return objects
+}
+
+func isTerraformFile(name string) bool {
+	return path.Ext(name) == ".tf" || path.Ext(name) == ".tofu"
 }
 
 // parseTerraformKind returns the lower-case kind of the object that a resource block creates.
