@@ -8,7 +8,7 @@ import (
 )
 
 // extraInputs are the inputs of a build that are only known after a first load, because they come from rendered
-// charts or from another revision. The With methods below load a new snapshot with them, and leave theirs unchanged.
+// charts or from another revision. The With methods below return a new snapshot that is loaded with these inputs.
 type extraInputs struct {
 	// rendered are Applications and ApplicationSets that charts render.
 	rendered []build.Rendered
