@@ -10,20 +10,26 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 )
 
-// TargetOf says how the controller of a resource applies objects. The resource may be nil.
-func TargetOf(u *unstructured.Unstructured) objectcheck.Target { return targetUnder(flux.Version{}, u) }
+// TargetOf describes how the controller of a resource, such as a HelmRelease, sends objects to the API server.
+// Object checks need this because server-side apply refuses some objects that other methods accept.
+// The method is undetermined for a nil resource or an unknown kind.
+func TargetOf(resource *unstructured.Unstructured) objectcheck.Target {
+	return targetUnder(flux.Version{}, resource)
+}
 
-// targetUnder is TargetOf in a cluster whose Flux may be known.
-func targetUnder(version flux.Version, u *unstructured.Unstructured) objectcheck.Target {
-	switch deploy.KindOf(u) { //nolint:exhaustive // any kind may occur
+// targetUnder is like TargetOf, but also uses the defaults of the cluster's Flux version.
+// The zero version means that the version is unknown.
+func targetUnder(version flux.Version, resource *unstructured.Unstructured) objectcheck.Target {
+	switch deploy.KindOf(resource) { //nolint:exhaustive // any kind may occur
 	case argocd.KindApplication:
-		return objectcheck.Target{Method: argocd.DefaultMethod}.WithSyncOptions(argocd.SyncOptions(u))
+		target := objectcheck.Target{Method: argocd.DefaultMethod}
+		return target.WithSyncOptions(argocd.SyncOptions(resource))
 	case flux.KindHelmRelease:
-		target := helmTarget(version, u)
+		target := helmReleaseTarget(version, resource)
 		target.NoPlugins = true
 		return target
 	case helm.KindRelease:
-		return commandTarget(helm.CommandOf(u))
+		return helmCommandTarget(helm.CommandOf(resource))
 	case flux.KindKustomization, flux.KindResourceSet:
 		return objectcheck.Target{Method: deploy.MethodServerSide, Normalizes: true, NoPlugins: true}
 	default:
@@ -31,19 +37,40 @@ func targetUnder(version flux.Version, u *unstructured.Unstructured) objectcheck
 	}
 }
 
-// helmTarget is certain only where the spec asks for server-side apply: by default Flux upgrades a
-// release the way it was installed, perhaps by Helm 3.
-func helmTarget(version flux.Version, u *unstructured.Unstructured) objectcheck.Target {
-	written := flux.HelmRelease{Resource: u}
-	if written.InstallsServerSide() == flux.Yes || written.UpgradesServerSide() == flux.Yes {
+// helmReleaseTarget describes how helm-controller applies the objects of a HelmRelease.
+func helmReleaseTarget(version flux.Version, resource *unstructured.Unstructured) objectcheck.Target {
+	// Without a Flux version, the answer is Yes only if the spec itself asks for server-side apply.
+	specOnly := flux.HelmRelease{Resource: resource}
+	if specOnly.InstallsServerSide() == flux.Yes || specOnly.UpgradesServerSide() == flux.Yes {
 		return objectcheck.Target{Method: deploy.MethodServerSide}
 	}
-	switch (flux.HelmRelease{Resource: u, Version: version}).InstallsServerSide() {
-	case flux.Yes:
+
+	withDefaults := flux.HelmRelease{Resource: resource, Version: version}
+	installsServerSide := withDefaults.InstallsServerSide()
+	if installsServerSide == flux.Yes {
+		// The default is certain only for an install. Flux upgrades a release with the method that installed it,
+		// and Helm 3 may have done that.
 		return objectcheck.Target{Method: deploy.MethodServerSide, AtInstall: true}
-	case flux.No:
-		return objectcheck.Target{Method: deploy.MethodDirect}
-	case flux.Unknown:
 	}
+	if installsServerSide == flux.No {
+		return objectcheck.Target{Method: deploy.MethodDirect}
+	}
+
 	return objectcheck.Target{Method: deploy.MethodUndetermined}
+}
+
+// helmCommandTarget describes how "helm upgrade" applies objects.
+// The objects are literal, because Helm does not substitute variables such as ${DOMAIN}.
+func helmCommandTarget(command helm.Command) objectcheck.Target {
+	target := objectcheck.Target{Literal: true, NoPlugins: true}
+	switch {
+	case command.NeverServerSide:
+		target.Method = deploy.MethodDirect
+	case command.AlwaysServerSide:
+		target.Method = deploy.MethodServerSide
+	default:
+		target.Method = deploy.MethodUndetermined
+	}
+
+	return target
 }

@@ -15,146 +15,210 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// specFaults returns what makes Argo CD refuse the spec as a whole, and the sync options that it ignores.
-func (a application) specFaults() []finding.Fault {
-	var out layers
-	destination := fields(a.resource.Object).sub("spec").sub("destination")
-	name := destination.text("name")
-	server := destination.text("server")
-	switch {
-	case name != "" && server != "" && !a.mayBeEmpty(name) && !a.mayBeEmpty(server):
-		out.fault(
-			finding.Error,
-			finding.FieldInvalid,
-			a.field+".destination.name",
-			"a destination cannot have both name and server",
-		)
-		out.advise("remove one of the two")
-	case name == "" && server == "" && a.isWhole():
-		out.faults = lacking(
-			chartcheck.Fault(
-				finding.Error,
-				finding.FieldInvalid,
-				a.field+".destination",
-				"a destination needs server or name",
-			),
-		)
-	case !a.assumed && !mayBeAmong(ArgoCDOf(a.facts).DeclaredClusters(), name, server):
-		out.fault(
-			finding.Error,
-			finding.ReferenceMissing,
-			a.field+".destination",
-			fmt.Sprintf("cluster %q is not registered with Argo CD", name+server),
-		)
-		out.advise("correct it, or add it to argocd.clusters in .portcullis.yaml")
-	}
-
-	refs := map[string]bool{}
-	for _, source := range a.sources {
-		ref := fields(source.Spec).text("ref")
-		field := source.Field.Under(a.field) + ".ref"
-		switch {
-		case ref == "" || argosource.Undecided(ref):
-		case !validRef.MatchString(ref):
-			out.fault(finding.Error, finding.FieldInvalid, field, `may only have letters, digits, "_" and "-"`)
-		case refs[ref]:
-			out.fault(finding.Error, finding.FieldInvalid, field, fmt.Sprintf("another source has ref %q", ref))
-			out.advise("give each source a ref of its own")
-		}
-		refs[ref] = true
-	}
-
-	for i, option := range fields(a.resource.Object).sub("spec").sub("syncPolicy").texts("syncOptions") {
-		if problem, remedy := IgnoredSyncOption(option, false); problem != "" {
-			out.fault(finding.Warning, finding.FieldUnknown, item(a.field+".syncPolicy.syncOptions", i), problem)
-			out.advise(remedy)
-			if meant := policyField(option); meant != nil {
-				set := values.At(values.At(a.resource.Object, "spec", "syncPolicy"), meant...)
-				out.faults[len(out.faults)-1].Minor = strings.HasSuffix(option, "=true") && set != nil && set != false
-			}
-		}
-	}
-
-	return out.faults
-}
-
-// mayBeAmong reports whether a destination may be Argo CD's own cluster or one of a complete list,
-// which is nil if it is not known.
-func mayBeAmong(clusters []applicationset.Cluster, name, server string) bool {
-	if clusters == nil || name+server == "" || argosource.Undecided(name+server) {
-		return true
-	}
-	local := applicationset.Cluster{Name: argocd.LocalName, Server: argocd.LocalServer}
-	return slices.ContainsFunc(append(slices.Clip(clusters), local), func(c applicationset.Cluster) bool {
-		return c.Name == name ||
-			(server != "" && (applicationset.HasMark(c.Server) || strings.TrimRight(c.Server, "/") == strings.TrimRight(server, "/")))
-	})
-}
-
+// validRef matches the names that Argo CD accepts in the ref field of a source, such as "values".
 var validRef = regexp.MustCompile(`^[a-zA-Z0-9_-]+$`)
 
-// isWhole reports whether a field that the spec does not have is really missing. One without a
-// project or destination is a patch, or its schema refuses it.
-func (a application) isWhole() bool {
-	spec := fields(a.resource.Object).sub("spec")
-	return !a.partial && spec["project"] != nil && spec["destination"] != nil
+// specFaults checks the rules for an Application that its CRD schema does not express. It returns errors for a spec
+// that Argo CD refuses as a whole, and warnings for sync options that Argo CD ignores.
+func (a application) specFaults() []finding.Fault {
+	return slices.Concat(a.checkDestination(), a.checkSourceRefs(), a.checkSyncOptions())
 }
 
-func (a application) mayBeEmpty(text string) bool { return a.partial || argosource.Undecided(text) }
+// checkDestination checks that the destination selects a registered cluster, either by name or by server.
+func (a application) checkDestination() []finding.Fault {
+	field := a.field + ".destination"
+	destination := a.specFields().sub("destination")
+	name := destination.text("name")
+	server := destination.text("server")
 
-// incomplete returns what a source lacks.
-func (a application) incomplete(source argosource.Source, field string) []finding.Fault {
-	spec := fields(source.Spec)
-	several := source.Field[0] == "sources"
-	if !a.isWhole() || source.Field[0] == "sourceHydrator" {
+	if a.isCertainlySet(name) && a.isCertainlySet(server) {
+		fault := invalidFieldFault(field+".name", "a destination cannot have both name and server")
+		fault.Remedy = "remove one of the two"
+		return []finding.Fault{fault}
+	}
+
+	if name == "" && server == "" && a.hasCompleteSpec() {
+		return []finding.Fault{missingFieldFault(field, "a destination needs server or name")}
+	}
+
+	// An assumed Application may never be generated, so its cluster need not exist.
+	if a.assumed || mayBeRegistered(ArgoCDOf(a.facts).DeclaredClusters(), name, server) {
 		return nil
 	}
 
-	var out layers
-	switch {
-	case source.Spec == nil:
-		out.fault(finding.Error, finding.FieldInvalid, a.field, "an Application needs source or sources")
-	case spec["repoURL"] == "": // Its schema reports one that is absent.
-		out.fault(finding.Error, finding.FieldInvalid, field+".repoURL", "must not be empty")
-	case spec.text("path")+spec.text("chart") == "" && (!several || spec.text("ref") == ""):
-		needs := "path or chart"
-		if several {
-			needs = "path, chart or ref"
-		}
-		out.fault(finding.Error, finding.FieldInvalid, field, "a source needs "+needs)
-		out.advise(`for the root of a repository, set path: "."`)
-	case spec.text("chart") != "" && spec.text("targetRevision") == "":
-		out.fault(finding.Error, finding.FieldInvalid, field+".targetRevision", "must be set for a chart")
-		out.advise(`set its version, or "*" for the newest`)
-	}
-
-	return lacking(out.faults...)
+	message := fmt.Sprintf("cluster %q is not registered with Argo CD", name+server)
+	fault := chartcheck.Fault(finding.Error, finding.ReferenceMissing, field, message)
+	fault.Remedy = "correct it, or add it to argocd.clusters in .portcullis.yaml"
+	return []finding.Fault{fault}
 }
 
-// lacking marks faults that further values of a chart which renders the resource could resolve.
-func lacking(faults ...finding.Fault) []finding.Fault {
-	for i := range faults {
-		faults[i].Lacking = true
+// mayBeRegistered reports whether a destination may be Argo CD's own cluster or one of the declared clusters.
+// If declared is nil, the clusters are unknown and any destination may be registered.
+func mayBeRegistered(declared []applicationset.Cluster, name, server string) bool {
+	destination := name + server
+	if declared == nil || destination == "" || argosource.Undecided(destination) {
+		return true
 	}
+
+	mayMatch := func(cluster applicationset.Cluster) bool {
+		if cluster.Name == name {
+			return true
+		}
+		if server == "" {
+			return false
+		}
+
+		isServerUnknown := applicationset.HasMark(cluster.Server)
+		return isServerUnknown || strings.TrimRight(cluster.Server, "/") == strings.TrimRight(server, "/")
+	}
+
+	local := applicationset.Cluster{Name: argocd.LocalName, Server: argocd.LocalServer}
+	return slices.ContainsFunc(declared, mayMatch) || mayMatch(local)
+}
+
+// checkSourceRefs checks that the ref of each source is valid and unique.
+func (a application) checkSourceRefs() []finding.Fault {
+	var faults []finding.Fault
+	seen := map[string]bool{}
+	for _, source := range a.sources {
+		ref := fields(source.Spec).text("ref")
+		if ref == "" || argosource.Undecided(ref) {
+			continue
+		}
+
+		field := source.Field.Under(a.field) + ".ref"
+		if !validRef.MatchString(ref) {
+			faults = append(faults, invalidFieldFault(field, `may only have letters, digits, "_" and "-"`))
+			continue
+		}
+
+		if seen[ref] {
+			fault := invalidFieldFault(field, fmt.Sprintf("another source has ref %q", ref))
+			fault.Remedy = "give each source a ref of its own"
+			faults = append(faults, fault)
+		}
+		seen[ref] = true
+	}
+
 	return faults
 }
 
-// refusedPath returns why Argo CD does not open the folder of a source, empty if it does.
-func refusedPath(source argosource.Source) (problem, remedy string) {
-	written := values.StringAt(source.Spec, "path")
+// checkSyncOptions warns about each item of syncPolicy.syncOptions that Argo CD ignores.
+func (a application) checkSyncOptions() []finding.Fault {
+	const onObject = false
+
+	var faults []finding.Fault
+	for i, option := range a.specFields().sub("syncPolicy").texts("syncOptions") {
+		problem, remedy := IgnoredSyncOption(option, onObject)
+		if problem == "" {
+			continue
+		}
+
+		field := item(a.field+".syncPolicy.syncOptions", i)
+		fault := chartcheck.Fault(finding.Warning, finding.FieldUnknown, field, problem)
+		fault.Remedy = remedy
+		fault.Minor = a.repeatsSyncPolicy(option)
+		faults = append(faults, fault)
+	}
+
+	return faults
+}
+
+// repeatsSyncPolicy reports whether an ignored option asks for a setting that syncPolicy already enables,
+// such as SelfHeal=true next to "automated.selfHeal: true".
+func (a application) repeatsSyncPolicy(option string) bool {
+	field := syncPolicyFieldFor(option)
+	if field == nil || !strings.HasSuffix(option, "=true") {
+		return false
+	}
+
+	syncPolicy := values.At(a.resource.Object, "spec", "syncPolicy")
+	setting := values.At(syncPolicy, field...)
+	return setting != nil && setting != false
+}
+
+// incomplete reports the first required field that a source is missing.
+func (a application) incomplete(source argosource.Source, field string) []finding.Fault {
+	if !a.hasCompleteSpec() || source.Field[0] == "sourceHydrator" {
+		return nil
+	}
+
+	spec := fields(source.Spec)
+	isMultiSource := source.Field[0] == "sources"
+	hasChart := spec.text("chart") != ""
+	hasPath := spec.text("path") != ""
+	hasRef := isMultiSource && spec.text("ref") != ""
+
+	var fault finding.Fault
 	switch {
-	case source.Dir == "":
+	case source.Spec == nil:
+		fault = missingFieldFault(a.field, "an Application needs source or sources")
+	case spec["repoURL"] == "": // The schema check reports an absent repoURL.
+		fault = missingFieldFault(field+".repoURL", "must not be empty")
+	case !hasPath && !hasChart && !hasRef:
+		choices := "path or chart"
+		if isMultiSource {
+			choices = "path, chart or ref"
+		}
+		fault = missingFieldFault(field, "a source needs "+choices)
+		fault.Remedy = `for the root of a repository, set path: "."`
+	case hasChart && spec.text("targetRevision") == "":
+		fault = missingFieldFault(field+".targetRevision", "must be set for a chart")
+		fault.Remedy = `set its version, or "*" for the newest`
+	default:
+		return nil
+	}
+
+	return []finding.Fault{fault}
+}
+
+// refusedPath explains why Argo CD refuses the path of a source. Both results are empty for a valid path.
+func refusedPath(source argosource.Source) (problem, remedy string) {
+	if source.Dir == "" {
 		return "", ""
-	case path.IsAbs(written):
+	}
+
+	sourcePath := values.StringAt(source.Spec, "path")
+	if path.IsAbs(sourcePath) {
 		return "must not be absolute", fmt.Sprintf("write %q", source.Dir)
-	case leavesRoot(written):
+	}
+	if escapesRoot(sourcePath) {
 		return "leads out of the repository", ""
 	}
+
 	return "", ""
 }
 
-// leavesRoot reports whether the parts of a path, joined below a root, lead above it.
-func leavesRoot(parts ...string) bool {
-	joined := path.Join(append([]string{"."}, parts...)...)
+// escapesRoot reports whether the joined path elements lead above their root, as "web" and "../../x" do.
+func escapesRoot(elements ...string) bool {
+	joined := path.Join(append([]string{"."}, elements...)...)
 	return joined == ".." || strings.HasPrefix(joined, "../")
+}
+
+// hasCompleteSpec reports whether the whole spec is known, so that an absent field is really missing.
+// A spec without a project or a destination is either a patch or already refused by the schema check.
+func (a application) hasCompleteSpec() bool {
+	spec := a.specFields()
+	return !a.partial && spec["project"] != nil && spec["destination"] != nil
+}
+
+// isCertainlySet reports whether a field has a value that no patch or unknown parameter can make empty.
+func (a application) isCertainlySet(value string) bool {
+	return value != "" && !a.partial && !argosource.Undecided(value)
+}
+
+func (a application) specFields() fields {
+	return fields(a.resource.Object).sub("spec")
+}
+
+func invalidFieldFault(field, message string) finding.Fault {
+	return chartcheck.Fault(finding.Error, finding.FieldInvalid, field, message)
+}
+
+// missingFieldFault returns the error for a missing field. It is marked as Lacking because, if a chart renders the
+// Application, further values of that chart could supply the field.
+func missingFieldFault(field, message string) finding.Fault {
+	fault := invalidFieldFault(field, message)
+	fault.Lacking = true
+	return fault
 }

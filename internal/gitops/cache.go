@@ -20,127 +20,129 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Cache reuses the check of a release that has the same chart, values, settings and cluster
-// capabilities. Nil caches nothing.
+// Cache avoids checking and rendering a release twice. Releases share a result if they have the same chart, values,
+// settings and cluster capabilities, even across clusters and revisions. A nil Cache caches nothing.
 type Cache struct {
 	// Memo keeps the results for later runs. It may be nil.
 	Memo *memo.Cache
-	// TimedOut says that a render ran out of time, so that another run may find something else.
+	// TimedOut is set when a render runs out of time. Another run may then report different findings.
 	TimedOut atomic.Bool
-	slots    memo.Map[memo.Digest, *slot]
+
+	// entries holds the results of this run, by the digest of their inputs.
+	entries memo.Map[memo.Digest, *cacheEntry]
 }
 
-// slot lets identical releases of several clusters and revisions share one check, for as long as
-// any of them holds its objects.
-type slot struct {
+// cacheEntry is the in-memory result of one check. It is locked during the check, so identical releases wait for it.
+type cacheEntry struct {
 	sync.Mutex
-	// summary is a storedCheck as JSON.
-	summary  []byte
+	// summary is a storedCheck encoded as JSON.
+	summary []byte
+	// rendered is a weak pointer, so that the objects are freed once no release uses them.
 	rendered weak.Pointer[render.Result]
 }
 
-// omitted hides the field of the same name in an embedded struct from JSON. Fields that such a
-// struct gains are included by default.
-type omitted struct{}
+// check returns the cached result for key, or checks the release and caches the result.
+func (c *Cache) check(
+	ctx context.Context,
+	release Release,
+	req Request,
+	vals Values,
+	key memo.Digest,
+) (Checked, error) {
+	renderer, canProbe := req.Tools.Renderer.(probingRenderer)
+	if c == nil || !canProbe || key == (memo.Digest{}) {
+		return release.checkPostRendered(ctx, req, vals)
+	}
 
-// inputs identifies everything that the check of a release depends on. It is zero if they cannot be encoded.
-func (r Release) inputs(req Request, known Values) memo.Digest {
-	type source struct {
-		Source
-		Files, Label omitted
+	watcher := &timeoutWatcher{probingRenderer: renderer, cache: c}
+	req.Tools.Renderer = watcher
+
+	entry := c.entries.Get(key, func() *cacheEntry { return &cacheEntry{} })
+	entry.Lock()
+	defer entry.Unlock()
+
+	stored, rendered, found := entry.load()
+	if !found {
+		stored, rendered, found = c.loadPersisted(key, entry)
 	}
-	type release struct {
-		Release
-		Chart source
+	if found {
+		return stored.restore(release, req, vals, rendered), nil
 	}
-	type request struct {
-		Request
-		Tools, Chart omitted
-	}
-	key, err := json.Marshal([]any{
-		release{r, source{Source: r.Chart}},
-		r.overrides,
-		request{Request: req},
-		req.Chart.Ref,
-		req.Chart.Digest,
-		known.Effective.Fingerprint(),
-		known.Missing,
-		known.Concealed,
-		known.AnyKey,
-		known.Faults,
-		known.Unknown,
-	})
+
+	checked, err := release.checkPostRendered(ctx, req, vals)
 	if err != nil {
-		return memo.Digest{}
+		return checked, err
 	}
 
-	return memo.Sum("release", key)
+	wasInterrupted := ctx.Err() != nil || watcher.timedOut.Load()
+	if !wasInterrupted && !slices.ContainsFunc(checked.Faults, isTransientFault) {
+		c.store(key, entry, checked, req.Chart)
+	}
+
+	return checked, nil
 }
 
-func (c *Cache) check(ctx context.Context, r Release, req Request, known Values, key memo.Digest) (Checked, error) {
-	renderer, ok := req.Tools.Renderer.(probingRenderer)
-	if c == nil || !ok || key == (memo.Digest{}) {
-		return r.checkPostRendered(ctx, req, known)
+// load returns the result from this run, unless its objects have been garbage collected.
+func (e *cacheEntry) load() (stored storedCheck, rendered *render.Result, found bool) {
+	if err := jsonnumbers.Unmarshal(e.summary, &stored); err != nil {
+		return storedCheck{}, nil, false // A new entry has no summary.
 	}
 
-	watch := &watched{probingRenderer: renderer, cache: c}
-	req.Tools.Renderer = watch
-	own := c.slots.Get(key, func() *slot { return &slot{} })
-	own.Lock()
-	defer own.Unlock()
-	if stored, rendered, found := c.find(key, own); found {
-		return stored.restore(r, req, known, rendered), nil
-	}
-
-	out, err := r.checkPostRendered(ctx, req, known)
-	transient := func(f finding.Fault) bool {
-		return f.Code == finding.RenderSkipped || f.Code == finding.SchemaUnreadable
-	}
-	if err != nil || ctx.Err() != nil || watch.timedOut.Load() || slices.ContainsFunc(out.Faults, transient) {
-		return out, err
-	}
-	if summary, err := json.Marshal(storedOf(out)); err == nil {
-		own.summary, own.rendered = summary, weak.Make(out.Rendered)
-		if c.Memo.Persistent() && !refersToRemoteSchema(req.Chart) {
-			c.Memo.Put(key, memo.Encode(append([]any{summary}, contentsOf(out.Rendered)...)))
-		}
-	}
-
-	return out, nil
+	rendered = e.rendered.Value()
+	wasCollected := stored.Rendered != nil && rendered == nil
+	return stored, rendered, !wasCollected
 }
 
-// find returns a check from this run or from an earlier one.
-func (c *Cache) find(key memo.Digest, own *slot) (stored storedCheck, rendered *render.Result, found bool) {
-	if jsonnumbers.Unmarshal(own.summary, &stored) == nil {
-		rendered = own.rendered.Value()
-		if rendered != nil || stored.Rendered == nil {
-			return stored, rendered, true
-		}
-	}
-
+// loadPersisted reads a result from Memo and copies it to entry. An unreadable record counts as a cache miss.
+func (c *Cache) loadPersisted(
+	key memo.Digest, entry *cacheEntry,
+) (stored storedCheck, rendered *render.Result, found bool) {
 	data, _ := c.Memo.Get(key)
-	tree, _ := memo.Decode(string(data)) // What cannot be read is a miss.
-	parts, _ := tree.([]any)
-	if len(parts) == 0 {
-		return stored, nil, false
+	decoded, _ := memo.Decode(string(data))
+	record, _ := decoded.([]any)
+	if len(record) == 0 {
+		return storedCheck{}, nil, false
 	}
 
-	summary, _ := parts[0].(string)
-	stored = (storedCheck{})
-	if jsonnumbers.Unmarshal([]byte(summary), &stored) != nil {
-		return stored, nil, false
+	summary, _ := record[0].(string)
+	if err := jsonnumbers.Unmarshal([]byte(summary), &stored); err != nil {
+		return storedCheck{}, nil, false
 	}
 
-	rendered = stored.Rendered.with(parts[1:])
-	own.summary, own.rendered = []byte(summary), weak.Make(rendered)
+	rendered = stored.Rendered.restore(record[1:])
+	entry.summary = []byte(summary)
+	entry.rendered = weak.Make(rendered)
 	return stored, rendered, true
 }
 
+// store saves a result for this run and, if possible, for later runs.
+// The persisted record is a list of the summary followed by the rendered objects.
+func (c *Cache) store(key memo.Digest, entry *cacheEntry, checked Checked, helmChart *chart.Chart) {
+	summary, err := json.Marshal(newStoredCheck(checked))
+	if err != nil {
+		return // The next identical release is simply checked again.
+	}
+
+	entry.summary = summary
+	entry.rendered = weak.Make(checked.Rendered)
+
+	if c.Memo.Persistent() && !refersToRemoteSchema(helmChart) {
+		record := append([]any{summary}, objectContents(checked.Rendered)...)
+		c.Memo.Put(key, memo.Encode(record))
+	}
+}
+
+// isTransientFault reports whether a finding may disappear when the same inputs are checked again.
+func isTransientFault(fault finding.Fault) bool {
+	return fault.Code == finding.RenderSkipped || fault.Code == finding.SchemaUnreadable
+}
+
+// remoteReference matches a JSON Schema reference to a URL, such as "$ref": "https://example.com/schema.json".
 var remoteReference = regexp.MustCompile(`"\$ref"\s*:\s*"https?:`)
 
-// refersToRemoteSchema reports whether a check depends on a document that can change while the chart stays the same.
-func refersToRemoteSchema(c *chart.Chart) bool {
-	for _, file := range c.AllFiles() {
+// refersToRemoteSchema reports whether a values schema refers to a URL, whose content can change between runs.
+func refersToRemoteSchema(helmChart *chart.Chart) bool {
+	for _, file := range helmChart.AllFiles() {
 		if path.Base(file.Name) == "values.schema.json" && remoteReference.Match(file.Data) {
 			return true
 		}
@@ -148,32 +150,78 @@ func refersToRemoteSchema(c *chart.Chart) bool {
 	return false
 }
 
+// omitted keeps a field of an embedded struct out of JSON by shadowing it.
+// Listing the exceptions this way means that new fields of the embedded struct are encoded by default.
+type omitted struct{}
+
+// cacheKey returns a digest of all inputs to the check of a release, or the zero digest if they cannot be encoded.
+func (r Release) cacheKey(req Request, vals Values) memo.Digest {
+	type encodedSource struct {
+		Source
+		Files, Label omitted
+	}
+	type encodedRelease struct {
+		Release
+		Chart encodedSource
+	}
+	type encodedRequest struct {
+		Request
+		Tools, Chart omitted
+	}
+
+	inputs, err := json.Marshal([]any{
+		encodedRelease{Release: r, Chart: encodedSource{Source: r.Chart}},
+		r.overrides,
+		encodedRequest{Request: req},
+		req.Chart.Ref,
+		req.Chart.Digest,
+		vals.Effective.Fingerprint(),
+		vals.Missing,
+		vals.Concealed,
+		vals.AnyKey,
+		vals.Faults,
+		vals.Unknown,
+	})
+	if err != nil {
+		return memo.Digest{}
+	}
+
+	return memo.Sum("release", inputs)
+}
+
+// probingRenderer can both render a chart and probe its templates.
 type probingRenderer interface {
 	chartcheck.Renderer
 	chartcheck.Prober
 }
 
-// watched notices renders that ran out of time, including those that only look for the cause of a finding.
-type watched struct {
+// timeoutWatcher wraps a renderer and records whether any render ran out of time.
+// This includes the extra renders that only look for the cause of a finding.
+type timeoutWatcher struct {
 	probingRenderer
 	cache    *Cache
 	timedOut atomic.Bool
 }
 
-func (w *watched) Render(ctx context.Context, req render.Request) (render.Result, error) {
-	out, err := w.probingRenderer.Render(ctx, req)
-	return out, w.note(ctx, err)
+// Render implements chartcheck.Renderer.
+func (w *timeoutWatcher) Render(ctx context.Context, req render.Request) (render.Result, error) {
+	result, err := w.probingRenderer.Render(ctx, req)
+	w.recordTimeout(ctx, err)
+	return result, err
 }
 
-func (w *watched) Probe(ctx context.Context, req render.Request) (string, error) {
-	out, err := w.probingRenderer.Probe(ctx, req)
-	return out, w.note(ctx, err)
+// Probe implements chartcheck.Prober.
+func (w *timeoutWatcher) Probe(ctx context.Context, req render.Request) (string, error) {
+	output, err := w.probingRenderer.Probe(ctx, req)
+	w.recordTimeout(ctx, err)
+	return output, err
 }
 
-func (w *watched) note(ctx context.Context, err error) error {
-	if failed, ok := errors.AsType[*render.Error](err); (ok && failed.Kind == render.Canceled) || ctx.Err() != nil {
+func (w *timeoutWatcher) recordTimeout(ctx context.Context, err error) {
+	renderErr, ok := errors.AsType[*render.Error](err)
+	wasCanceled := ok && renderErr.Kind == render.Canceled
+	if wasCanceled || ctx.Err() != nil {
 		w.timedOut.Store(true)
 		w.cache.TimedOut.Store(true)
 	}
-	return err
 }

@@ -12,96 +12,141 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// sourceOf returns the value that a field of a rendered resource was most likely copied from. It is
-// empty if several are equally likely.
-func (r Release) sourceOf(u *unstructured.Unstructured, field string, effective values.Effective) values.Origin {
-	search := copySearch{resource: u.GetName(), names: fieldNames(field)}
-	search.value, _ = values.LookupField(u.Object, field)
-	search.visit(effective.Values(), nil, unnamed)
-	if tree := r.written().defaults; tree != nil {
-		file := path.Join(r.Chart.Path, "values.yaml")
-		defaults := search
-		defaults.visit(tree, nil, unnamed)
-		if defaults.best > search.best {
-			search, effective = defaults, values.Merge(
-				values.ReferenceTree(r.Fields.Chart, r.Chart.label(file), false, tree),
-			)
-		}
-	}
-	if search.found == nil {
-		return values.Origin{}
+// A candidate value scores one point for each trailing key that it shares with the rendered field, plus these bonuses.
+const (
+	// sameContentBonus is for a value that equals the rendered value.
+	sameContentBonus = 10_000
+	// ownSectionBonus is for a value in the resource's own section of the values.
+	ownSectionBonus = 1_000
+	// wholePathBonus is for any other value whose whole path matches the end of the field's path.
+	wholePathBonus = ownSectionBonus / 2
+)
+
+const (
+	// minSharedKeys is the number of trailing keys that must match if the content differs.
+	minSharedKeys = 2
+	// maxKeysBelowSection limits the keys between a resource's section and the shared keys. Charts copy maps such as
+	// helm.values from the section, and the same key at a deeper level is a different value.
+	maxKeysBelowSection = 2
+	// noSection is the section depth of a value outside the resource's section.
+	noSection = -1
+)
+
+// sourceOf guesses the Helm value from which a chart copied a field of a rendered resource, so that a finding can point
+// to a line that the user wrote. For example, "spec.path: charts/a" in the resource "a" is traced to chartPath in
+//
+//	apps:
+//	  - {name: a, chartPath: charts/a}
+//
+// The result is empty if no value fits, or if several fit equally well.
+func (r Release) sourceOf(resource *unstructured.Unstructured, field string, effective values.Effective) values.Origin {
+	search := copySearch{resourceName: resource.GetName(), fieldKeys: splitFieldPath(field)}
+	search.fieldValue, _ = values.LookupField(resource.Object, field)
+	search.visit(effective.Values(), nil, noSection)
+
+	defaults := r.written().defaults
+	if defaults == nil {
+		return search.originIn(effective)
 	}
 
-	return effective.Origin(search.found)
+	// A default of the chart wins only if it fits better than every value of the release.
+	defaultsSearch := search
+	defaultsSearch.visit(defaults, nil, noSection)
+	if defaultsSearch.bestScore <= search.bestScore {
+		return search.originIn(effective)
+	}
+
+	file := r.Chart.label(path.Join(r.Chart.Path, "values.yaml"))
+	layer := values.ReferenceTree(r.Fields.Chart, file, notSensitive, defaults)
+	return defaultsSearch.originIn(values.Merge(layer))
 }
 
-// copySearch looks for the value that is most like a field of a resource.
+// copySearch looks for the Helm value that most resembles one field of a rendered resource.
 type copySearch struct {
-	resource string
-	names    []string
-	value    any
+	resourceName string
+	fieldKeys    []string
+	fieldValue   any
 
-	best  int
-	found values.Path
+	bestScore int
+	// bestPath is the path of the value with bestScore. It is nil if several values have that score.
+	bestPath values.Path
 }
 
-const unnamed = -1
-
-// visit scores a value and all below it. Named is the depth of the key or item above it that has
-// the name of the resource.
-func (s *copySearch) visit(value any, at values.Path, named int) {
-	if score := s.score(value, at, named); score > s.best {
-		s.best, s.found = score, slices.Clone(at)
-	} else if score == s.best {
-		s.found = nil
+// visit scores a value and all values below it. sectionDepth is the depth of the enclosing section of the resource:
+// the nearest map whose key or "name" field is the resource's name.
+func (s *copySearch) visit(value any, valuePath values.Path, sectionDepth int) {
+	score := s.score(value, valuePath, sectionDepth)
+	if score > s.bestScore {
+		s.bestScore = score
+		s.bestPath = slices.Clone(valuePath)
+	} else if score == s.bestScore {
+		s.bestPath = nil
 	}
 
-	switch v := value.(type) {
+	switch container := value.(type) {
 	case map[string]any:
-		if v["name"] == s.resource || (len(at) > 0 && at[len(at)-1] == s.resource) {
-			named = len(at)
+		isKeyedByName := len(valuePath) > 0 && valuePath[len(valuePath)-1] == s.resourceName
+		if isKeyedByName || container["name"] == s.resourceName {
+			sectionDepth = len(valuePath)
 		}
-		for key, below := range v {
-			s.visit(below, append(at, key), named)
+		for key, child := range container {
+			s.visit(child, append(valuePath, key), sectionDepth)
 		}
 	case []any:
-		for i, below := range v {
-			s.visit(below, append(at, strconv.Itoa(i)), named)
+		for i, child := range container {
+			s.visit(child, append(valuePath, strconv.Itoa(i)), sectionDepth)
 		}
 	}
 }
 
-// score ranks by equal content, then by the name of the resource, then by whether all or how many
-// of the last keys are the same.
-func (s *copySearch) score(value any, at values.Path, named int) int {
-	const ofContent, ofName = 10_000, 1_000
-	score := 0
-	for score < len(at) && score < len(s.names) && at[len(at)-1-score] == s.names[len(s.names)-1-score] {
-		score++
-	}
+// score rates how likely the field was copied from a value. Zero rules the value out.
+func (s *copySearch) score(value any, valuePath values.Path, sectionDepth int) int {
+	sharedKeys := commonSuffixLength(valuePath, s.fieldKeys)
+	otherKeys := len(valuePath) - sharedKeys
+	inOwnSection := sectionDepth != noSection && otherKeys-sectionDepth <= maxKeysBelowSection
 
-	// A chart copies a map such as helm.values. The same key further down is another value.
-	own := named != unnamed && len(at)-score-named <= 2
-	whole := score == len(at)
+	equalUnderSameKey := sharedKeys > 0 && fmt.Sprint(value) == fmt.Sprint(s.fieldValue)
+
+	// In the resource's own section the key may differ, as chartPath differs from spec.path.
 	text, _ := value.(string)
-	switch {
-	case score > 0 && fmt.Sprint(value) == fmt.Sprint(s.value),
-		own && text != "" && text != s.resource && s.value == text:
-		score += ofContent
-	case score < 2:
+	isDistinctive := text != "" && text != s.resourceName
+	equalInOwnSection := inOwnSection && isDistinctive && s.fieldValue == text
+
+	hasSameContent := equalUnderSameKey || equalInOwnSection
+	if !hasSameContent && sharedKeys < minSharedKeys {
 		return 0
 	}
 
-	switch {
-	case own:
-		return score + ofName
-	case whole:
-		return score + ofName/2
+	score := sharedKeys
+	if hasSameContent {
+		score += sameContentBonus
+	}
+	if inOwnSection {
+		score += ownSectionBonus
+	} else if otherKeys == 0 {
+		score += wholePathBonus
 	}
 
 	return score
 }
 
-func fieldNames(field string) []string {
+// originIn returns the place where the best value was written, or an empty origin if there is no single best value.
+func (s *copySearch) originIn(effective values.Effective) values.Origin {
+	if s.bestPath == nil {
+		return values.Origin{}
+	}
+	return effective.Origin(s.bestPath)
+}
+
+func commonSuffixLength(a, b []string) int {
+	length := 0
+	for length < min(len(a), len(b)) && a[len(a)-1-length] == b[len(b)-1-length] {
+		length++
+	}
+	return length
+}
+
+// splitFieldPath splits a field such as spec.sources[0].path into spec, sources, 0 and path.
+func splitFieldPath(field string) []string {
 	return strings.FieldsFunc(field, func(c rune) bool { return strings.ContainsRune(`.[]"`, c) })
 }

@@ -11,29 +11,27 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// workTree returns the files of the repository that is being checked, nil in the webhook.
-func workTree(facts Facts) fs.FS {
-	tree, _ := facts.Repository("", "") // The tree is empty after an error.
-	return tree.Files
-}
-
-// gitChart returns the chart in a folder of a Git repository, given the result of opening that.
-func gitChart(tree remote.Tree, err error, folder string) Source {
+// gitChart returns the Source for a chart in a folder of a Git repository. tree and openErr are the results of opening
+// that repository. If the folder cannot be read, the Source has no Files and its Unresolved field gives the reason.
+func gitChart(tree remote.Tree, openErr error, folder string) Source {
 	source := Source{Name: path.Base(folder), Path: folder}
+
 	switch {
-	case errors.Is(err, remote.ErrNoFiles) || errors.Is(err, argosource.ErrUndecided):
-		source.Unresolved = err.Error()
-	case err != nil:
-		source.Unresolved, source.Cause, source.Remedy = err.Error(), remote.Cause, remote.Remedy(err)
-		source.unavailable = !errors.Is(err, remote.ErrPinned)
-		source.ByName = errors.Is(err, remote.ErrNotCloned) && !errors.Is(err, remote.ErrPinned)
-	case (!exists(tree.Files, folder) && !tree.Lacks(folder)) || remote.EmptySubmodule(tree.Files, folder) != "":
+	case errors.Is(openErr, remote.ErrNoFiles), errors.Is(openErr, argosource.ErrUndecided):
+		source.Unresolved = openErr.Error()
+	case openErr != nil:
+		source.Unresolved = openErr.Error()
+		source.Cause = remote.Cause
+		source.Remedy = remote.Remedy(openErr)
+		source.unavailable = mayBeWorkTree(openErr)
+		source.ByName = source.unavailable && errors.Is(openErr, remote.ErrNotCloned)
+	case isNotCheckedOut(tree, folder):
 		source.Unresolved = "folder " + tree.Label(folder) + " not found"
 		source.Cause = remote.CauseNotCheckedOut
 		source.Remedy = remote.RemedyCheckOut
 	default:
 		source.Files = tree.Files
-		if tree.Key != "" {
+		if tree.Key != "" { // Only files outside the work tree need a label.
 			source.Label = tree.Label
 		}
 	}
@@ -41,89 +39,119 @@ func gitChart(tree remote.Tree, err error, folder string) Source {
 	return source
 }
 
-// unread returns the paths of a source that is not available.
+// isNotCheckedOut reports whether a folder is absent locally although the repository may have it.
+func isNotCheckedOut(tree remote.Tree, folder string) bool {
+	mayExistRemotely := !exists(tree.Files, folder) && !tree.Lacks(folder)
+	return mayExistRemotely || remote.EmptySubmodule(tree.Files, folder) != ""
+}
+
+// mayBeWorkTree reports whether a repository failed to open and may be the work tree under another URL.
+// Local edits may then affect a release that could not be checked. They cannot affect a pinned revision.
+func mayBeWorkTree(openErr error) bool {
+	return openErr != nil && !errors.Is(openErr, remote.ErrPinned)
+}
+
+// workTree returns the files of the repository that is being checked. It returns nil in the webhook.
+func workTree(facts Facts) fs.FS {
+	tree, _ := facts.Repository("", "") // The tree is empty after an error.
+	return tree.Files
+}
+
+// label returns the name under which findings show a file of the source.
+func (s Source) label(file string) string {
+	if s.Label == nil {
+		return file
+	}
+	return s.Label(file)
+}
+
+// unread returns the chart folder and the values files of a source whose repository is not available.
 func (s Source) unread() []string {
 	if !s.unavailable {
 		return nil
 	}
-	out := []string{s.Path}
+
+	paths := []string{s.Path}
 	for _, name := range s.ValuesFiles {
-		out = append(out, relative(name))
+		paths = append(paths, relative(name))
 	}
-	return out
+	return paths
 }
 
-// unread returns the paths that a source may read from the checkout although they could not be
-// opened. Of those with a placeholder, it returns the edited ones that match.
+// unread returns the paths that an Application's source may read from the work tree, but that could not be opened.
+// A path with a placeholder (a mark) for an ApplicationSet parameter is replaced by the edited paths that match it.
 func (a application) unread(source argosource.Source) []string {
-	own, _ := a.facts.Repository("", "") // The tree is empty after an error.
-	var out []string
-	for _, name := range a.unreadFiles(source) {
+	checkout, _ := a.facts.Repository("", "") // The tree is empty after an error.
+
+	var paths []string
+	for _, name := range a.unreadValueFiles(source) {
 		if a.hasMark(name) {
-			out = append(out, argosource.EditedValueFiles(own.Change, name)...)
+			paths = append(paths, argosource.EditedValueFiles(checkout.Change, name)...)
 		} else {
-			out = append(out, name)
+			paths = append(paths, name)
 		}
 	}
 
-	switch {
-	case source.Err == nil || errors.Is(source.Err, remote.ErrPinned):
-	case a.hasMark(source.Dir):
-		out = append(out, argosource.EditedCharts(own.Change, source.Dir)...)
-		out = append(out, argosource.EditedOverrides(own.Change, source.Dir)...)
-	case errors.Is(source.Err, argosource.ErrUndecided):
-		out = append(out, source.Dir)
+	if !mayBeWorkTree(source.Err) {
+		return paths
 	}
 
-	return out
+	if a.hasMark(source.Dir) {
+		paths = append(paths, argosource.EditedCharts(checkout.Change, source.Dir)...)
+		paths = append(paths, argosource.EditedOverrides(checkout.Change, source.Dir)...)
+	} else if errors.Is(source.Err, argosource.ErrUndecided) {
+		paths = append(paths, source.Dir)
+	}
+
+	return paths
 }
 
-// valueFileNames returns the files that a source takes values from, as they are written and without
-// the scheme of helm-secrets.
+// unreadValueFiles returns the values files of a source that are in unavailable repositories.
+// Each path is relative to the root of its repository.
+func (a application) unreadValueFiles(source argosource.Source) []string {
+	var paths []string
+	for _, name := range valueFileNames(source) {
+		// A name such as $values/web.yaml is in the repository of the source with "ref: values".
+		firstSegment, rest, _ := strings.Cut(name, "/")
+		refIndex := slices.IndexFunc(a.sources, func(other argosource.Source) bool {
+			return "$"+fields(other.Spec).text("ref") == firstSegment
+		})
+		if refIndex >= 0 {
+			if _, err := a.sources[refIndex].Repository(a.facts.Repository); mayBeWorkTree(err) {
+				paths = append(paths, relative(source.Expand(a.resource.Object, rest)))
+			}
+			continue
+		}
+
+		if !mayBeWorkTree(source.Err) {
+			continue
+		}
+
+		expanded := source.Expand(a.resource.Object, name)
+		if path.IsAbs(expanded) {
+			paths = append(paths, relative(expanded))
+		} else {
+			paths = append(paths, path.Join(source.Dir, expanded))
+		}
+	}
+
+	return paths
+}
+
+// valueFileNames returns the paths in helm.valueFiles and helm.fileParameters, without expanding their variables.
+// A helm-secrets URL such as secrets://web.yaml is reduced to its path.
 func valueFileNames(source argosource.Source) []string {
 	helm := fields(source.Spec).sub("helm")
 	names := helm.texts("valueFiles")
 	for _, parameter := range helm.maps("fileParameters") {
 		names = append(names, parameter.text("path"))
 	}
+
 	for i, name := range names {
 		if file, _, ok := secretsFile(name); ok {
 			names[i] = file
 		}
 	}
+
 	return names
-}
-
-// unreadFiles returns the values files of a source that lie in a repository which is not available.
-func (a application) unreadFiles(source argosource.Source) []string {
-	unavailable := func(err error) bool { return err != nil && !errors.Is(err, remote.ErrPinned) }
-	var out []string
-	for _, name := range valueFileNames(source) {
-		ref, below, _ := strings.Cut(name, "/")
-		name = source.Expand(a.resource.Object, name)
-		i := slices.IndexFunc(a.sources, func(s argosource.Source) bool {
-			return "$"+fields(s.Spec).text("ref") == ref
-		})
-		switch {
-		case i >= 0:
-			if _, err := a.sources[i].Repository(a.facts.Repository); unavailable(err) {
-				out = append(out, relative(source.Expand(a.resource.Object, below)))
-			}
-		case !unavailable(source.Err):
-		case path.IsAbs(name):
-			out = append(out, relative(name))
-		default:
-			out = append(out, path.Join(source.Dir, name))
-		}
-	}
-
-	return out
-}
-
-// label returns the name of one of the Files in findings.
-func (s Source) label(file string) string {
-	if s.Label == nil {
-		return file
-	}
-	return s.Label(file)
 }

@@ -1,7 +1,6 @@
 package gitops
 
 import (
-	"cmp"
 	"context"
 	"strings"
 
@@ -15,91 +14,111 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// PolicySubject returns what policies select and see as object: the resource, or the Application
-// that it generates for the release.
+// CheckPolicies evaluates the ReleasePolicies that apply to one release of a resource, and masks secret values in the
+// findings. oldResource is nil unless the resource is being updated. Findings may accompany an error.
+// If the chart is not available, rules are decided as far as the release's own values allow.
+func (o Outcome) CheckPolicies(
+	ctx context.Context,
+	policies policy.Set,
+	resource, oldResource *unstructured.Unstructured,
+) ([]finding.Fault, error) {
+	subject := o.Release.PolicySubject(resource)
+	applicable := policies.For(policy.TargetOf(subject))
+	if len(applicable.Policies) == 0 {
+		return nil, nil
+	}
+
+	input := o.policyInput()
+	input.Object = subject
+	input.OldObject = oldResource
+
+	release := o.policyRelease(input)
+	violations, err := release.Check(ctx, applicable)
+	faults := make([]finding.Fault, len(violations))
+	for i, violation := range violations {
+		faults[i] = violation.Fault
+	}
+
+	key := o.Release.Key
+	return chartcheck.Masked(faults, o.Effective, key.Name, key.Namespace, input.ChartName), err
+}
+
+// PolicySubject returns the resource that policies select and read as "object".
+// For an ApplicationSet this is the generated Application, and otherwise the resource itself.
 func (r Release) PolicySubject(resource *unstructured.Unstructured) *unstructured.Unstructured {
 	if r.Application == "" {
 		return resource
 	}
+
+	groupVersion := resource.GroupVersionKind().GroupVersion()
 	app := r.Resource.DeepCopy()
-	app.SetGroupVersionKind(resource.GroupVersionKind().GroupVersion().WithKind(argocd.KindApplication.Name()))
+	app.SetGroupVersionKind(groupVersion.WithKind(argocd.KindApplication.Name()))
 	app.SetNamespace(resource.GetNamespace())
 	return app
 }
 
-// CheckPolicies evaluates the policies that cover a release of a resource. Stored is nil outside an
-// update. Without a chart, rules are decided as far as the written values allow.
-func (o Outcome) CheckPolicies(
-	ctx context.Context,
-	policies policy.Set,
-	resource, stored *unstructured.Unstructured,
-) ([]finding.Fault, error) {
-	subject := o.Release.PolicySubject(resource)
-	policies = policies.For(policy.TargetOf(subject))
-	if len(policies.Policies) == 0 {
-		return nil, nil
-	}
-
-	release := enforce.Release{Release: o.Input, Tools: o.Tools, Rendered: o.Rendered, Input: o.policyInput()}
+// policyRelease prepares the release for evaluation, with the reasons to show if a rule depends on unknown input.
+func (o Outcome) policyRelease(input policy.Input) enforce.Release {
+	release := enforce.Release{Release: o.Input, Tools: o.Tools, Rendered: o.Rendered, Input: input}
 	release.Effective = o.Effective
 	release.Fields = o.Release.Fields
-	release.Input.Object = subject
-	release.Input.OldObject = stored
 	if o.Release.Application != "" {
+		// The fields of a generated Application are written in the template of its ApplicationSet.
 		release.ObjectField = "spec.template"
 	}
 
-	missing := strings.Join(o.Missing, ", ")
-	if decisive := o.DecisiveSources(); len(decisive) > 0 {
-		release.Provisional = finding.Because("this may change once " + strings.Join(decisive, ", ") + " is known")
+	if sources := o.DecisiveSources(); len(sources) > 0 {
+		release.Provisional = finding.Because("this may change once " + strings.Join(sources, ", ") + " is known")
 	}
-	if missing == "" && release.Input.ChartName == "" {
-		missing = "the chart"
-	}
+	release.Undecided = finding.Because("not checked, because " + o.describeUnknownInput(input) + " is not known here")
 
-	release.Undecided = finding.Because(
-		"not checked, because " + cmp.Or(missing, "a value that it reads") + " is not known here",
-	)
-	found, err := release.Check(ctx, policies)
-	faults := make([]finding.Fault, len(found))
-	for i, f := range found {
-		faults[i] = f.Fault
-	}
-
-	return chartcheck.Masked(
-		faults,
-		o.Effective,
-		o.Release.Key.Name,
-		o.Release.Key.Namespace,
-		release.Input.ChartName,
-	), err
+	return release
 }
 
+// describeUnknownInput names the input whose absence can leave a rule undecided.
+func (o Outcome) describeUnknownInput(input policy.Input) string {
+	if sources := strings.Join(o.Missing, ", "); sources != "" {
+		return sources
+	}
+	if input.ChartName == "" {
+		return "the chart"
+	}
+	return "a value that it reads"
+}
+
+// policyInput returns the chart and the values that rules read, and tells the rules which values are unknown.
 func (o Outcome) policyInput() policy.Input {
-	in := policy.Input{Values: o.Effective.Values()}
-	if c := o.Input.Chart; c != nil {
-		if complete, err := o.Tools.Schemas.Complete(c, o.Effective); err == nil {
-			in.Values = complete
-			in.ChartName = c.Ref.Name
-			in.ChartVersion = c.Ref.Version
-		}
-	}
-	if len(o.Missing) > 0 || in.ChartName == "" {
-		in.Unknown = func(at values.Path, _ bool) bool {
-			// A missing file or object may override another one, but not what the resource itself sets.
-			_, written := o.Effective.Lookup(at)
-			if !written {
-				return in.ChartName == "" || o.Unknown.CanSet(at)
-			}
-
-			return o.Effective.Origin(at).In.Name != "" && o.Unknown.CanSet(at)
+	input := policy.Input{Values: o.Effective.Values()}
+	if helmChart := o.Input.Chart; helmChart != nil {
+		// If the defaults cannot be merged, the chart counts as unavailable.
+		if withDefaults, err := o.Tools.Schemas.Complete(helmChart, o.Effective); err == nil {
+			input.Values = withDefaults
+			input.ChartName = helmChart.Ref.Name
+			input.ChartVersion = helmChart.Ref.Version
 		}
 	}
 
-	generated := o.Release.Application != ""
-	if generated || len(variables(o.Effective, values.Placeholders{Variables: true})) > 0 {
-		in.Placeholder = func(text string) bool { return undecided(text, generated) }
+	hasDefaults := input.ChartName != ""
+	if len(o.Missing) > 0 || !hasDefaults {
+		input.Unknown = func(path values.Path, _ bool) bool { return o.isValueUnknown(path, hasDefaults) }
 	}
 
-	return in
+	// A string may contain a variable such as ${DOMAIN}, or an ApplicationSet parameter that only Argo CD knows.
+	isGenerated := o.Release.Application != ""
+	if isGenerated || len(variables(o.Effective, values.Placeholders{Variables: true})) > 0 {
+		input.Placeholder = func(text string) bool { return undecided(text, isGenerated) }
+	}
+
+	return input
+}
+
+// isValueUnknown reports whether a missing source of values, or an unknown chart default, may decide the value at path.
+func (o Outcome) isValueUnknown(path values.Path, hasDefaults bool) bool {
+	if _, isSet := o.Effective.Lookup(path); !isSet {
+		return !hasDefaults || o.Unknown.CanSet(path)
+	}
+
+	// A missing source may override another file or object, but not the inline values of the resource.
+	isInline := o.Effective.Origin(path).In.Name == ""
+	return !isInline && o.Unknown.CanSet(path)
 }

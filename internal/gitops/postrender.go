@@ -3,171 +3,168 @@ package gitops
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// PostRender is what changes the objects of a chart before they are applied.
-type PostRender struct {
-	Steps []PostRenderStep
-	// Metadata is added after the steps.
-	Metadata build.CommonMetadata
-	// SkipsHooks says that hooks stay as they are, and HooksForCertain that they do not, whatever
-	// release of Flux the cluster runs.
-	SkipsHooks, HooksForCertain bool
-	// Inflated takes the place of the steps for the chart of a kustomization file.
-	Inflated *Inflated
-	// Replaced are the objects that Argo CD takes from a later source instead.
-	Replaced Replaced
+// checkPostRendered checks a release as the cluster receives it, after post-rendering such as Kustomize patches.
+// If post-rendering fails, the result reports that failure and has no objects.
+func (r Release) checkPostRendered(ctx context.Context, req Request, vals Values) (Checked, error) {
+	renderer := r.newPostRenderer(req, vals)
+	needsPostRender := r.PostRender.changesObjects() || len(r.PostRender.Replaced.Names) > 0
+	if needsPostRender && !req.NoRender {
+		req.Tools.Renderer = renderer
+	}
+
+	checked, err := r.Check(ctx, req)
+	if err != nil {
+		return Checked{}, err
+	}
+
+	// A finding about an option from an .argocd-source file should point to that file.
+	for i, fault := range checked.Faults {
+		checked.Faults[i] = r.overridden(fault)
+	}
+	if checked.Rendered == nil {
+		return checked, nil
+	}
+
+	if r.Applier == chartcheck.Flux {
+		checked.Faults = r.adjustFaultsForFlux(req.Chart, checked)
+	}
+	if renderer.failure != nil {
+		return r.reportPostRenderFailure(req, checked, *renderer.failure), nil
+	}
+
+	checked.Faults = r.PostRender.lowerVariableFaults(checked.Faults)
+	return checked, nil
 }
 
-// PostRenderStep is one run of Kustomize.
-type PostRenderStep struct {
-	build.Transformation
+// lowerVariableFaults turns an error about an object into a warning if it quotes a variable that a patch may add.
+func (p PostRender) lowerVariableFaults(faults []finding.Fault) []finding.Fault {
+	hasVariables := p.hasVariables()
+	reason := finding.Because("this may change once the variables of the patches are known")
 
-	// Field is where its patches are written.
-	Field string `json:"-"`
+	return finding.Soften(faults, reason, func(fault finding.Fault) bool {
+		return hasVariables && isAboutObject(fault) && strings.Contains(fault.Statement()+fault.Value, "${")
+	})
 }
 
-// patches reports whether Kustomize may change the objects.
-func (p PostRender) patches() bool {
-	return len(p.Steps) > 0 || (p.Inflated != nil && p.Inflated.ID != memo.Digest{})
+// hasVariables reports whether any step contains an unresolved variable, such as ${DOMAIN}.
+func (p PostRender) hasVariables() bool {
+	return values.HasVariable(fmt.Sprint(p.Steps))
 }
 
-func (p PostRender) changes() bool {
-	return len(p.Steps) > 0 || p.Inflated != nil || !p.Metadata.Empty()
+func isAboutObject(fault finding.Fault) bool {
+	return fault.Object != finding.Object{}
 }
 
-func fluxPostRender(release flux.HelmRelease) PostRender {
-	spec := fields(release.Resource.Object).sub("spec")
-	hooks := release.PostRendersHooks()
-	out := PostRender{SkipsHooks: hooks == flux.No, HooksForCertain: hooks == flux.Yes}
-	var common build.CommonMetadata
-	if data, err := json.Marshal(spec["commonMetadata"]); err == nil && json.Unmarshal(data, &common) == nil {
-		out.Metadata = common.WithoutInvalidPairs()
+// reportPostRenderFailure adds the failure to the result. It drops the unpatched objects and the findings about them,
+// because the cluster never receives those objects.
+func (r Release) reportPostRenderFailure(req Request, checked Checked, failure finding.Fault) Checked {
+	if r.mayPostRenderInCluster(req, checked, failure) && failure.Severity == finding.Error {
+		failure = LowerPatchFailure(failure)
 	}
-	for i, renderer := range spec.maps("postRenderers") {
-		out.add(item("spec.postRenderers", i)+".kustomize.patches", renderer.sub("kustomize"))
+
+	if r.PostRender.Inflated != nil {
+		// Helm accepts duplicate keys and objects. Kustomize refuses both, so the failure replaces those findings.
+		checked.Faults = slices.DeleteFunc(checked.Faults, func(fault finding.Fault) bool {
+			return isDuplicateKeyInTemplate(fault) || fault.Code == finding.DuplicateObject
+		})
 	}
-	return out
+
+	checked.Rendered = nil
+	checked.Faults = slices.DeleteFunc(checked.Faults, isAboutObject)
+
+	masked := chartcheck.Masked([]finding.Fault{failure}, checked.Effective, r.Key.Name, r.Key.Namespace)
+	checked.Faults = append(checked.Faults, masked...)
+	return checked
 }
 
-// add leaves out settings of the wrong type, which the check of the resource itself reports.
-func (p *PostRender) add(field string, settings fields) {
-	step := PostRenderStep{Field: field}
-	data, err := json.Marshal(settings)
-	if err == nil && json.Unmarshal(data, &step) == nil && len(step.Patches)+len(step.Images) > 0 {
-		p.Steps = append(p.Steps, step)
+// mayPostRenderInCluster reports whether post-rendering that failed here may succeed with the cluster's real inputs.
+func (r Release) mayPostRenderInCluster(req Request, checked Checked, failure finding.Fault) bool {
+	if r.PostRender.hasVariables() || len(checked.DecisiveSources()) > 0 {
+		return true
 	}
+	if inflated := r.PostRender.Inflated; inflated != nil {
+		return inflated.Incomplete
+	}
+
+	// Kustomize says "no matches" if the target of a patch does not exist.
+	return strings.Contains(failure.Message, "no matches") && mayRenderMoreObjects(req, checked.Rendered)
 }
 
-// indexKey follows an object through Kustomize. An annotation would create a map that a patch may depend on.
-const indexKey = "portcullisIndex"
-
-// cannotPatch starts the message for a patch that fails.
-const cannotPatch = "Kustomize cannot patch what the chart renders: "
-
-// apply returns a render after the steps. If one fails, it returns the render unchanged and the finding.
-func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault) {
-	if p.Inflated != nil {
-		return p.Inflated.apply(rendered)
+// mayRenderMoreObjects reports whether a chart looks up live objects, or tests for APIs that the cluster may serve.
+func mayRenderMoreObjects(req Request, rendered *render.Result) bool {
+	if len(rendered.Lookups) > 0 {
+		return true
 	}
 
-	all := rendered.Objects
-	if !p.SkipsHooks {
-		all = rendered.WithHooks()
-	}
-
-	objects := make([]map[string]any, len(all))
-	for i, u := range all {
-		objects[i] = maps.Clone(u.Object)
-		objects[i][indexKey] = int64(i)
-	}
-
-	objects, failure := p.run(objects)
-	if failure != nil {
-		return rendered, failure
-	}
-
-	out := rendered
-	out.Objects = nil
-	out.Templates = map[object.Ref]string{}
-	maps.Copy(out.Templates, rendered.Templates)
-	if !p.SkipsHooks {
-		out.Hooks = nil
-	}
-
-	for _, content := range objects {
-		index, _ := content[indexKey].(int64)
-		delete(content, indexKey)
-		u := &unstructured.Unstructured{Object: p.Metadata.AddTo(content)}
-		i := min(max(int(index), 0), len(all)-1) // A patch can write any field.
-		out.Templates[object.RefOf(u)] = rendered.Templates[object.RefOf(all[i])]
-		if i < len(rendered.Objects) {
-			out.Objects = append(out.Objects, u)
-		} else {
-			hook := rendered.Hooks[i-len(rendered.Objects)]
-			hook.Object = u
-			out.Hooks = append(out.Hooks, hook)
-		}
-	}
-
-	return out, nil
+	testsForAPI := func(file chart.File) bool { return bytes.Contains(file.Data, []byte("APIVersions.Has")) }
+	return req.Assumed && slices.ContainsFunc(req.Chart.Files(), testsForAPI)
 }
 
-// run passes objects through Kustomize.
-func (p PostRender) run(objects []map[string]any) ([]map[string]any, *finding.Fault) {
-	var err error
-	for _, step := range p.Steps {
-		if objects, err = step.Apply(objects); err != nil {
-			field := step.Field
-			if failed, ok := errors.AsType[*build.PatchError](err); ok && failed.Index >= 0 {
-				field = item(field, failed.Index)
-			}
-			return nil, &finding.Fault{
-				Code:    finding.PostRenderFailed,
-				Field:   field,
-				Message: cannotPatch + err.Error(),
-				Remedy:  remedyPatch,
-			}
-		}
-	}
-
-	return objects, nil
+// LowerPatchFailure turns a PostRenderFailed error into a warning, for a build whose inputs are only partly known.
+func LowerPatchFailure(failure finding.Fault) finding.Fault {
+	failure = failure.Lower(finding.Because("this may change with what only the cluster knows"))
+	failure.Unchecked = "patch depends on the cluster"
+	return failure
 }
 
-// postRenderer patches every render of a release, so that whatever checks and traces objects sees
-// what the cluster gets.
+// Render renders a chart and post-renders its objects. A failure of either stage is returned as an error.
+func (p PostRender) Render(
+	ctx context.Context, renderer chartcheck.Renderer, req render.Request,
+) (render.Result, error) {
+	if !p.changesObjects() {
+		return renderer.Render(ctx, req)
+	}
+
+	wrapper := &postRenderer{Renderer: renderer, settings: p}
+	rendered, err := wrapper.Render(ctx, req)
+	if err != nil {
+		return rendered, err
+	}
+	if wrapper.failure != nil {
+		return rendered, errors.New(wrapper.failure.Statement())
+	}
+
+	return rendered, nil
+}
+
+// postRenderer wraps a renderer and post-renders every result, so that all checks see the objects as they are applied.
 type postRenderer struct {
 	chartcheck.Renderer
 
-	steps PostRender
-	// failure is that of the first render. Later ones try other values.
-	first   sync.Once
+	settings PostRender
+
+	firstRender sync.Once
+	// failure is set if post-rendering failed for the first result. Later renders only experiment with other values.
 	failure *finding.Fault
 }
 
+// newPostRenderer wraps the renderer of a request for one check of the release.
+func (r Release) newPostRenderer(req Request, vals Values) *postRenderer {
+	settings := r.PostRender
+	settings.Inflated = settings.Inflated.forCheck(req, vals)
+	return &postRenderer{Renderer: req.Tools.Renderer, settings: settings}
+}
+
+// Render implements chartcheck.Renderer. If post-rendering fails, it returns the unpatched objects without an error.
 func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.Result, error) {
-	req.KeepNulls = true // A JSON patch can remove or replace such a key.
-	if in := p.steps.Inflated; in != nil {
-		req.Print = &in.Flags
+	// A JSON patch can remove or replace a key whose value is null, so nulls are dropped only after patching.
+	req.KeepNulls = true
+	if inflated := p.settings.Inflated; inflated != nil {
+		req.Print = &inflated.Flags
 	}
 
 	rendered, err := p.Renderer.Render(ctx, req)
@@ -175,45 +172,32 @@ func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.R
 		return rendered, err
 	}
 
-	steps := p.steps
-	steps.SkipsHooks = steps.SkipsHooks || (steps.patches() && sharesNames(rendered))
-	rendered, failure := steps.apply(steps.Replaced.drop(rendered))
-	for _, u := range rendered.Objects {
-		object.DropNulls(u)
+	// Kustomize requires unique names. A release without them works only where hooks are not post-rendered.
+	settings := p.settings
+	if !settings.SkipsHooks && settings.patches() {
+		settings.SkipsHooks = hasHookWithoutUniqueName(rendered)
 	}
 
-	for _, hook := range rendered.Hooks {
+	rendered = settings.Replaced.removeFrom(rendered)
+	patched, failure := settings.apply(rendered)
+	for _, obj := range patched.Objects {
+		object.DropNulls(obj)
+	}
+	for _, hook := range patched.Hooks {
 		object.DropNulls(hook.Object)
 	}
 
-	p.first.Do(func() { p.failure = failure })
-	return rendered, nil
+	p.firstRender.Do(func() { p.failure = failure })
+	return patched, nil
 }
 
-// Render renders a release and applies the steps to it.
-func (p PostRender) Render(
-	ctx context.Context,
-	renderer chartcheck.Renderer,
-	req render.Request,
-) (render.Result, error) {
-	if !p.changes() {
-		return renderer.Render(ctx, req)
-	}
-	patching := &postRenderer{Renderer: renderer, steps: p}
-	rendered, err := patching.Render(ctx, req)
-	if err == nil && patching.failure != nil {
-		err = errors.New(patching.failure.Statement())
-	}
-	return rendered, err
-}
-
-// sharesNames reports whether a hook has no name of its own. Kustomize refuses that, so the release
-// works only where hooks are kept apart.
-func sharesNames(rendered render.Result) bool {
+// hasHookWithoutUniqueName reports whether a hook is unnamed or has the same identity as another object or hook.
+func hasHookWithoutUniqueName(rendered render.Result) bool {
 	seen := map[object.Ref]bool{}
-	for _, u := range rendered.Objects {
-		seen[object.RefOf(u)] = true
+	for _, obj := range rendered.Objects {
+		seen[object.RefOf(obj)] = true
 	}
+
 	for _, hook := range rendered.Hooks {
 		ref := object.RefOf(hook.Object)
 		if seen[ref] || hook.Object.GetName() == "" {
@@ -221,84 +205,6 @@ func sharesNames(rendered render.Result) bool {
 		}
 		seen[ref] = true
 	}
+
 	return false
-}
-
-// postRenderer returns the renderer of a request with the steps of PostRender.
-func (r Release) postRenderer(req Request, known Values) *postRenderer {
-	steps := r.PostRender
-	steps.Inflated = steps.Inflated.with(req, known)
-	return &postRenderer{Renderer: req.Tools.Renderer, steps: steps}
-}
-
-// checkPostRendered is Check with the steps of PostRender.
-func (r Release) checkPostRendered(ctx context.Context, req Request, known Values) (Checked, error) {
-	renderer := r.postRenderer(req, known)
-	if (r.PostRender.changes() || len(r.PostRender.Replaced.Names) > 0) && !req.NoRender {
-		req.Tools.Renderer = renderer
-	}
-
-	out, err := r.Check(ctx, req)
-	for i, f := range out.Faults {
-		out.Faults[i] = r.overridden(f)
-	}
-
-	if err != nil || out.Rendered == nil {
-		return out, err
-	}
-	if r.Applier == chartcheck.Flux {
-		out.Faults = r.asFluxFails(req.Chart, out)
-	}
-
-	ofObject := func(f finding.Fault) bool { return f.Object != finding.Object{} }
-	undecided := values.HasVariable(fmt.Sprint(r.PostRender.Steps))
-	if renderer.failure == nil {
-		out.Faults = finding.Soften(
-			out.Faults,
-			finding.Because("this may change once the variables of the patches are known"),
-			func(f finding.Fault) bool {
-				return undecided && ofObject(f) && strings.Contains(f.Statement()+f.Value, "${")
-			},
-		)
-		return out, nil
-	}
-
-	failure := *renderer.failure
-	uncertain := undecided || len(out.DecisiveSources()) > 0
-	if in := r.PostRender.Inflated; in != nil {
-		uncertain = uncertain || in.Incomplete
-		// Helm accepts both, and Kustomize neither.
-		out.Faults = slices.DeleteFunc(out.Faults, func(f finding.Fault) bool {
-			return (f.Code == finding.FieldDuplicate && f.Template != "") || f.Code == finding.DuplicateObject
-		})
-	} else {
-		uncertain = uncertain || mayRenderMore(req, out, failure)
-	}
-	if uncertain && failure.Severity == finding.Error {
-		failure = LowerPatchFailure(failure)
-	}
-
-	out.Rendered = nil
-	out.Faults = append(
-		slices.DeleteFunc(out.Faults, ofObject),
-		chartcheck.Masked([]finding.Fault{failure}, out.Effective, r.Key.Name, r.Key.Namespace)...)
-	return out, nil
-}
-
-// remedyPatch is the advice for a patch that Kustomize cannot apply.
-const remedyPatch = "correct the patch: the chart must render its target, and the parent of each path " +
-	`(in a path, write a "/" inside a key as "~1")`
-
-// LowerPatchFailure returns a PostRenderFailed as the warning for a build that may have more than is known.
-func LowerPatchFailure(failure finding.Fault) finding.Fault {
-	failure = failure.Lower(finding.Because("this may change with what only the cluster knows"))
-	failure.Unchecked = "patch depends on the cluster"
-	return failure
-}
-
-// mayRenderMore reports whether a patch misses an object that the chart may render in the real cluster.
-func mayRenderMore(req Request, checked Checked, failure finding.Fault) bool {
-	asks := func(f chart.File) bool { return bytes.Contains(f.Data, []byte("APIVersions.Has")) }
-	return strings.Contains(failure.Message, "no matches") &&
-		(len(checked.Rendered.Lookups) > 0 || (req.Assumed && slices.ContainsFunc(req.Chart.Files(), asks)))
 }

@@ -9,18 +9,20 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// KeyOfHelmRelease returns the name and the namespace of the release that a HelmRelease installs.
-func KeyOfHelmRelease(u *unstructured.Unstructured) object.ReleaseKey {
-	return helmRelease(u, unknownReferences{}).Key
+// KeyOfHelmRelease returns the name and namespace of the Helm release that a Flux HelmRelease installs.
+// They differ from the resource's own name and namespace if it sets spec.releaseName or spec.targetNamespace.
+func KeyOfHelmRelease(resource *unstructured.Unstructured) object.ReleaseKey {
+	// The key depends only on the HelmRelease itself, so its references need not be resolved.
+	return helmRelease(resource, emptyFacts{}).Key
 }
 
-// unknownReferences knows nothing of what a resource refers to.
-type unknownReferences struct{}
+// emptyFacts implements Facts without access to any other resource or Git repository.
+type emptyFacts struct{}
 
-// Resource returns nil.
-func (unknownReferences) Resource(_, _, _, _ string) map[string]any { return nil }
+// Resource returns nil, which means that the requested resource is unknown.
+func (emptyFacts) Resource(_, _, _, _ string) map[string]any { return nil }
 
-// Repository finds none.
-func (unknownReferences) Repository(_, _ string) (remote.Tree, error) {
+// Repository returns fs.ErrNotExist for every repository.
+func (emptyFacts) Repository(_, _ string) (remote.Tree, error) {
 	return remote.Tree{}, fs.ErrNotExist
 }

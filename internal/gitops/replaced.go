@@ -12,57 +12,66 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// Replaced names the objects of the later sources of an Application. Of those with one name, Argo
-// CD applies only the last.
+// Replaced lists the objects that later sources of an Argo CD Application define. If several sources define the same
+// object, Argo CD applies only the last definition, so the copy in an earlier chart must not be checked.
 type Replaced struct {
+	// Names identifies the objects of the later sources.
 	Names []object.ID
-	// Namespace is that of the destination.
+	// Namespace is the Application's destination namespace, which is the default for objects without a namespace.
 	Namespace string
 }
 
-// WithoutOverriddenObjects returns a resolved release without the objects that the later sources of its Application render.
+// WithoutOverriddenObjects returns a copy of the outcome whose Check skips the objects that later sources of the same
+// Application render. later holds the checked releases that follow this release, in order.
 func (o Outcome) WithoutOverriddenObjects(later []Outcome) Outcome {
 	for _, source := range later {
-		if o.Release.Applier != chartcheck.ArgoCD || source.Release.Resource != o.Release.Resource {
+		isSameApplication := o.Release.Applier == chartcheck.ArgoCD && source.Release.Resource == o.Release.Resource
+		if !isSameApplication {
 			break
 		}
 		if source.Rendered != nil {
 			o.Release.replaceWith(source.Rendered.Objects)
 		}
 	}
-	if len(o.Release.PostRender.Replaced.Names) > 0 && o.Inputs != (memo.Digest{}) {
-		o.Inputs = o.Release.inputs(o.request, o.Values)
+
+	// The replaced objects affect the result of the check, so they belong in its cache key.
+	hasCacheKey := o.Inputs != memo.Digest{}
+	if hasCacheKey && len(o.Release.PostRender.Replaced.Names) > 0 {
+		o.Inputs = o.Release.cacheKey(o.request, o.Values)
 	}
+
 	return o
 }
 
-// replaceWith notes objects of a later source.
+// replaceWith records that the objects of a later source replace the release's objects with the same identity.
 func (r *Release) replaceWith(objects []*unstructured.Unstructured) {
 	replaced := &r.PostRender.Replaced
-	for _, u := range objects {
-		if u.GetName() != "" {
-			replaced.Namespace = argocd.DestinationOf(r.Resource).Namespace
-			replaced.Names = append(replaced.Names, object.IDIn(u, replaced.Namespace))
+	for _, obj := range objects {
+		if obj.GetName() == "" {
+			continue // An object with only a generateName replaces nothing.
 		}
+
+		replaced.Namespace = argocd.DestinationOf(r.Resource).Namespace
+		replaced.Names = append(replaced.Names, object.IDIn(obj, replaced.Namespace))
 	}
 }
 
-// drop returns a render without the replaced objects.
-func (r Replaced) drop(rendered render.Result) render.Result {
+// removeFrom returns a rendered chart without the replaced objects, CRDs and hooks. It does not modify its input.
+func (r Replaced) removeFrom(rendered render.Result) render.Result {
 	if len(r.Names) == 0 {
 		return rendered
 	}
 
-	names := make(map[object.ID]bool, len(r.Names))
-	for _, name := range r.Names {
-		names[name] = true
+	replacedIDs := make(map[object.ID]bool, len(r.Names))
+	for _, id := range r.Names {
+		replacedIDs[id] = true
 	}
 
-	isReplaced := func(u *unstructured.Unstructured) bool { return names[object.IDIn(u, r.Namespace)] }
+	isReplaced := func(obj *unstructured.Unstructured) bool { return replacedIDs[object.IDIn(obj, r.Namespace)] }
+	isReplacedHook := func(hook render.Hook) bool { return isReplaced(hook.Object) }
+
 	rendered.Objects = slices.DeleteFunc(slices.Clone(rendered.Objects), isReplaced)
 	rendered.Definitions = slices.DeleteFunc(slices.Clone(rendered.Definitions), isReplaced)
-	rendered.Hooks = slices.DeleteFunc(slices.Clone(rendered.Hooks), func(hook render.Hook) bool {
-		return isReplaced(hook.Object)
-	})
+	rendered.Hooks = slices.DeleteFunc(slices.Clone(rendered.Hooks), isReplacedHook)
 	return rendered
 }

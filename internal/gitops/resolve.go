@@ -14,31 +14,37 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// Outcome is the result for one release of a resource. Release.Resolve gives it its chart and
-// values, and Check the rest.
+// Outcome is the result of checking one Helm release. It is filled in two stages, so that callers can postpone or skip
+// the expensive render: Release.Resolve finds the chart and the values, and Outcome.Check validates and renders them.
 type Outcome struct {
+	// Checked holds the values, the findings and, after Check, the rendered objects.
 	Checked
+	// Release is the release that was resolved.
 	Release Release
-	// Chart is nil where it could not be opened; a finding says why.
+	// Chart is nil if the chart could not be opened. A finding then gives the reason.
 	Chart *chart.Chart
-	// Inputs identifies all that the check depends on. It is zero without a Cache.
+	// Inputs is a digest of all inputs to the check, and serves as its cache key. It is zero without a Cache.
 	Inputs memo.Digest
 
 	request Request
 	cache   *Cache
 }
 
-// ReleasesUnder returns the releases of a resource in a cluster with some version of Flux, and the
-// findings of the resource itself.
-func ReleasesUnder(version flux.Version, u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
-	if deploy.KindOf(u) == flux.KindHelmRelease {
-		facts = underFlux{facts, version}
+// ReleasesUnder returns the Helm releases that a resource installs in a cluster with the given Flux version.
+// It also returns the findings about the resource itself.
+func ReleasesUnder(
+	version flux.Version, resource *unstructured.Unstructured, facts Facts,
+) ([]Release, []finding.Fault) {
+	if deploy.KindOf(resource) == flux.KindHelmRelease {
+		facts = fluxFacts{Facts: facts, version: version}
 	}
-	releases, own := Releases(u, facts)
+
+	releases, faults := Releases(resource, facts)
 	for i, release := range releases {
-		releases[i] = release.declared(u)
+		releases[i] = release.withDeclaredInstall(resource)
 	}
-	return releases, own
+
+	return releases, faults
 }
 
 // Resolve opens the chart of a release and merges its values. The cache may be nil.
@@ -47,40 +53,46 @@ func (r Release) Resolve(ctx context.Context, cache *Cache, charts Charts, req R
 		req.Tools.Schemas = req.Tools.Schemas.ForHelm3()
 	}
 
-	out := Outcome{Release: r, cache: cache}
-	opened, err := charts.Open(ctx, r.Chart)
+	outcome := Outcome{Release: r, cache: cache}
+	helmChart, err := charts.Open(ctx, r.Chart)
 	if err != nil {
-		out.Values = r.values(nil, cache)
-		out.Faults = r.Unchecked(err, out.Values)
-		return out
+		// Some mistakes in the values, such as invalid YAML, can be reported without the chart.
+		outcome.Values = r.values(nil, cache)
+		outcome.Faults = r.Unchecked(err, outcome.Values)
+		return outcome
 	}
 
-	req.Chart = opened
-	out.Chart, out.request, out.Values = opened, req, r.values(opened, cache)
+	req.Chart = helmChart
+	outcome.Chart = helmChart
+	outcome.request = req
+	outcome.Values = r.values(helmChart, cache)
 	if cache != nil {
-		out.Inputs = r.inputs(req, out.Values)
+		outcome.Inputs = r.cacheKey(req, outcome.Values)
 	}
 
-	return out
+	return outcome
 }
 
-// Check checks the values of a resolved release against its chart, and renders it. One without a
-// chart is returned as it is.
+// Check validates the values of a resolved release against its chart, and renders the chart.
+// An outcome without a chart is returned unchanged. An error means that the check itself could not run.
 func (o Outcome) Check(ctx context.Context) (Outcome, error) {
 	if o.Chart == nil {
 		return o, nil
 	}
-	out := o
-	r := o.Release
-	var err error
-	if out.Checked, err = o.cache.check(ctx, r, o.request, o.Values, o.Inputs); err != nil {
+
+	checked, err := o.cache.check(ctx, o.Release, o.request, o.Values, o.Inputs)
+	if err != nil {
 		return Outcome{}, fmt.Errorf("check the values: %w", err)
 	}
-	if r.Chart.Unresolved != "" && !r.Chart.Unreadable() {
-		out.Faults = append(
-			out.Faults,
-			chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Fields.Chart, r.Chart.Unresolved),
-		)
+	o.Checked = checked
+
+	// A chart can be found locally by its name even though its source, such as a HelmRepository, is missing.
+	source := o.Release.Chart
+	if source.Unresolved != "" && !source.Unreadable() {
+		field := o.Release.Fields.Chart
+		warning := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, field, source.Unresolved)
+		o.Faults = append(o.Faults, warning)
 	}
-	return out, nil
+
+	return o, nil
 }

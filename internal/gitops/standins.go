@@ -3,7 +3,6 @@ package gitops
 import (
 	"context"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -15,19 +14,52 @@ import (
 )
 
 const (
-	// plainText stands in where a chart refuses values.UnknownText. It is a valid name and valid
-	// base64, and long enough for a key.
-	plainText = "unknownunknownunknownunknown0000"
-	// otherText differs from it in content and length.
-	otherText = "another0"
-	// maxFilled is how many required values may be assumed to come from a concealed file. Each costs a render.
-	maxFilled = 16
+	// standInText is a string that most charts accept: a valid name, valid base64, and long enough for a key.
+	standInText = "unknownunknownunknownunknown0000"
+	// alternativeText differs from standInText in both content and length.
+	alternativeText = "another0"
+	// standInNumber is used where a chart may expect a number.
+	standInNumber = float64(1)
 )
 
-// standIn is what a release is rendered with in place of a value that only the cluster knows.
+// standIn is a made-up value that replaces a value that only the cluster knows, such as an encrypted password.
+//
+// A release is first rendered with placeholders: the ciphertext, the unresolved variable or values.UnknownText.
+// If the chart refuses a placeholder, more plausible stand-ins let the rest of the release be checked anyway.
 type standIn struct {
 	Path  values.Path
 	Value any
+}
+
+// attempt is one try at rendering a release.
+type attempt struct {
+	// release is the input of the render. Its values include the standIns.
+	release  chartcheck.Release
+	standIns []standIn
+	// rendered is nil if the render failed.
+	rendered *render.Result
+	faults   []finding.Fault
+	// failurePaths are the values that the template reads at the point where it fails.
+	failurePaths []values.Path
+}
+
+// attemptWith repeats an attempt with additional stand-ins.
+// A failed render is reported in the attempt's findings. An error means that the check was interrupted.
+func (r Release) attemptWith(ctx context.Context, req Request, previous attempt, added ...standIn) (attempt, error) {
+	next := attempt{release: previous.release, standIns: slices.Concat(previous.standIns, added)}
+	next.release.Effective = withStandIns(previous.release.Effective, added)
+
+	var err error
+	next.rendered, next.faults, err = r.render(ctx, req, &next.release)
+	if err != nil && ctx.Err() != nil {
+		return next, err
+	}
+	if renderErr, ok := errors.AsType[*render.Error](err); ok {
+		next.failurePaths = renderErr.Paths
+	}
+
+	next.faults = r.tolerated(next.faults)
+	return next, nil
 }
 
 func withStandIns(effective values.Effective, standIns []standIn) values.Effective {
@@ -37,95 +69,38 @@ func withStandIns(effective values.Effective, standIns []standIn) values.Effecti
 	return effective
 }
 
-// attempt is one render of a release.
-type attempt struct {
-	release  chartcheck.Release
-	standIns []standIn
-	rendered *render.Result
-	faults   []finding.Fault
-	// read are the values that a template reads where it fails.
-	read []values.Path
-}
-
-// attemptWith renders a release with further stand-ins. The error says that the check was interrupted.
-func (r Release) attemptWith(ctx context.Context, req Request, from attempt, more ...standIn) (attempt, error) {
-	out := attempt{release: from.release, standIns: slices.Concat(from.standIns, more)}
-	out.release.Effective = withStandIns(from.release.Effective, more)
-	var err error
-	if out.rendered, out.faults, err = r.render(ctx, req, &out.release); err != nil && ctx.Err() != nil {
-		return out, err
-	}
-	if failure, ok := errors.AsType[*render.Error](err); ok {
-		out.read = failure.Paths
-	}
-	out.faults = r.tolerated(out.faults)
-	return out, nil
-}
-
-// faultsOfKnownValues returns the findings that stand at a written value, and that other stand-ins lead to as well.
-func (r Release) faultsOfKnownValues(
-	ctx context.Context,
-	req Request,
-	rendered attempt,
-	unknown unknownPaths,
-) ([]finding.Fault, error) {
-	others := make([]standIn, 0, len(unknown.leaves))
-	for _, at := range unknown.leaves {
-		value, _ := rendered.release.Effective.Lookup(at)
-		if _, isText := value.(string); !isText {
-			return nil, nil
-		}
-		others = append(others, standIn{at, otherText})
-	}
-	again, err := r.attemptWith(ctx, req, rendered, others...)
-	return slices.DeleteFunc(again.faults, func(f finding.Fault) bool {
-		isTraced := f.Source.Path != "" || strings.HasPrefix(f.Field, r.ValuesField+".")
-		return !isTraced || slices.Contains(unknown.fields, f.Field)
-	}), err
-}
-
-// replaceUnknown returns a render without errors in which other values stand in for the unknown
-// ones, or else the failed one.
+// replaceUnknown retries a failed attempt with different stand-ins for its placeholders.
+// It returns the first attempt without errors, or the failed attempt if no stand-ins help.
 func (r Release) replaceUnknown(ctx context.Context, req Request, failed attempt) (attempt, error) {
-	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // Without them the stand-ins only fit less well.
-	placeholders := values.Placeholders{
-		Variables: !failed.release.Target.Literal,
-		NoPlugins: failed.release.Target.NoPlugins,
+	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // Without defaults, the stand-ins just fit less well.
+	strategies := []standInStrategy{
+		{choose: valueOfSameType, prefersExamples: true},
+		{choose: valueOfSameType},
+		{choose: defaultOrEmpty, prefersExamples: true},
+		{choose: defaultOrEmpty},
+		{choose: defaultOrNumber},
 	}
-	var tried [][]standIn
-	for _, way := range []struct {
-		examples bool
-		choose   func(text string, byDefault any) any
-	}{{true, ofSameType}, {false, ofSameType}, {true, asByDefault}, {false, asByDefault}, {false, asNumber}} {
-		var standIns []standIn
-		for at, text := range values.All[string](failed.release.Effective.Values(), nil) {
-			if !values.IsPlaceholder(text) || !placeholders.In(text) {
-				continue
-			}
-			byDefault, _ := values.Lookup(defaults, at)
-			value := way.choose(text, byDefault)
-			if example, found := exampleAt(failed.release.Effective, at); found && way.examples {
-				value = example
-			}
-			standIns = append(standIns, standIn{slices.Clone(at), value})
-		}
 
-		slices.SortFunc(standIns, func(a, b standIn) int { return slices.Compare(a.Path, b.Path) })
-		isRepeated := slices.ContainsFunc(tried, func(other []standIn) bool {
-			return reflect.DeepEqual(other, standIns)
+	var tried [][]standIn
+	for _, strategy := range strategies {
+		standIns := strategy.standInsFor(failed.release, defaults)
+		alreadyTried := slices.ContainsFunc(tried, func(earlier []standIn) bool {
+			return reflect.DeepEqual(earlier, standIns)
 		})
-		tried = append(tried, standIns)
-		if len(standIns) == 0 || isRepeated {
+		if len(standIns) == 0 || alreadyTried {
 			continue
 		}
+		tried = append(tried, standIns)
 
-		// A render by itself is much cheaper than the search for the cause of its failure.
+		// Try a plain render first. It is much cheaper than attemptWith, which searches for the cause of a failure.
 		trial := failed.release
 		trial.Effective = withStandIns(trial.Effective, standIns)
 		if _, err := req.Tools.Renderer.Render(ctx, trial.Request()); err != nil {
 			continue
 		}
-		if next, err := r.attemptWith(ctx, req, failed, standIns...); err != nil || !finding.Refused(next.faults) {
+
+		next, err := r.attemptWith(ctx, req, failed, standIns...)
+		if err != nil || !finding.Refused(next.faults) {
 			return next, err
 		}
 	}
@@ -133,152 +108,146 @@ func (r Release) replaceUnknown(ctx context.Context, req Request, failed attempt
 	return failed, nil
 }
 
-// exampleAt returns the value that an unknown one replaces. Its author chose it, so it is the
-// likeliest to have the right form.
-func exampleAt(effective values.Effective, at values.Path) (any, bool) {
-	example, found := effective.Without(at).Lookup(at)
+// standInStrategy is one way to choose stand-ins.
+type standInStrategy struct {
+	// choose returns the stand-in for a placeholder. chartDefault is nil if the chart has no default for the value.
+	choose func(placeholder string, chartDefault any) any
+	// prefersExamples gives a value from findExample priority over choose.
+	prefersExamples bool
+}
+
+// standInsFor returns a stand-in for each placeholder in the values of a release, sorted by path.
+func (s standInStrategy) standInsFor(release chartcheck.Release, defaults map[string]any) []standIn {
+	placeholders := values.Placeholders{Variables: !release.Target.Literal, NoPlugins: release.Target.NoPlugins}
+
+	var standIns []standIn
+	for path, text := range values.All[string](release.Effective.Values(), nil) {
+		if !values.IsPlaceholder(text) || !placeholders.In(text) {
+			continue
+		}
+
+		chartDefault, _ := values.Lookup(defaults, path)
+		value := s.choose(text, chartDefault)
+		if example, found := findExample(release.Effective, path); found && s.prefersExamples {
+			value = example
+		}
+		standIns = append(standIns, standIn{Path: slices.Clone(path), Value: value})
+	}
+
+	slices.SortFunc(standIns, func(a, b standIn) int { return slices.Compare(a.Path, b.Path) })
+	return standIns
+}
+
+// findExample returns the value that the placeholder at path overrides.
+// The user wrote that value, so it is the most likely to have the form that the chart expects.
+func findExample(effective values.Effective, path values.Path) (any, bool) {
+	example, found := effective.Without(path).Lookup(path)
 	return example, found && example != nil && example != ""
 }
 
-// askForExample completes the faults of a render that failed with every stand-in for the value of a target path.
-func (r Release) askForExample(
-	faults []finding.Fault,
-	effective values.Effective,
-	unknown unknownPaths,
-) []finding.Fault {
-	var names []string
-	for _, leaf := range unknown.leaves {
-		if value, _ := effective.Lookup(leaf); value == values.UnknownText {
-			names = append(names, leaf.String())
-		}
+// valueOfSameType chooses a default that is not a string, or else a value of the encrypted type, or else standInText.
+func valueOfSameType(placeholder string, chartDefault any) any {
+	if _, isString := chartDefault.(string); chartDefault != nil && !isString {
+		return chartDefault
 	}
-
-	if len(names) == 0 || r.Applier != chartcheck.Flux {
-		return faults
+	if value, ok := valueOfEncryptedType(placeholder); ok {
+		return value
 	}
-
-	fix := finding.Fix{
-		When: "if the chart checks the form of " + strings.Join(names, " or "),
-		Do:   "give it an example in a ConfigMap that comes first in valuesFrom",
-	}
-
-	i := slices.IndexFunc(faults, func(f finding.Fault) bool { return f.Code == finding.RenderFailed })
-	if i < 0 && !finding.Refused(faults) {
-		f := chartcheck.Fault(
-			finding.Warning,
-			finding.RenderSkipped,
-			r.Fields.Spec,
-			"not rendered: the chart refuses the placeholder for a value that is not known here",
-		)
-		f.Unchecked = finding.DependsOnCluster
-		return append(faults, f.WithFix(fix))
-	}
-	if i >= 0 && faults[i].RemedyText() == "" && !strings.HasPrefix(faults[i].Field, r.ValuesField+".") {
-		faults[i] = faults[i].WithFix(fix)
-	}
-
-	return faults
+	return standInText
 }
 
-// ofSameType goes by the chart's default, or else by the type that SOPS notes beside a ciphertext.
-func ofSameType(text string, byDefault any) any {
-	_, isText := byDefault.(string)
-	switch {
-	case byDefault != nil && !isText:
-		return byDefault
-	case strings.HasSuffix(text, ",type:int]"), strings.HasSuffix(text, ",type:float]"):
-		return float64(1)
-	case strings.HasSuffix(text, ",type:bool]"):
-		return true
+// defaultOrEmpty chooses the default, or else a value of the encrypted type, or else the empty string.
+func defaultOrEmpty(placeholder string, chartDefault any) any {
+	if chartDefault != nil {
+		return chartDefault
 	}
-	return plainText
-}
-
-func asByDefault(text string, byDefault any) any {
-	if byDefault != nil {
-		return byDefault
-	}
-	if typed := ofSameType(text, nil); typed != plainText {
-		return typed
+	if value, ok := valueOfEncryptedType(placeholder); ok {
+		return value
 	}
 	return ""
 }
 
-func asNumber(_ string, byDefault any) any {
-	if byDefault != nil && byDefault != "" {
-		return byDefault
+// defaultOrNumber chooses a default that is not empty, or else a number.
+func defaultOrNumber(_ string, chartDefault any) any {
+	if chartDefault != nil && chartDefault != "" {
+		return chartDefault
 	}
-	return float64(1)
+	return standInNumber
 }
 
-// fillRequired gives a stand-in to each value whose absence fails a render, since a concealed file
-// may set it. If that does not help, it returns the failed render with a remedy.
-func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, concealed []string) (attempt, error) {
-	next := failed
-	sources := strings.Join(concealed, " or ")
-	var assumed []finding.Fault
-	for next.rendered == nil && len(assumed) < maxFilled {
-		at := r.unsetValue(req, next)
-		if at == nil {
-			break
-		}
-		note := chartcheck.Fault(
-			finding.Warning,
-			finding.ReferenceMissing,
-			at.Under(r.ValuesField),
-			"the chart needs this value",
-		)
-		note.Remedy = "make sure that " + sources + " sets it"
-		note.Minor = true
-		assumed = append(assumed, note)
-		var err error
-		if next, err = r.attemptWith(ctx, req, next, standIn{at, values.UnknownText}); err != nil {
-			return failed, err
-		}
+// valueOfEncryptedType returns a number or a boolean for a SOPS ciphertext of that type, such as ENC[...,type:int].
+func valueOfEncryptedType(placeholder string) (value any, ok bool) {
+	switch {
+	case strings.HasSuffix(placeholder, ",type:int]"), strings.HasSuffix(placeholder, ",type:float]"):
+		return standInNumber, true
+	case strings.HasSuffix(placeholder, ",type:bool]"):
+		return true, true
+	default:
+		return nil, false
 	}
-
-	var err error
-	if finding.Refused(next.faults) {
-		next, err = r.replaceUnknown(ctx, req, next)
-	}
-	if next.rendered != nil {
-		next.faults = append(next.faults, assumed...)
-		return next, err
-	}
-
-	for i, f := range failed.faults {
-		if f.Code == finding.RenderFailed && !f.OfTemplate && f.RemedyText() == "" {
-			failed.faults[i] = f.WithFix(finding.Fix{
-				When: fmt.Sprintf("if %s sets the value", sources),
-				Do:   "give it an example in a source of values that comes before",
-			})
-		}
-	}
-
-	return failed, err
 }
 
-// unsetValue returns a value that a failed render names, and that neither the release nor the chart
-// sets. It returns nil otherwise.
-func (r Release) unsetValue(req Request, failed attempt) values.Path {
-	var named []values.Path
-	for _, f := range failed.faults {
-		field, below := strings.CutPrefix(f.Field, r.ValuesField+".")
-		if below && f.Code == finding.RenderFailed && !strings.Contains(field, "[") {
-			named = append(named, strings.Split(field, "."))
+// faultsOfKnownValues renders the release again with different stand-ins, to see which findings do not depend on them.
+// It returns only findings that point to a known value, and nothing unless all unknown values are strings.
+func (r Release) faultsOfKnownValues(
+	ctx context.Context, req Request, previous attempt, unknown unknownPaths,
+) ([]finding.Fault, error) {
+	alternatives := make([]standIn, 0, len(unknown.leaves))
+	for _, path := range unknown.leaves {
+		value, _ := previous.release.Effective.Lookup(path)
+		if _, isString := value.(string); !isString {
+			return nil, nil
 		}
+		alternatives = append(alternatives, standIn{Path: path, Value: alternativeText})
 	}
 
-	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // A chart that renders has them.
-	for _, at := range append(named, failed.read...) {
-		written, isWritten := failed.release.Effective.Lookup(at)
-		byDefault, hasDefault := values.Lookup(defaults, at)
-		isSet := isWritten && written != nil
-		isPreset := hasDefault && byDefault != nil && byDefault != ""
-		if len(at) > 0 && !isSet && !isPreset {
-			return at
+	next, err := r.attemptWith(ctx, req, previous, alternatives...)
+	faults := slices.DeleteFunc(next.faults, func(fault finding.Fault) bool {
+		pointsToValue := fault.Source.Path != "" || r.isAtInlineValue(fault)
+		return !pointsToValue || slices.Contains(unknown.fields, fault.Field)
+	})
+	return faults, err
+}
+
+// askForExample advises the user to supply an example, after a chart has refused every stand-in for a value that a
+// HelmRelease sets through a targetPath in spec.valuesFrom.
+func (r Release) askForExample(
+	faults []finding.Fault, effective values.Effective, unknown unknownPaths,
+) []finding.Fault {
+	var targetPaths []string
+	for _, path := range unknown.leaves {
+		if value, _ := effective.Lookup(path); value == values.UnknownText {
+			targetPaths = append(targetPaths, path.String())
 		}
 	}
+	if len(targetPaths) == 0 || r.Applier != chartcheck.Flux {
+		return faults
+	}
 
-	return nil
+	fix := finding.Fix{
+		When: "if the chart checks the form of " + strings.Join(targetPaths, " or "),
+		Do:   "give it an example in a ConfigMap that comes first in valuesFrom",
+	}
+
+	i := slices.IndexFunc(faults, func(fault finding.Fault) bool { return fault.Code == finding.RenderFailed })
+	if i >= 0 {
+		if faults[i].RemedyText() == "" && !r.isAtInlineValue(faults[i]) {
+			faults[i] = faults[i].WithFix(fix)
+		}
+		return faults
+	}
+	if finding.Refused(faults) {
+		return faults
+	}
+
+	// No finding says yet that the chart was not rendered, and the release must not pass silently.
+	const message = "not rendered: the chart refuses the placeholder for a value that is not known here"
+	warning := chartcheck.Fault(finding.Warning, finding.RenderSkipped, r.Fields.Spec, message)
+	warning.Unchecked = finding.DependsOnCluster
+	return append(faults, warning.WithFix(fix))
+}
+
+// isAtInlineValue reports whether a finding points into the values of the resource itself, such as spec.values.
+func (r Release) isAtInlineValue(fault finding.Fault) bool {
+	return strings.HasPrefix(fault.Field, r.ValuesField+".")
 }

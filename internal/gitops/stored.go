@@ -11,106 +11,132 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// storedCheck is a Checked without what the next run has anyway, and without the content of its objects.
+// storedCheck is the JSON form in which Cache keeps the result of checking a release. It leaves out the chart and the
+// values, which the next run loads anyway, and the content of the rendered objects, which is stored separately.
 type storedCheck struct {
-	Faults   []finding.Fault
+	Faults []finding.Fault
+	// StandIns are the made-up values that replaced unknown values in the render.
 	StandIns []standIn
-	Input    struct {
-		chartcheck.Release
-		Chart, Effective omitted
-	}
+	Input    storedInput
+	// Rendered is nil if the release was not rendered.
 	Rendered *storedRender
 }
 
-type storedRender struct {
-	render.Result
-	// Objects and Definitions count those of the result.
-	Objects, Definitions int
-	Templates            []storedTemplate
+// storedInput is the input of a render. The omitted fields shadow the chart and the values to keep them out of JSON.
+type storedInput struct {
+	chartcheck.Release
+	Chart, Effective omitted
 }
 
+// storedRender is a render.Result without the content of its objects. Its fields shadow those of the Result in JSON.
+type storedRender struct {
+	render.Result
+	// Objects is the number of regular objects.
+	Objects int
+	// Definitions is the number of objects from the chart's crds folders.
+	Definitions int
+	// Templates holds Result.Templates as a list, because a JSON key cannot be a struct.
+	Templates []storedTemplate
+}
+
+// storedTemplate names the template that rendered an object.
 type storedTemplate struct {
 	Object object.Ref
 	Name   string
 }
 
-func storedOf(checked Checked) storedCheck {
-	out := storedCheck{Faults: checked.Faults, StandIns: checked.standIns}
-	out.Input.Release = checked.Input
-	r := checked.Rendered
-	if r == nil {
-		return out
+func newStoredCheck(checked Checked) storedCheck {
+	return storedCheck{
+		Faults:   checked.Faults,
+		StandIns: checked.standIns,
+		Input:    storedInput{Release: checked.Input},
+		Rendered: newStoredRender(checked.Rendered),
 	}
-
-	s := &storedRender{Result: *r, Objects: len(r.Objects), Definitions: len(r.Definitions)}
-	s.Hooks = slices.Clone(r.Hooks)
-	for i := range s.Hooks {
-		s.Hooks[i].Object = nil
-	}
-
-	for ref, name := range r.Templates {
-		s.Templates = append(s.Templates, storedTemplate{ref, name})
-	}
-
-	out.Rendered = s
-	return out
 }
 
-// contentsOf returns the objects, definitions and hooks of a render, in this order.
-func contentsOf(r *render.Result) []any {
-	if r == nil {
+// restore rebuilds the result of a check, taking the parts that were not stored from the current run.
+func (s storedCheck) restore(release Release, req Request, vals Values, rendered *render.Result) Checked {
+	vals.Effective = withStandIns(vals.Effective, s.StandIns)
+	vals.Faults = s.Faults
+
+	input := s.Input.Release
+	input.Chart = req.Chart
+	input.Effective = vals.Effective
+
+	// Callers may render the release again with these tools, and need the same post-rendering then.
+	tools := req.Tools
+	if release.PostRender.changesObjects() {
+		tools.Renderer = release.newPostRenderer(req, vals)
+	}
+
+	return Checked{Values: vals, Input: input, Tools: tools, Rendered: rendered, standIns: s.StandIns}
+}
+
+func newStoredRender(rendered *render.Result) *storedRender {
+	if rendered == nil {
 		return nil
 	}
-	out := make([]any, 0, len(r.Objects)+len(r.Definitions)+len(r.Hooks))
-	for _, u := range slices.Concat(r.Objects, r.Definitions) {
-		out = append(out, u.Object)
+
+	stored := &storedRender{Result: *rendered, Objects: len(rendered.Objects), Definitions: len(rendered.Definitions)}
+
+	// Keep the settings of each hook, but not its content.
+	stored.Hooks = slices.Clone(rendered.Hooks)
+	for i := range stored.Hooks {
+		stored.Hooks[i].Object = nil
 	}
-	for _, h := range r.Hooks {
-		out = append(out, h.Object.Object)
+
+	for ref, name := range rendered.Templates {
+		stored.Templates = append(stored.Templates, storedTemplate{Object: ref, Name: name})
 	}
-	return out
+
+	return stored
 }
 
-// with returns the render with what contentsOf returned.
-func (s *storedRender) with(contents []any) *render.Result {
+// objectContents returns the content that storedRender leaves out: the objects, definitions and hooks, in this order.
+func objectContents(rendered *render.Result) []any {
+	if rendered == nil {
+		return nil
+	}
+
+	contents := make([]any, 0, len(rendered.Objects)+len(rendered.Definitions)+len(rendered.Hooks))
+	for _, obj := range slices.Concat(rendered.Objects, rendered.Definitions) {
+		contents = append(contents, obj.Object)
+	}
+	for _, hook := range rendered.Hooks {
+		contents = append(contents, hook.Object.Object)
+	}
+
+	return contents
+}
+
+// restore rebuilds the render.Result from the list that objectContents returned. It returns nil for a nil receiver.
+func (s *storedRender) restore(contents []any) *render.Result {
 	if s == nil {
 		return nil
 	}
 
-	next := func() *unstructured.Unstructured {
-		content, _ := contents[0].(map[string]any)
-		contents = contents[1:]
+	objectAt := func(index int) *unstructured.Unstructured {
+		content, _ := contents[index].(map[string]any)
 		return &unstructured.Unstructured{Object: content}
 	}
-	out := s.Result
-	for range s.Objects {
-		out.Objects = append(out.Objects, next())
+	firstDefinition := s.Objects
+	firstHook := firstDefinition + s.Definitions
+
+	result := s.Result
+	for i := range s.Objects {
+		result.Objects = append(result.Objects, objectAt(i))
+	}
+	for i := range s.Definitions {
+		result.Definitions = append(result.Definitions, objectAt(firstDefinition+i))
+	}
+	for i := range result.Hooks {
+		result.Hooks[i].Object = objectAt(firstHook + i)
 	}
 
-	for range s.Definitions {
-		out.Definitions = append(out.Definitions, next())
+	result.Templates = make(map[object.Ref]string, len(s.Templates))
+	for _, template := range s.Templates {
+		result.Templates[template.Object] = template.Name
 	}
 
-	for i := range out.Hooks {
-		out.Hooks[i].Object = next()
-	}
-
-	out.Templates = make(map[object.Ref]string, len(s.Templates))
-	for _, t := range s.Templates {
-		out.Templates[t.Object] = t.Name
-	}
-
-	return &out
-}
-
-func (s storedCheck) restore(r Release, req Request, known Values, rendered *render.Result) Checked {
-	known.Effective = withStandIns(known.Effective, s.StandIns)
-	out := Checked{Values: known, Input: s.Input.Release, Tools: req.Tools, Rendered: rendered, standIns: s.StandIns}
-	out.Faults = s.Faults
-	out.Input.Chart = req.Chart
-	out.Input.Effective = known.Effective
-	if r.PostRender.changes() {
-		out.Tools.Renderer = r.postRenderer(req, known)
-	}
-	return out
+	return &result
 }

@@ -10,157 +10,201 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// targetPathsWin is the minor version of Flux from which a targetPath wins over all other values.
-const targetPathsWin = 10
+// targetPathWinsSince is the minor version of Flux 2 from which a targetPath overrides all other values.
+const targetPathWinsSince = 10
 
-// target is a single value of spec.valuesFrom, with the number of the files before it.
-type target struct {
+// targetValue is an entry of spec.valuesFrom with a targetPath, which sets a single value as "helm --set" does.
+// An entry without a targetPath holds a whole values file, and is called a file here.
+type targetValue struct {
+	// field locates the entry, such as spec.valuesFrom[1].
 	field string
 	layer values.Layer
-	files int
-	// inList says that its path leads into an item of a list, whose other content stays.
+	// filesBefore is the number of file layers that precede the entry.
+	filesBefore int
+	// inList is true if the path leads into a list item. The rest of that list is kept.
 	inList bool
-	// unknown says that its value is a stand-in. The release then often repeats the key, to show what the Secret sets.
-	unknown bool
+	// isUnknown is true if the value cannot be read here, so that the layer holds a placeholder.
+	isUnknown bool
 }
 
-// fluxLayers are the values of a HelmRelease: the files of spec.valuesFrom, then spec.values, and
-// among or above those the single values of spec.valuesFrom that have a target path.
+// fluxLayers returns the values of a HelmRelease in the order in which helm-controller merges them: the files of
+// spec.valuesFrom, then spec.values, and then the entries with a targetPath. In an older Flux, a targetPath entry
+// usually keeps its position among the files instead.
 func fluxLayers(spec fields, namespace string, facts Facts) layers {
-	out := layers{readsFiles: true}
 	refs := spec.maps("valuesFrom")
-	filesBefore := make([]int, len(refs))
-	for i, ref := range refs {
-		filesBefore[i] = len(out.list)
-		if ref.text("targetPath") == "" {
-			out.addReference(item("spec.valuesFrom", i), ref, namespace, facts)
-		}
+
+	var stack layers
+	filesBefore := stack.addFileReferences(refs, namespace, facts)
+	files := slices.Clone(stack.list)
+
+	inline := values.Tree(values.FreeForm, "spec.values", spec.sub("values"))
+	stack.add(inline)
+
+	targets := stack.addTargetReferences(refs, filesBefore, namespace, facts)
+	if len(targets) > 0 {
+		stack.orderTargets(files, inline, targets, fluxOf(facts))
 	}
 
-	out.readsFiles = false
+	if spec.sub("upgrade").is("preserveValues") {
+		// The values of the previous release are unknown, and every layer overrides them.
+		stack.lacks("the previous release")
+		previousRelease := &stack.unknown[len(stack.unknown)-1]
+		previousRelease.Overrides = slices.Clone(stack.list)
+	}
 
-	files := slices.Clone(out.list)
-	out.add(values.Tree(values.FreeForm, "spec.values", spec.sub("values")))
-	var targets []target
+	return stack
+}
+
+func isFileReference(ref fields) bool { return ref.text("targetPath") == "" }
+
+// addFileReferences adds the files of spec.valuesFrom. For each entry, it returns the number of layers before it.
+func (l *layers) addFileReferences(refs []fields, namespace string, facts Facts) []int {
+	filesBefore := make([]int, len(refs))
+
+	l.readsFiles = true
 	for i, ref := range refs {
-		if ref.text("targetPath") == "" {
+		filesBefore[i] = len(l.list)
+		if isFileReference(ref) {
+			l.addReference(item("spec.valuesFrom", i), ref, namespace, facts)
+		}
+	}
+	l.readsFiles = false
+
+	return filesBefore
+}
+
+// addTargetReferences adds the targetPath entries of spec.valuesFrom, and returns the entries that set a value.
+func (l *layers) addTargetReferences(refs []fields, filesBefore []int, namespace string, facts Facts) []targetValue {
+	var targets []targetValue
+	for i, ref := range refs {
+		if isFileReference(ref) {
 			continue
 		}
 
 		field := item("spec.valuesFrom", i)
-		firstUnknown := len(out.unknown)
-		added, unknown := out.addTarget(field, ref, namespace, facts)
-		out.limitUnknown(firstUnknown, ref.text("targetPath"))
+		targetPath := ref.text("targetPath")
+		firstUnknown := len(l.unknown)
+		added, isUnknown := l.addTarget(field, ref, namespace, facts)
+		l.limitUnknownToPath(firstUnknown, targetPath)
 		if !added {
 			continue
 		}
 
-		layer := out.list[len(out.list)-1]
-		inList := strings.Contains(ref.text("targetPath"), "[")
-		targets = append(targets, target{field, layer, filesBefore[i], inList, unknown})
+		target := targetValue{
+			field:       field,
+			layer:       l.list[len(l.list)-1],
+			filesBefore: filesBefore[i],
+			inList:      strings.Contains(targetPath, "["),
+			isUnknown:   isUnknown,
+		}
+		targets = append(targets, target)
 
-		// In an older Flux, a later file wins over the target path.
-		fileFollows := slices.ContainsFunc(refs[i:], func(later fields) bool { return later.text("targetPath") == "" })
-		if !inList && !fileFollows {
-			out.overrideUnknown(layer)
+		// In an older Flux a later file wins, so the entry certainly overrides unknown files only if no file follows.
+		fileFollows := slices.ContainsFunc(refs[i:], isFileReference)
+		if !target.inList && !fileFollows {
+			l.overrideUnknown(target.layer)
 		}
 	}
 
-	if len(targets) > 0 {
-		out.orderTargets(files, out.list[len(files)], targets, fluxOf(facts))
-	}
-	if spec.sub("upgrade").is("preserveValues") {
-		out.lacks("the previous release")
-		out.unknown[len(out.unknown)-1].Overrides = slices.Clone(out.list)
-	}
-
-	return out
+	return targets
 }
 
-// orderTargets reports the values that two sources set, and leaves the target paths on top unless
-// an older Flux is known to take the other value.
-func (l *layers) orderTargets(files []values.Layer, written values.Layer, targets []target, version flux.Version) {
-	inline := values.Merge(written)
-	older := version.Before(targetPathsWin)
-	var below, above []values.Layer
-	placed := 0
-	for i, t := range targets {
-		below = append(below, files[placed:t.files]...)
-		placed = t.files
-		wins := !older
-		later := values.Merge(files[t.files:]...)
-		for _, leaf := range values.Merge(t.layer).Leaves() {
-			_, isInline := inline.Lookup(leaf.Path)
-			_, inLaterFile := later.Lookup(leaf.Path)
-			wins = wins || (version.AtLeast(1) && changesInline(leaf.Path, inline, values.Merge(below...), i == 0))
-			switch {
-			case t.unknown, isInline && wins && t.inList:
-			case isInline && wins:
-				l.fault(
-					finding.Warning,
-					finding.ShadowedField,
-					leaf.Path.Under("spec.values"),
-					"has no effect, since "+t.field+" sets the same value",
-				)
-				l.addNote(unlessOlder(version, "this one"))
-				l.advise("set the value in only one of the two places")
-			case isInline:
-				l.fault(
-					finding.Warning,
-					finding.ShadowedField,
-					t.field,
-					fmt.Sprintf("has no effect, since %s prefers %s", version, leaf.Path.Under("spec.values")),
-				)
-				l.advise("set the value in only one of the two places")
-			case inLaterFile && !wins:
-				l.fault(
-					finding.Warning,
-					finding.ShadowedField,
-					t.field,
-					fmt.Sprintf("has no effect, since a later file sets %s too", leaf.Path),
-				)
-				l.advise("move it to the end of valuesFrom")
-			case inLaterFile && version.Since(targetPathsWin) == flux.Unknown:
-				l.fault(
-					finding.Warning,
-					finding.ShadowedField,
-					t.field,
-					fmt.Sprintf("a later file sets %s too", leaf.Path),
-				)
-				l.addNote(unlessOlder(version, "that value"))
-				l.advise("move this entry to the end of valuesFrom")
+// orderTargets warns about values that both a targetPath and another source set.
+// If the cluster is known to run an older Flux, it also reorders the layers as that version merges them.
+func (l *layers) orderTargets(files []values.Layer, inline values.Layer, targets []targetValue, version flux.Version) {
+	inlineValues := values.Merge(inline)
+	isOlderFlux := version.Before(targetPathWinsSince)
+	isVersionKnown := version.AtLeast(1)
+
+	var belowInline, aboveInline []values.Layer
+	filesPlaced := 0
+	for i, target := range targets {
+		belowInline = append(belowInline, files[filesPlaced:target.filesBefore]...)
+		filesPlaced = target.filesBefore
+		laterFiles := values.Merge(files[filesPlaced:]...)
+
+		isFirstTarget := i == 0
+		targetWins := !isOlderFlux
+		for _, leaf := range values.Merge(target.layer).Leaves() {
+			if !targetWins && isVersionKnown {
+				earlierValues := values.Merge(belowInline...)
+				targetWins = overwritesInlineValues(leaf.Path, inlineValues, earlierValues, isFirstTarget)
+			}
+			if target.isUnknown {
+				continue // Users often repeat such a key on purpose, to show which value the Secret sets.
+			}
+
+			if _, isInline := inlineValues.Lookup(leaf.Path); isInline {
+				l.reportInlineConflict(target, leaf.Path, targetWins, version)
+			} else if _, inLaterFile := laterFiles.Lookup(leaf.Path); inLaterFile {
+				l.reportFileConflict(target, leaf.Path, targetWins, version)
 			}
 		}
 
-		below = append(below, t.layer)
-		if wins {
-			above = append(above, t.layer)
+		belowInline = append(belowInline, target.layer)
+		if targetWins {
+			aboveInline = append(aboveInline, target.layer)
 		}
 	}
 
-	if older {
-		l.list = slices.Concat(below, files[placed:], []values.Layer{written}, above)
+	if isOlderFlux {
+		l.list = slices.Concat(belowInline, files[filesPlaced:], []values.Layer{inline}, aboveInline)
 	}
 }
 
-func unlessOlder(version flux.Version, other string) string {
-	if version.Since(targetPathsWin) != flux.Unknown {
+// reportInlineConflict warns at the losing side when a targetPath and spec.values set the same value.
+func (l *layers) reportInlineConflict(target targetValue, path values.Path, targetWins bool, version flux.Version) {
+	if targetWins && target.inList {
+		return // The rest of the list in spec.values still takes effect.
+	}
+
+	inlineField := path.Under("spec.values")
+	if targetWins {
+		l.warnShadowed(inlineField, "has no effect, since "+target.field+" sets the same value")
+		l.addNote(olderFluxNote(version, "this one"))
+	} else {
+		l.warnShadowed(target.field, fmt.Sprintf("has no effect, since %s prefers %s", version, inlineField))
+	}
+	l.advise("set the value in only one of the two places")
+}
+
+// reportFileConflict warns if a later file overrides a targetPath, or may do so because the Flux version is unknown.
+func (l *layers) reportFileConflict(target targetValue, path values.Path, targetWins bool, version flux.Version) {
+	switch {
+	case !targetWins:
+		l.warnShadowed(target.field, fmt.Sprintf("has no effect, since a later file sets %s too", path))
+		l.advise("move it to the end of valuesFrom")
+	case version.Since(targetPathWinsSince) == flux.Unknown:
+		l.warnShadowed(target.field, fmt.Sprintf("a later file sets %s too", path))
+		l.addNote(olderFluxNote(version, "that value"))
+		l.advise("move this entry to the end of valuesFrom")
+	}
+}
+
+func (l *layers) warnShadowed(field, message string) {
+	l.fault(finding.Warning, finding.ShadowedField, field, message)
+}
+
+// olderFluxNote says that an older Flux may prefer the other value. It is empty if the version settles the question.
+func olderFluxNote(version flux.Version, otherValue string) string {
+	if version.Since(targetPathWinsSince) != flux.Unknown {
 		return ""
 	}
-	return "helm-controller before 1.7 may take " + other + " instead"
+	return "helm-controller before 1.7 may take " + otherValue + " instead"
 }
 
-// changesInline reports whether helm-controller 1.1 to 1.6 writes a target path into spec.values
-// itself, which it merges last. It shares their lists, and those of their maps that it has not
-// merged with another: none after the first target path.
-func changesInline(path values.Path, inline, before values.Effective, first bool) bool {
+// overwritesInlineValues reports whether a targetPath wins in helm-controller 1.1 to 1.6, although those versions merge
+// spec.values last. Their working copy shares memory with spec.values, so setting a path can change spec.values itself.
+func overwritesInlineValues(path values.Path, inline, earlier values.Effective, isFirstTarget bool) bool {
 	for depth := 1; depth <= len(path); depth++ {
-		switch values.At(inline.Values(), path[:depth]...).(type) {
+		prefix := path[:depth]
+		switch values.At(inline.Values(), prefix...).(type) {
 		case []any:
-			return true
+			return true // Lists are always shared.
 		case map[string]any:
-			_, merged := values.At(before.Values(), path[:depth]...).(map[string]any)
-			if first && !merged && depth < len(path) {
+			// A map is shared until it is merged with another map. After the first targetPath, all maps have been.
+			_, wasMerged := values.At(earlier.Values(), prefix...).(map[string]any)
+			if isFirstTarget && !wasMerged && depth < len(path) {
 				return true
 			}
 		default:

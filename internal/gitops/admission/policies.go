@@ -20,67 +20,94 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
-// policyListTime bounds the wait for a cache that never fills, as under an older role, so that the
-// rest of the check still answers.
-const policyListTime = time.Second
+const (
+	// policyListTimeout limits the wait for the client's cache, so that the rest of the check still answers.
+	// The cache never fills if the webhook runs under an older role that may not list ReleasePolicies.
+	policyListTimeout = time.Second
 
-// policyStore holds the compiled policies of the cluster. The zero value is ready for concurrent use.
+	// minPolicySlots is the lowest limit on concurrent policy evaluations.
+	minPolicySlots = 2
+)
+
+// policyStore evaluates the cluster's ReleasePolicies for the webhook, and keeps them compiled between requests.
+// The zero value is ready for concurrent use.
 type policyStore struct {
-	once     sync.Once
+	initOnce sync.Once
 	compiled *policy.Cache
-	turns    *turns.Queue
+	// queue limits the number of concurrent evaluations.
+	queue *turns.Queue
 }
 
-// check evaluates the policies for each release of a resource. Policies that cannot be read or
-// evaluated in time are a warning.
+// check evaluates the policies for each release of a resource. oldResource is nil unless the request is an update.
+// If the policies cannot be read or evaluated in time, the findings end with a warning.
 func (s *policyStore) check(
 	ctx context.Context,
-	from client.Reader,
+	reader client.Reader,
 	releases []gitops.Outcome,
-	u, stored *unstructured.Unstructured,
+	resource, oldResource *unstructured.Unstructured,
 ) []finding.Fault {
-	var out, found []finding.Fault
-	set, err := s.read(ctx, from, u.GetNamespace())
-	for i := 0; i < len(releases) && err == nil; i++ {
-		found, err = releases[i].CheckPolicies(ctx, set, u, stored)
-		out = append(out, found...)
-	}
-
+	policies, err := s.loadPolicies(ctx, reader, resource.GetNamespace())
 	if err != nil {
-		out = append(out, finding.Fault{
-			Severity: finding.Warning,
-			Code:     finding.PolicyUndecided,
-			Field:    "spec",
-			Message:  "the policies of the cluster are not checked: " + err.Error(),
-		})
+		return []finding.Fault{uncheckedPoliciesWarning(err)}
 	}
 
-	return out
+	var faults []finding.Fault
+	for _, release := range releases {
+		// An evaluation that fails may still return findings.
+		releaseFaults, err := release.CheckPolicies(ctx, policies, resource, oldResource)
+		faults = append(faults, releaseFaults...)
+		if err != nil {
+			return append(faults, uncheckedPoliciesWarning(err))
+		}
+	}
+
+	return faults
 }
 
-func (s *policyStore) read(ctx context.Context, from client.Reader, namespace string) (policy.Set, error) {
-	s.once.Do(func() {
-		s.compiled, s.turns = policy.NewCache(), turns.NewQueue(turns.Limits{Slots: max(2, runtime.GOMAXPROCS(0))}, nil)
-	})
-	ctx, cancel := context.WithTimeout(ctx, policyListTime)
+// loadPolicies lists and compiles the ReleasePolicies. It reads the namespace only if a policy needs it.
+func (s *policyStore) loadPolicies(ctx context.Context, reader client.Reader, namespace string) (policy.Set, error) {
+	s.initOnce.Do(s.initialize)
+
+	ctx, cancel := context.WithTimeout(ctx, policyListTimeout)
 	defer cancel()
+
+	// A cluster without the CRD has no policies, so a "no match" error is ignored.
 	var list v1alpha1.ReleasePolicyList
-	if err := from.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil && !apimeta.IsNoMatchError(err) {
+	if err := reader.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil && !apimeta.IsNoMatchError(err) {
 		return policy.Set{}, fmt.Errorf("list ReleasePolicies: %w", err)
 	}
 
 	compiled, err := s.compiled.Compile(list.Items)
-	set := policy.Set{Policies: compiled, Turns: s.turns}
-	if err != nil || !policy.NeedNamespace(compiled) {
-		return set, err
+	if err != nil {
+		return policy.Set{}, err
 	}
 
-	found := &metav1.PartialObjectMetadata{}
-	found.SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: "Namespace"})
-	if err := from.Get(ctx, client.ObjectKey{Name: namespace}, found); err != nil {
-		return set, fmt.Errorf("read namespace %s: %w", namespace, err)
+	policies := policy.Set{Policies: compiled, Turns: s.queue}
+	if !policy.NeedNamespace(compiled) {
+		return policies, nil
 	}
 
-	set.Namespace = policy.NamespaceObject(found)
-	return set, nil
+	metadata := &metav1.PartialObjectMetadata{}
+	metadata.SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: "Namespace"})
+	if err := reader.Get(ctx, client.ObjectKey{Name: namespace}, metadata); err != nil {
+		return policy.Set{}, fmt.Errorf("read namespace %s: %w", namespace, err)
+	}
+
+	policies.Namespace = policy.NamespaceObject(metadata)
+	return policies, nil
+}
+
+func (s *policyStore) initialize() {
+	slots := max(minPolicySlots, runtime.GOMAXPROCS(0))
+	s.compiled = policy.NewCache()
+	s.queue = turns.NewQueue(turns.Limits{Slots: slots}, nil)
+}
+
+func uncheckedPoliciesWarning(err error) finding.Fault {
+	return finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.PolicyUndecided,
+		Field:    "spec",
+		Message:  "the policies of the cluster are not checked: " + err.Error(),
+	}
 }
