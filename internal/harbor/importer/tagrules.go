@@ -21,7 +21,7 @@ type selectors struct {
 }
 
 // isComplete reports whether the reconciler would send the selectors back to Harbor unchanged.
-// It fills in defaults for anything that is missing, which could change the tags that the rule protects.
+// The reconciler fills in defaults for anything that is missing, which could change the tags that the rule protects.
 func (s selectors) isComplete() bool {
 	return isCompleteList(s.Tags, "matches", "excludes") &&
 		isCompleteList(s.Scope["repository"], "repoMatches", "repoExcludes")

@@ -144,7 +144,7 @@ func explainUncheckedRun(scope *retentionScope, checkErr error) string {
 }
 
 // failClosed handles a run that could not be checked. It removes the schedule if the run is near.
-// Otherwise it only asks for another check in time, because every short outage would cause two writes.
+// For a later run it only asks for another check, so that a short outage does not remove and restore the schedule.
 func (l deletionLimit) failClosed(
 	ctx context.Context, scope *retentionScope, result outcome.Outcome, connect connectFunc, cause string,
 ) (reported outcome.Outcome, deadline time.Time) {

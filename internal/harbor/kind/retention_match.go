@@ -15,7 +15,7 @@ import (
 // template says which of those to retain: all of them, the newest N, or those pushed or pulled in the last N days.
 // In a repository that some rule covers, a run deletes every artifact that no rule retains.
 
-// These templates need special handling. The others, latestPushedK and nDaysSinceLastPush, go by the push time.
+// These templates need special handling. All others, such as latestPushedK, go by the push time.
 const (
 	templateAlways        = "always"
 	templateLatestPulled  = "latestPulledN"
@@ -24,9 +24,9 @@ const (
 )
 
 const (
-	// defaultRetainedDays is Harbor's value for a rule without a valid number of days.
+	// defaultRetainedDays is Harbor's value for an nDaysSince... rule without a valid number.
 	defaultRetainedDays = 30
-	// defaultRetainedCount is Harbor's value for a rule without a valid number of artifacts.
+	// defaultRetainedCount is Harbor's value for any other rule without a valid number, including lastXDays.
 	defaultRetainedCount = 10
 	// maxRuleAmount caps the parameter of a rule, so that it converts safely from float64 to int64.
 	maxRuleAmount = 1 << 53

@@ -47,7 +47,7 @@ type tally struct {
 	ruleMatched []bool
 	// total is the number of artifacts visited.
 	total int64
-	// tiesRetained is how many of the deleted artifacts survive at least, however Harbor breaks ties.
+	// tiesRetained is how many artifacts counted as deleted survive at least, however Harbor breaks ties.
 	tiesRetained int64
 	// deleted collects the artifacts that the run may delete.
 	deleted artifactSample

@@ -17,7 +17,7 @@ import (
 )
 
 // inheritSecret takes over a Secret that the operator wrote for a Robot which no longer exists.
-// It receives the results of ownSecret, and returns them unchanged unless it can lift the refusal in access.
+// secret and access are the results of ownSecret. They are returned unchanged if there is nothing to take over.
 //
 // The token in the Secret must be marked as revoked, or belong to this Robot's account name. Any other token may be
 // the only copy for an orphaned account, and a failed login does not prove that such a token is dead.

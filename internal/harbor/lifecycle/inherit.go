@@ -19,7 +19,7 @@ func (r *Reconciler[P, R]) inheritOwnership(ctx context.Context, p *pass[P, R]) 
 		return nil
 	}
 
-	// A record does not say whether the object was only borrowed for a dry run, and so must not be deleted.
+	// An object that was only borrowed for a dry run must not be deleted, and a record does not show borrowing.
 	if r.Kind.Borrowed != nil {
 		return nil
 	}

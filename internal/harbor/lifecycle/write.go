@@ -40,7 +40,7 @@ func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Ou
 	p.tell(v1alpha1.EventCreated, "created the object with id %s", id)
 	status.AppliedSecretsHash = r.hash(p, p.want)
 
-	// Harbor returns only the id. The fingerprint, such as the creation time, has to be read.
+	// Create returns only the id. The fingerprint, such as the creation time, has to be read.
 	if err := r.lookUp(ctx, p, v1alpha1.PreviousObject{ID: id}); err != nil {
 		return connection.Outcome(err)
 	}
@@ -140,7 +140,7 @@ func (p *pass[P, R]) preserveUnnamed(named Fields) R {
 }
 
 // changedFields returns the fields in which the live object differs from the desired object.
-// Harbor never shows secrets, so their hash is compared with the hash of the secrets that were last applied.
+// Harbor hides most secrets, so their hash is compared with the hash of the secrets that were last applied.
 func (r *Reconciler[P, R]) changedFields(p *pass[P, R], secretsHash string) Fields {
 	changed := Fields(p.adapter.Diff(p.live, p.want))
 	if p.object.GetHarborStatus().AppliedSecretsHash != secretsHash {

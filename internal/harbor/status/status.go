@@ -46,7 +46,7 @@ type Report struct {
 	Resources []Resource
 	// Served is false if the cluster does not have the Harbor CRDs, or if the query names some other kind.
 	Served bool
-	// Forbidden is true if the user may not list any of the queried kinds.
+	// Forbidden is true if the user may list none of the queried kinds.
 	Forbidden bool
 	// Unread has the error messages for kinds and resources that could not be read.
 	Unread []string
