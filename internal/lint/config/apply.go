@@ -2,215 +2,153 @@ package config
 
 import (
 	"cmp"
-	"path"
-	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Scope says what a run has checked completely. Only there is an ignore that matched nothing known to be unused.
+// Scope describes how much of a repository a run has checked. An ignore that matches no finding is reported as
+// unused only if the run covered everything that the ignore could match.
 type Scope struct {
-	// Paths are names in the repository; none for a partial run.
+	// Paths are the repository paths that were checked completely. A partial run has none.
 	Paths []string
-	// NotRun are the codes of checks that were off.
+	// NotRun lists the finding codes of the checks that were turned off.
 	NotRun []finding.Code
-	// CountMinor says that minor warnings are counted in a note instead of being listed.
+	// CountMinor replaces minor warnings with a note that counts them.
 	CountMinor bool
 }
 
-// rule is an ignore of the file or of a comment.
-type rule struct {
-	at   repo.Position
-	code finding.Code
-	// covered says that the run saw everything that it could match.
-	covered, used bool
-	matches       func(*lint.Entry, lint.Finding) bool
-}
-
-// hasCodeOf also accepts the code that a check gave a finding, before it became a RenderSkipped,
-// and those of earlier releases.
-func (r *rule) hasCodeOf(e *lint.Entry, f lint.Finding) bool {
-	return r.code == "" || r.code == f.Code || r.code == f.OriginalFault().Code || slices.Contains(formerCodes(e, f), r.code)
-}
-
-// levelOf returns the severity that is set for a finding, by the code that its check gave it or else by the later one.
-func (c *Config) levelOf(f lint.Finding) Level {
-	return cmp.Or(c.Severity[f.OriginalFault().Code], c.Severity[f.Code])
-}
-
-// Apply removes the ignored findings from a result, sets severities, and adds findings for ignores
-// that are unused or invalid.
+// Apply adjusts the result of a run to the user's configuration. It hides ignored findings, sets the configured
+// severities, and adds a warning for each unused or invalid ignore.
+// Ignores come from the configuration file and from "# portcullis:ignore" comments in the checked files.
 func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope) {
-	rules := c.rules(snapshot.Location, scope)
-	comments := readComments(snapshot, result, scope.Paths, c.Excluded())
-	var unrendered []string
-	for _, e := range result.Entries {
-		refused := e.HasError()
-		result.Ignored += c.filter(e, rules, comments.byLine)
-		if refused && !e.HasError() && e.RenderStatus() == lint.Unrendered {
-			unrendered = append(unrendered, e.Resource.String())
+	fileRules := c.compileIgnores(snapshot.Location, scope)
+	comments := readIgnoreComments(snapshot, result, scope.Paths, c.Excluded())
+
+	c.applyToEntries(result, fileRules, comments.byLine)
+	if scope.CountMinor {
+		c.countMinorWarnings(result)
+	}
+
+	unused := unusedIgnoreWarnings(slices.Concat(fileRules, comments.rules), scope)
+	for _, warning := range slices.Concat(comments.invalid, unused) {
+		entry := lint.NewEntry(snapshot, &repo.Document{File: warning.File, Problem: &warning}, nil)
+		entry.AddAt(warning)
+
+		// The configuration file also applies to the warnings about ignores.
+		c.hideIgnored(entry, fileRules, nil)
+		c.applySeverities(entry)
+		if len(entry.Findings) > 0 {
+			result.Entries = append(result.Entries, entry)
 		}
+	}
+}
+
+// applyToEntries applies ignores and severities to every entry. A release whose error is accepted would look as if
+// it had passed, so a note names the releases that such an error kept from rendering.
+func (c *Config) applyToEntries(result *lint.Result, fileRules []*ignoreRule, comments rulesByLine) {
+	var unrendered []string
+	for _, entry := range result.Entries {
+		hadError := entry.HasError()
+		result.Ignored += c.hideIgnored(entry, fileRules, comments)
+		c.applySeverities(entry)
+
+		errorAccepted := hadError && !entry.HasError()
+		if errorAccepted && entry.RenderStatus() == lint.Unrendered {
+			unrendered = append(unrendered, entry.Resource.String())
+		}
+	}
+	if len(unrendered) == 0 {
+		return
 	}
 
 	slices.Sort(unrendered)
-	if len(unrendered) > 0 {
-		result.Notes = append(
-			result.Notes,
-			"not rendered because of an accepted error: "+strings.Join(slices.Compact(unrendered), ", "),
-		)
-	}
-	if scope.CountMinor {
-		c.countMinor(result)
-	}
-
-	problems := comments.invalid
-	for _, r := range slices.Concat(rules, comments.rules) {
-		if r.covered && !r.used && r.code != finding.IgnoreUnused && r.code != finding.IgnoreInvalid &&
-			!slices.Contains(scope.NotRun, r.code) {
-			problems = append(problems, repo.Located{
-				Position: r.at,
-				Fault: finding.Fault{
-					Severity: finding.Warning,
-					Code:     finding.IgnoreUnused,
-					Message:  "unused ignore: no " + cmp.Or(string(r.code), "such") + " finding matches it",
-					Remedy:   "remove it, unless it is for something that was not checked",
-				},
-			})
-		}
-	}
-
-	for _, problem := range problems {
-		e := lint.NewEntry(snapshot, &repo.Document{File: problem.File, Problem: &problem}, nil)
-		e.AddAt(problem)
-		c.filter(e, rules, nil)
-		if len(e.Findings) > 0 {
-			result.Entries = append(result.Entries, e)
-		}
-	}
+	names := strings.Join(slices.Compact(unrendered), ", ")
+	result.Notes = append(result.Notes, "not rendered because of an accepted error: "+names)
 }
 
-// filter returns how many findings it removed from an entry.
-func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][]*rule) int {
-	before := len(e.Findings)
-	removed := e.Hide(lint.Ignored, func(_ int, f lint.Finding) bool {
-		ignored := c.levelOf(f) == Off || (c.levelOf(f) == "" && slices.ContainsFunc(formerCodes(e, f), c.isOff))
-		for _, r := range slices.Concat(rules, byLine[repo.Position{
-			File: path.Clean(f.File),
-			Line: f.Position.Line,
-		}], formerComments(e, f, byLine)) {
-			if r.hasCodeOf(e, f) && (r.matches == nil || r.matches(e, f)) {
-				ignored = true
-				r.used = true
-			}
+// hideIgnored hides the findings that an ignore matches or whose code is turned off, and returns their number.
+func (c *Config) hideIgnored(entry *lint.Entry, fileRules []*ignoreRule, comments rulesByLine) int {
+	hasSingleFinding := len(entry.Findings) == 1
+
+	return entry.Hide(lint.Ignored, func(_ int, f lint.Finding) bool {
+		rules := slices.Concat(fileRules, comments.forLine(f.Position), formerComments(entry, f, comments))
+		matched := markMatchingRules(rules, entry, f)
+		if !matched && !c.isTurnedOff(entry, f) {
+			return false
 		}
 
-		if ignored && f.Code == finding.CheckFailed {
-			e.Failure = nil
+		if f.Code == finding.CheckFailed {
+			entry.Failure = nil
 		}
 
-		notRendered := f.Unchecked != "" && e.RenderStatus() == lint.Unrendered
-		isGap := e.Resource == nil || f.Code == finding.CheckFailed || notRendered
-		if ignored && before == 1 && isGap && e.State == lint.Checked {
-			e.State = lint.Skipped // An accepted gap is not a pass.
+		// An entry that could not be checked must not count as passed once its only finding is hidden.
+		if hasSingleFinding && entry.State == lint.Checked && leavesEntryUnchecked(entry, f) {
+			entry.State = lint.Skipped
 		}
-
-		return ignored
+		return true
 	})
-	for i, f := range e.Findings {
-		if level := c.levelOf(f); level == Error && !f.StaysWarning {
-			e.Findings[i].Severity = finding.Error
-		} else if level == Warning && f.Severity == finding.Error {
-			e.Findings[i].Fault = f.Lower(finding.Because("the configuration makes this code a warning"))
-		}
-	}
-
-	return removed
 }
 
-func (c *Config) rules(at repo.Location, scope Scope) []*rule {
-	out := make([]*rule, len(c.Ignores))
-	for i, ignore := range c.Ignores {
-		file := filePattern(c.path(ignore.File))
-		cluster := textPattern(ignore.Cluster, `$`)
-		key := textPattern(ignore.Key, `($|[.\[])`)
-		resource := textPattern(strings.Join(strings.Fields(applicationset.Pattern(ignore.Resource)), "/"), `$`)
-		out[i] = &rule{
-			at:      repo.Position{File: c.file, Line: c.lines[item("ignores", i)], Column: 1},
-			code:    ignore.Code,
-			covered: lint.IsAtOrBelow(c.path(ignore.File), scope.Paths...),
-			matches: func(e *lint.Entry, f lint.Finding) bool {
-				if ignore.Route != "" && ignore.Route != gitlabchart.RouteOf(f.OriginalFault()) {
-					return false
-				}
+// leavesEntryUnchecked reports whether a finding is about an unreadable document, a check that did not finish,
+// or a release that was not rendered.
+func leavesEntryUnchecked(entry *lint.Entry, f lint.Finding) bool {
+	notRendered := f.Unchecked != "" && entry.RenderStatus() == lint.Unrendered
+	return entry.Resource == nil || f.Code == finding.CheckFailed || notRendered
+}
 
-				name, _ := at.Inside(f.File)
-				inCluster := cluster.MatchString(e.Cluster) || e.Document.StartsFrom(ignore.Cluster)
-				return (ignore.File == "" || file.MatchString(name)) && inCluster &&
-					slices.ContainsFunc(append(f.Keys(), formerKeys(f)...), key.MatchString) &&
-					(ignore.Resource == "" || slices.ContainsFunc(resourceNames(e, f), resource.MatchString))
+// isTurnedOff reports whether a finding's code is set to "off". If that code has no setting, the codes that earlier
+// versions used for the finding decide.
+func (c *Config) isTurnedOff(entry *lint.Entry, f lint.Finding) bool {
+	if level := c.configuredLevel(f); level != "" {
+		return level == Off
+	}
+
+	return slices.ContainsFunc(formerCodes(entry, f), func(code finding.Code) bool {
+		return c.Severity[code] == Off
+	})
+}
+
+// applySeverities raises or lowers the entry's findings to their configured severity.
+func (c *Config) applySeverities(entry *lint.Entry) {
+	for i, f := range entry.Findings {
+		level := c.configuredLevel(f)
+		switch {
+		case level == Error && !f.StaysWarning:
+			entry.Findings[i].Severity = finding.Error
+		case level == Warning && f.Severity == finding.Error:
+			entry.Findings[i].Fault = f.Lower(finding.Because("the configuration makes this code a warning"))
+		}
+	}
+}
+
+// configuredLevel returns the severity that is set for a finding, or "". If the finding got another code after
+// its check, the setting for the original code takes precedence.
+func (c *Config) configuredLevel(f lint.Finding) Level {
+	return cmp.Or(c.Severity[f.OriginalFault().Code], c.Severity[f.Code])
+}
+
+// unusedIgnoreWarnings returns a warning for each rule that could have matched a finding and did not.
+func unusedIgnoreWarnings(rules []*ignoreRule, scope Scope) []repo.Located {
+	var warnings []repo.Located
+	for _, rule := range rules {
+		if !rule.isUnused(scope) {
+			continue
+		}
+
+		warnings = append(warnings, repo.Located{
+			Position: rule.position,
+			Fault: finding.Fault{
+				Severity: finding.Warning,
+				Code:     finding.IgnoreUnused,
+				Message:  "unused ignore: no " + cmp.Or(string(rule.code), "such") + " finding matches it",
+				Remedy:   "remove it, unless it is for something that was not checked",
 			},
-		}
-	}
-
-	return out
-}
-
-// NamesCluster reports whether a setting or an ignore is for a cluster by its name.
-func (c *Config) NamesCluster(name string) bool {
-	return slices.ContainsFunc(c.Clusters, func(one Cluster) bool { return one.Name == name }) ||
-		slices.ContainsFunc(c.Ignores, func(one Ignore) bool {
-			return one.Cluster != "" && textPattern(one.Cluster, `$`).MatchString(name)
 		})
-}
-
-// textPattern compiles a pattern in which * matches any text, as does a mask or a placeholder in a
-// name that is copied from a finding. The empty pattern matches everything.
-func textPattern(pattern, end string) *regexp.Regexp {
-	pattern = applicationset.Pattern(strings.ReplaceAll(pattern, values.Mask, "*"))
-	return regexp.MustCompile(`(?s)^` + strings.ReplaceAll(regexp.QuoteMeta(cmp.Or(pattern, "*")), `\*`, `.*`) + end)
-}
-
-// resourceNames returns the ways to write each resource and object that a finding is about.
-func resourceNames(e *lint.Entry, f lint.Finding) []string {
-	var out []string
-	add := func(kind, namespace, name string) {
-		if name != "" {
-			out = append(out, kind+"/"+namespace+"/"+name, kind+"/"+name, namespace+"/"+name, name)
-		}
-	}
-	// An object of a kustomization file's chart may also be named as the chart renders it.
-	addRendered := func(by *lint.Entry, kind, namespace, name string) {
-		if by == nil || by.Release == nil {
-			return
-		}
-		for _, r := range by.Release.Renamed {
-			if r.To.GVK.Kind == kind && r.To.Name == name && cmp.Or(r.To.Namespace, namespace) == namespace {
-				add(r.From.GVK.Kind, r.From.Namespace, r.From.Name)
-				add(r.From.GVK.Kind, cmp.Or(r.From.Namespace, namespace), r.From.Name)
-				add(r.From.GVK.Kind, cmp.Or(r.From.Namespace, by.Release.Key.Namespace), r.From.Name)
-			}
-		}
-	}
-	add(f.Object.Kind, f.Object.Namespace, f.Object.Name)
-	for _, former := range formerNames(e, f.Object) {
-		add(former.Kind, former.Namespace, former.Name)
 	}
 
-	addRendered(e, f.Object.Kind, f.Object.Namespace, f.Object.Name)
-	for ; e != nil && e.Resource != nil; e = e.Parent {
-		addRendered(e.Parent, e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)
-		add(e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)
-		add(e.Resource.Kind, e.DisplayResource().Namespace, e.Resource.Name)
-		add(argocd.KindApplication.Name(), e.Resource.Namespace, e.Application())
-	}
-
-	return out
+	return warnings
 }

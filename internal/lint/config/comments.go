@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 
 	"golang.org/x/text/encoding/unicode"
@@ -17,119 +16,188 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-const marker = "portcullis:ignore"
+const ignoreMarker = "portcullis:ignore"
 
-// comments are the inline ignores of a run.
-type comments struct {
-	rules []*rule
-	// byLine has them by the line that they apply to, without a column.
-	byLine  map[repo.Position][]*rule
-	invalid []repo.Located
-	scanned map[string]bool
+var (
+	// ignoreComment matches "# portcullis:ignore CODE reason". It captures the "#" and the text after the marker.
+	ignoreComment = regexp.MustCompile(`(?:^|\s)(#)\s*` + ignoreMarker + `\b(.*)`)
+	// quotedString matches a YAML string in double or single quotes, in which a "#" starts no comment.
+	quotedString = regexp.MustCompile(`(?:^|[\s\[{,])(?:"(?:\\.|[^"\\])*"|'(?:''|[^'])*')`)
+)
+
+// ignoreComments collects the comments with which users accept a finding in place:
+//
+//	legacy: true # portcullis:ignore UnknownValue,TableReplaced needed for a rollback
+//
+// A comment after content applies to its own line. A comment that stands alone applies to the next line with content.
+type ignoreComments struct {
+	// rules has a rule for each valid code of each comment.
+	rules  []*ignoreRule
+	byLine rulesByLine
+	// invalid holds the warnings about malformed comments.
+	invalid      []repo.Located
+	scannedFiles map[string]bool
 }
 
-// readComments scans the YAML files below the paths, and every other file with a finding.
-func readComments(snapshot *repo.Snapshot, result *lint.Result, paths []string, excluded func(string) bool) *comments {
-	c := &comments{byLine: map[repo.Position][]*rule{}, scanned: map[string]bool{}}
-	for _, p := range paths {
-		_ = fs.WalkDir(snapshot.Files, p, func(name string, entry fs.DirEntry, _ error) error {
-			switch {
-			case entry == nil: // Loading has reported what cannot be read.
-			case entry.IsDir() && name != p && (strings.HasPrefix(entry.Name(), ".") || excluded(name)):
-				return fs.SkipDir
-			case entry.Type().IsRegular() && (path.Ext(name) == ".yaml" || path.Ext(name) == ".yml") && !excluded(name):
-				c.scan(snapshot.DisplayPath(name), readText(snapshot.Files, name), true)
-			}
-			return nil
-		})
+// rulesByLine indexes rules by the line that they apply to. Its keys have no column.
+type rulesByLine map[repo.Position][]*ignoreRule
+
+func (r rulesByLine) forLine(position repo.Position) []*ignoreRule {
+	return r[repo.Position{File: path.Clean(position.File), Line: position.Line}]
+}
+
+// readIgnoreComments scans the YAML files below checkedPaths, and every other file that has a finding.
+func readIgnoreComments(
+	snapshot *repo.Snapshot, result *lint.Result, checkedPaths []string, isExcluded func(string) bool,
+) *ignoreComments {
+	comments := &ignoreComments{byLine: rulesByLine{}, scannedFiles: map[string]bool{}}
+	for _, root := range checkedPaths {
+		comments.scanTree(snapshot, root, isExcluded)
 	}
 
-	for _, e := range result.Entries {
-		for _, f := range e.Findings {
-			switch name, inside := snapshot.Inside(f.File); {
-			case c.scanned[path.Clean(f.File)]:
-			case f.File == e.Document.File && (!inside || f.File == "stdin"):
-				c.scan(f.File, e.Document.FileText(), false)
-			case inside:
-				c.scan(f.File, readText(snapshot.Files, name), false)
-			}
+	// Only the files scanned so far were checked completely, so only their comments can be reported as unused.
+	for _, rule := range comments.rules {
+		rule.fullyChecked = true
+	}
+
+	for _, entry := range result.Entries {
+		comments.scanFilesWithFindings(snapshot, entry)
+	}
+
+	return comments
+}
+
+// scanTree scans the YAML files at or below root. It skips hidden folders and excluded paths.
+func (c *ignoreComments) scanTree(snapshot *repo.Snapshot, root string, isExcluded func(string) bool) {
+	// Errors are ignored, because loading the repository has already reported unreadable paths.
+	_ = fs.WalkDir(snapshot.Files, root, func(name string, entry fs.DirEntry, _ error) error {
+		if entry == nil {
+			return nil
+		}
+
+		isSubfolder := entry.IsDir() && name != root
+		isHidden := strings.HasPrefix(entry.Name(), ".")
+		if isSubfolder && (isHidden || isExcluded(name)) {
+			return fs.SkipDir
+		}
+
+		isYAML := path.Ext(name) == ".yaml" || path.Ext(name) == ".yml"
+		if entry.Type().IsRegular() && isYAML && !isExcluded(name) {
+			c.scanFile(snapshot.DisplayPath(name), readText(snapshot.Files, name))
+		}
+		return nil
+	})
+}
+
+// scanFilesWithFindings scans the files that an entry's findings point at.
+func (c *ignoreComments) scanFilesWithFindings(snapshot *repo.Snapshot, entry *lint.Entry) {
+	for _, f := range entry.Findings {
+		if c.scannedFiles[path.Clean(f.File)] {
+			continue
+		}
+
+		name, inRepository := snapshot.Inside(f.File)
+		isExternal := !inRepository || f.File == "stdin"
+		switch {
+		case isExternal && f.File == entry.Document.File:
+			c.scanFile(f.File, entry.Document.FileText())
+		case inRepository:
+			c.scanFile(f.File, readText(snapshot.Files, name))
 		}
 	}
-
-	return c
 }
 
-// readText returns nothing for a file that loading does not read either.
-func readText(files fs.FS, name string) []byte {
-	const maxFile = 64 << 20
-	if info, err := fs.Stat(files, name); err != nil || !info.Mode().IsRegular() || info.Size() > maxFile {
-		return nil
-	}
-	text, _ := fs.ReadFile(files, name)
-	text, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), text)
-	return text
-}
-
-// scan finds the ignores of a file. One after content applies to its line; one on a line of its own
-// to the next line with content.
-func (c *comments) scan(file string, text []byte, covered bool) {
+// scanFile records the ignore comments of a file, unless the file was scanned before.
+func (c *ignoreComments) scanFile(file string, text []byte) {
 	file = path.Clean(file)
-	seen := c.scanned[file]
-	c.scanned[file] = true
-	if seen || !bytes.Contains(text, []byte(marker)) {
+	if c.scannedFiles[file] {
+		return
+	}
+	c.scannedFiles[file] = true
+
+	if !bytes.Contains(text, []byte(ignoreMarker)) {
 		return
 	}
 
-	comment := regexp.MustCompile(`(?:^|\s)(#)\s*` + marker + `\b(.*)`)
-	quoted := regexp.MustCompile(`(?:^|[\s\[{,])(?:"(?:\\.|[^"\\])*"|'(?:''|[^'])*')`)
-	var waiting []*rule
+	var pending []*ignoreRule // These rules wait for a line with content.
 	for i, line := range strings.Split(string(text), "\n") {
-		if found := comment.FindStringSubmatchIndex(line); found != nil {
-			inString := slices.ContainsFunc(quoted.FindAllStringIndex(line, -1), func(q []int) bool {
-				return q[0] < found[2] && found[2] < q[1]
-			})
-			if !inString {
-				waiting = append(waiting, c.parse(repo.Position{
-					File:   file,
-					Line:   i + 1,
-					Column: found[2] + 1,
-				}, line[found[4]:], covered)...)
-			}
+		if column, arguments, found := findIgnoreComment(line); found {
+			rules := c.parseComment(repo.Position{File: file, Line: i + 1, Column: column}, arguments)
+			c.rules = append(c.rules, rules...)
+			pending = append(pending, rules...)
 		}
 
 		content := strings.TrimSpace(line)
-		if len(waiting) > 0 && content != "" && content != "---" && content[0] != '#' {
-			c.byLine[repo.Position{File: file, Line: i + 1}], waiting = waiting, nil
+		hasContent := content != "" && content != "---" && content[0] != '#'
+		if hasContent && len(pending) > 0 {
+			c.byLine[repo.Position{File: file, Line: i + 1}] = pending
+			pending = nil
 		}
 	}
 }
 
-// parse reads "CODE[,CODE] reason".
-func (c *comments) parse(at repo.Position, text string, covered bool) []*rule {
-	invalid := func(message string) {
-		c.invalid = append(c.invalid, repo.Located{
-			Position: at,
-			Fault: finding.Fault{
-				Severity: finding.Warning,
-				Code:     finding.IgnoreInvalid,
-				Message:  "the ignore has no effect: " + message,
-			},
-		})
+// findIgnoreComment returns the column at which an ignore comment starts, and the text after its marker.
+func findIgnoreComment(line string) (column int, arguments string, found bool) {
+	match := ignoreComment.FindStringSubmatchIndex(line)
+	if match == nil {
+		return 0, "", false
 	}
-	words := strings.Fields(strings.ReplaceAll(text, ", ", ","))
-	before := len(c.rules)
+	commentStart := match[2]
+	argumentsStart := match[4]
+
+	for _, quoted := range quotedString.FindAllStringIndex(line, -1) {
+		if quoted[0] < commentStart && commentStart < quoted[1] {
+			return 0, "", false
+		}
+	}
+
+	return commentStart + 1, line[argumentsStart:], true
+}
+
+// parseComment turns "CODE[,CODE] reason" into a rule for each code, and records a warning for each mistake.
+func (c *ignoreComments) parseComment(position repo.Position, arguments string) []*ignoreRule {
+	words := strings.Fields(strings.ReplaceAll(arguments, ", ", ","))
 	if len(words) < 2 {
-		invalid(`it needs a code and a reason, as in "# ` + marker + ` CODE reason"`)
+		c.addInvalid(position, `it needs a code and a reason, as in "# `+ignoreMarker+` CODE reason"`)
 		return nil
 	}
 
-	for code := range strings.SplitSeq(strings.TrimSuffix(words[0], ":"), ",") {
+	var rules []*ignoreRule
+	codes := strings.TrimSuffix(words[0], ":")
+	for code := range strings.SplitSeq(codes, ",") {
 		if docs.Code(code) == "" {
-			invalid(UnknownCode(code))
+			c.addInvalid(position, UnknownCode(code))
 			continue
 		}
-		c.rules = append(c.rules, &rule{at: at, code: finding.Code(code), covered: covered})
+		rules = append(rules, &ignoreRule{position: position, code: finding.Code(code)})
 	}
 
-	return c.rules[before:]
+	return rules
+}
+
+func (c *ignoreComments) addInvalid(position repo.Position, reason string) {
+	c.invalid = append(c.invalid, repo.Located{
+		Position: position,
+		Fault: finding.Fault{
+			Severity: finding.Warning,
+			Code:     finding.IgnoreInvalid,
+			Message:  "the ignore has no effect: " + reason,
+		},
+	})
+}
+
+// readText returns a file's text, decoded according to its byte order mark.
+// Like the repository loader, it skips irregular and oversized files.
+func readText(files fs.FS, name string) []byte {
+	const maxFileBytes = 64 << 20
+
+	info, err := fs.Stat(files, name)
+	if err != nil || !info.Mode().IsRegular() || info.Size() > maxFileBytes {
+		return nil
+	}
+
+	// Text that cannot be read or decoded simply contributes no ignores.
+	text, _ := fs.ReadFile(files, name)
+	text, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), text)
+	return text
 }

@@ -1,5 +1,6 @@
-// Package config reads .portcullis.yaml and applies its severities and ignores, and inline ones, to a result.
-// Only the command uses it: nothing here affects the webhooks.
+// Package config reads .portcullis.yaml, which describes a repository's clusters and the findings that it accepts.
+// It applies the file's severities and ignores, and the ignore comments in manifests, to the result of a run.
+// Only the CLI uses this package, so the configuration never affects the webhooks.
 package config
 
 import (
@@ -24,7 +25,10 @@ const (
 	Version = 1
 )
 
-// Config is the content of the file. The zero value configures nothing. A field without omitempty is required.
+// Config is the content of the configuration file. The zero value is valid and configures nothing.
+//
+// The parser and the JSON schema are derived from the struct tags: a field without omitempty is required,
+// and the doc tag becomes the field's description.
 type Config struct {
 	Version      int                    `yaml:"version" doc:"Format version."`
 	KubeVersion  string                 `yaml:"kubeVersion,omitempty" doc:"Kubernetes version of clusters that set none."`
@@ -38,15 +42,17 @@ type Config struct {
 	Severity     map[finding.Code]Level `yaml:"severity,omitempty" doc:"Severity per finding code."`
 	Ignores      []Ignore               `yaml:"ignores,omitempty" doc:"Accepted findings. All fields of an entry must match."`
 
-	// file is the name in messages, dir the folder of the repository that paths start from, and
-	// lines the line of each field.
-	file, dir string
-	lines     map[string]int
-	// needsArgoCDClusters is set by Discover.
+	// file is the file's name in messages. It is empty if no file was read.
+	file string
+	// dir is the repository folder that the configured paths are relative to.
+	dir string
+	// fieldLines maps a field, such as "ignores[0]", to its line in the file.
+	fieldLines map[string]int
+	// needsArgoCDClusters is set by Discover if an ApplicationSet selects unknown clusters.
 	needsArgoCDClusters bool
 }
 
-// Cluster is what one cluster applies, and what only that cluster knows.
+// Cluster lists the paths that one cluster applies, and the facts about it that the repository does not contain.
 type Cluster struct {
 	Name        string            `yaml:"name" doc:"Name in reports."`
 	Paths       []string          `yaml:"paths,omitempty,flow" doc:"Entry points: the folders and files that are applied first."`
@@ -58,7 +64,7 @@ type Cluster struct {
 	RootCharts  []RootChart       `yaml:"rootCharts,omitempty" doc:"Charts that are installed from outside the repository, such as an app of apps."`
 }
 
-// RootChart is a release that no resource of the repository declares.
+// RootChart is a Helm release that no resource in the repository declares, such as a chart installed by hand.
 type RootChart struct {
 	Path        string         `yaml:"path" doc:"Folder of the chart."`
 	ValuesFiles []string       `yaml:"valuesFiles,omitempty,flow" doc:"Values files, as for helm -f."`
@@ -67,23 +73,23 @@ type RootChart struct {
 	Namespace   string         `yaml:"namespace,omitempty" doc:"Release namespace. Default: the name of the folder."`
 }
 
-// Repository maps a Git URL to a checkout.
+// Repository maps the URL of a Git repository to a local checkout.
 type Repository struct {
 	URL  string `yaml:"url" doc:"Git URL as resources name it."`
 	Path string `yaml:"path" doc:"Folder of the checkout; . for a fork or mirror of this repository."`
 }
 
-// Level is a severity, or off.
+// Level is the configured severity of a finding code.
 type Level string
 
-// The levels.
+// The levels that a finding code can be set to. Off hides its findings.
 const (
 	Error   Level = "error"
 	Warning Level = "warning"
 	Off     Level = "off"
 )
 
-// Ignore accepts the findings that match all of its fields.
+// Ignore accepts the findings that match all of its conditions. An empty field matches any finding.
 type Ignore struct {
 	Code     finding.Code `yaml:"code,omitempty" doc:"Finding code."`
 	File     string       `yaml:"file,omitempty" doc:"File, folder or pattern where the finding is reported."`
@@ -94,101 +100,142 @@ type Ignore struct {
 	Reason   string       `yaml:"reason" doc:"Why the finding is accepted."`
 }
 
-// path returns a path of the file as a name in the repository.
-func (c *Config) path(p string) string { return path.Join(c.dir, p) }
-
-func (c *Config) paths(list []string) []string {
-	out := make([]string, len(list))
-	for i, p := range list {
-		out[i] = c.path(p)
+// Target returns a cluster's Kubernetes version, which may be empty, and the APIs that it serves
+// in addition to the built-in APIs.
+func (c *Config) Target(clusterName string) (kubeVersion string, apiVersions []string) {
+	cluster := c.findCluster(clusterName)
+	if cluster == nil {
+		return c.KubeVersion, c.APIVersions
 	}
-	return out
+
+	return cmp.Or(cluster.KubeVersion, c.KubeVersion), slices.Concat(c.APIVersions, cluster.APIVersions)
 }
 
-// Target returns the Kubernetes version, which may be empty, and the additional APIs of a cluster.
-func (c *Config) Target(cluster string) (kubeVersion string, apiVersions []string) {
-	if i := slices.IndexFunc(c.Clusters, func(one Cluster) bool { return one.Name == cluster }); i >= 0 {
-		return cmp.Or(c.Clusters[i].KubeVersion, c.KubeVersion), slices.Concat(c.APIVersions, c.Clusters[i].APIVersions)
+// Flux returns the Flux version that is configured for a cluster, or the zero value.
+func (c *Config) Flux(clusterName string) flux.Version {
+	configured := c.FluxVersion
+	if cluster := c.findCluster(clusterName); cluster != nil && cluster.FluxVersion != "" {
+		configured = cluster.FluxVersion
 	}
-	return c.KubeVersion, c.APIVersions
-}
 
-// Flux returns the version of Flux that is configured for a cluster, or the zero value.
-func (c *Config) Flux(cluster string) flux.Version {
-	text := c.FluxVersion
-	if i := slices.IndexFunc(c.Clusters, func(one Cluster) bool { return one.Name == cluster }); i >= 0 {
-		text = cmp.Or(c.Clusters[i].FluxVersion, text)
-	}
-	version, _ := flux.ParseVersion(text) // An invalid one was refused when the file was read.
+	version, _ := flux.ParseVersion(configured) // Read has already rejected invalid versions.
 	return version
 }
 
-// Roots returns the root charts that lie below the given names.
-func (c *Config) Roots(below []string) []lint.RootChart {
-	var out []lint.RootChart
+// NamesCluster reports whether a configured cluster has the name, or an ignore's cluster pattern matches it.
+func (c *Config) NamesCluster(name string) bool {
+	if c.findCluster(name) != nil {
+		return true
+	}
+
+	return slices.ContainsFunc(c.Ignores, func(ignore Ignore) bool {
+		return ignore.Cluster != "" && textPattern(ignore.Cluster, endOfText).MatchString(name)
+	})
+}
+
+// Roots returns the root charts that lie at or below one of the given repository paths.
+func (c *Config) Roots(selectedPaths []string) []lint.RootChart {
+	var roots []lint.RootChart
 	for _, cluster := range c.Clusters {
-		for _, r := range cluster.RootCharts {
-			if !lint.IsAtOrBelow(c.path(r.Path), below...) {
+		for _, root := range cluster.RootCharts {
+			folder := c.repoPath(root.Path)
+			if !lint.IsAtOrBelow(folder, selectedPaths...) {
 				continue
 			}
-			out = append(out, lint.RootChart{
+
+			roots = append(roots, lint.RootChart{
 				Cluster: cluster.Name,
-				Folder:  c.path(r.Path),
+				Folder:  folder,
 				Install: gitops.Install{
-					Name:        r.ReleaseName,
-					Namespace:   r.Namespace,
-					ValuesFiles: c.paths(r.ValuesFiles),
-					Values:      r.Values,
+					Name:        root.ReleaseName,
+					Namespace:   root.Namespace,
+					ValuesFiles: c.repoPaths(root.ValuesFiles),
+					Values:      root.Values,
 				},
 			})
 		}
 	}
 
-	return out
+	return roots
 }
 
-// Builds returns the clusters that have an entry point below the given names.
-func (c *Config) Builds(below []string) []build.Cluster {
-	var out []build.Cluster
+// Builds returns the clusters that have an entry point at or below one of the given repository paths.
+func (c *Config) Builds(selectedPaths []string) []build.Cluster {
+	isSelected := func(entryPoint string) bool { return lint.IsAtOrBelow(entryPoint, selectedPaths...) }
+
+	var clusters []build.Cluster
 	for _, cluster := range c.Clusters {
-		if slices.ContainsFunc(c.paths(cluster.Paths), func(p string) bool { return lint.IsAtOrBelow(p, below...) }) {
-			out = append(out, build.Cluster{
-				Name:      cluster.Name,
-				Paths:     c.paths(cluster.Paths),
-				Variables: cluster.Variables,
-			})
+		paths := c.repoPaths(cluster.Paths)
+		if slices.ContainsFunc(paths, isSelected) {
+			clusters = append(clusters, build.Cluster{Name: cluster.Name, Paths: paths, Variables: cluster.Variables})
 		}
 	}
-	return out
+
+	return clusters
 }
 
-// Checkouts returns the folder of each mapped URL, absolute or from the root of the repository.
+// Checkouts maps each configured Git URL to its folder, which is absolute or relative to the repository root.
 func (c *Config) Checkouts() map[string]string {
-	out := map[string]string{}
-	for _, r := range c.Repositories {
-		out[r.URL] = r.Path
-		if !filepath.IsAbs(r.Path) {
-			out[r.URL] = c.path(r.Path)
+	folders := map[string]string{}
+	for _, repository := range c.Repositories {
+		folder := repository.Path
+		if !filepath.IsAbs(folder) {
+			folder = c.repoPath(folder)
 		}
+		folders[repository.URL] = folder
 	}
-	return out
+
+	return folders
 }
 
-// Excluded returns a function that reports whether a name in the repository is excluded.
-// Configuration files always are.
+// Excluded returns a function that reports whether a repository path is excluded from the checks.
+// Configuration files are always excluded, because they are not manifests.
 func (c *Config) Excluded() func(name string) bool {
-	return filePattern(append(c.paths(c.Exclude), "**/.portcullis.y*ml")...).MatchString
+	patterns := append(c.repoPaths(c.Exclude), "**/.portcullis.y*ml")
+	return filePattern(patterns...).MatchString
 }
 
-// filePattern matches the given paths and what is below them. Only ** matches across folders.
-func filePattern(patterns ...string) *regexp.Regexp {
-	parts := make([]string, len(patterns))
-	for i, p := range patterns {
-		if p == "." {
-			p = "**"
+// findCluster returns the configured cluster with the given name, or nil.
+func (c *Config) findCluster(name string) *Cluster {
+	for i := range c.Clusters {
+		if c.Clusters[i].Name == name {
+			return &c.Clusters[i]
 		}
-		parts[i] = strings.NewReplacer(`\*\*/`, `(.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`).
-			Replace(regexp.QuoteMeta(strings.TrimSuffix(p, "/**")))
 	}
-	return regexp.MustCompile(`^(` + strings.Join(parts, "|") + `)(/|$)`)
+	return nil
+}
+
+// repoPath converts a configured path to a path from the repository root.
+func (c *Config) repoPath(configured string) string {
+	return path.Join(c.dir, configured)
+}
+
+func (c *Config) repoPaths(configured []string) []string {
+	paths := make([]string, len(configured))
+	for i, name := range configured {
+		paths[i] = c.repoPath(name)
+	}
+	return paths
+}
+
+// filePattern compiles globs into an expression that matches their paths and everything below them.
+// Only ** matches across folders: "**/testdata" matches "apps/web/testdata/a.yaml", and "*/testdata" does not.
+func filePattern(globs ...string) *regexp.Regexp {
+	wildcards := strings.NewReplacer(
+		`\*\*/`, `(.*/)?`,
+		`\*\*`, `.*`,
+		`\*`, `[^/]*`,
+		`\?`, `[^/]`,
+	)
+
+	alternatives := make([]string, len(globs))
+	for i, glob := range globs {
+		if glob == "." {
+			glob = "**"
+		}
+		quoted := regexp.QuoteMeta(strings.TrimSuffix(glob, "/**"))
+		alternatives[i] = wildcards.Replace(quoted)
+	}
+
+	return regexp.MustCompile(`^(` + strings.Join(alternatives, "|") + `)(/|$)`)
 }

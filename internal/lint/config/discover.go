@@ -1,17 +1,12 @@
 package config
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
 	"slices"
-
-	nodes "go.yaml.in/yaml/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -22,183 +17,194 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// Discover proposes a configuration: the clusters that start from a folder, and a cluster for each
-// environment of a root chart.
+// Discover proposes a first configuration for a repository. It lists the clusters that start from a file or folder,
+// and a cluster for each environment of a root chart, which is a chart that no resource in the repository installs.
+// Folders of samples are excluded.
 func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*Config, error) {
-	surveyed := fleet.New(snapshot, options)
-	if _, err := surveyed.Survey(ctx); err != nil {
+	run := fleet.New(snapshot, options)
+	if _, err := run.Survey(ctx); err != nil {
 		return nil, err
 	}
+	result := run.Result()
 
-	result := surveyed.Result()
-	exclude := sampleFolders(snapshot, result)
-	clusters := map[string]Cluster{}
-	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool {
-		return lint.IsAtOrBelow(u.Folder, exclude...)
+	excluded := sampleFolders(snapshot, result)
+	result.Unread = slices.DeleteFunc(result.Unread, func(chart lint.UnreadValues) bool {
+		return lint.IsAtOrBelow(chart.Folder, excluded...)
 	})
-	leftovers := snapshot.UnappliedBuildNames()
-	for name, paths := range entryPoints(snapshot) {
-		if !lint.IsAtOrBelow(name, exclude...) && !isSample(name) && !slices.Contains(leftovers, name) {
-			clusters[name] = Cluster{Name: name, Paths: slices.Sorted(maps.Keys(paths))}
-		}
-	}
 
-	for _, e := range result.Entries {
-		if folder := e.Document.ChartFolder; e.HasFollowedSources() && e.UsesGuessedValues() {
-			clusters[folder] = Cluster{Name: folder, RootCharts: []RootChart{{Path: folder}}}
-		}
-	}
-
-	// The values files of other charts are most likely read by the releases that an app of apps renders.
-	nested := slices.ContainsFunc(result.Unread, func(u lint.UnreadValues) bool { return u.AppOfApps })
-	for _, unread := range result.Unread {
-		for _, name := range slices.Sorted(maps.Keys(unread.Files)) {
-			if files := environmentFiles(unread.Files, name); files != nil && unread.AppOfApps == nested {
-				cluster := clusters[name]
-				cluster.Name, cluster.RootCharts = name, append(cluster.RootCharts, RootChart{
-					Path:        unread.Folder,
-					ValuesFiles: files,
-				})
-				clusters[name] = cluster
-			}
-		}
-	}
+	clusters := clustersFromEntryPoints(snapshot, excluded)
+	addAppOfAppsClusters(clusters, result.Entries)
+	addEnvironmentClusters(clusters, result.Unread)
 
 	byName := func(a, b Cluster) int { return cmp.Compare(a.Name, b.Name) }
 	return &Config{
 		Version:             Version,
-		Exclude:             exclude,
+		Exclude:             excluded,
 		Clusters:            slices.SortedFunc(maps.Values(clusters), byName),
 		Severity:            map[finding.Code]Level{finding.DataLoss: Error},
 		needsArgoCDClusters: slices.ContainsFunc(result.Entries, selectsUnknownClusters),
 	}, nil
 }
 
-// NeedsArgoCDClusters reports whether Discover found an ApplicationSet whose clusters the repository does not tell.
-func (c *Config) NeedsArgoCDClusters() bool { return c.needsArgoCDClusters }
-
-func selectsUnknownClusters(e *lint.Entry) bool {
-	return e.Object != nil && deploy.KindOf(e.Object) == argocd.KindApplicationSet &&
-		e.ExpandApplicationSet().UnknownClusters() > 0
+// NeedsArgoCDClusters reports whether Discover found an ApplicationSet whose clusters are not in the repository.
+func (c *Config) NeedsArgoCDClusters() bool {
+	return c.needsArgoCDClusters
 }
 
-// entryPoints returns the files and folders that each named cluster starts from.
-func entryPoints(snapshot *repo.Snapshot) map[string]map[string]bool {
-	out := map[string]map[string]bool{}
-	for _, d := range snapshot.Documents {
-		var entry string
-		switch by := d.AppliedBy(); {
-		case by != nil && argocd.IsOwner(deploy.KindIn(by.Root().Object)):
-			entry = by.EntryPoint()
-		case isArgoRoot(d) && d.Built != nil:
-			entry = d.Built.EntryPoint()
-		case isArgoRoot(d):
-			entry, _ = snapshot.Inside(d.File)
-		case isEntryPoint(snapshot, d):
-			entry = d.Cluster
-		}
+func selectsUnknownClusters(entry *lint.Entry) bool {
+	isApplicationSet := entry.Object != nil && deploy.KindOf(entry.Object) == argocd.KindApplicationSet
+	return isApplicationSet && entry.ExpandApplicationSet().UnknownClusters() > 0
+}
 
-		if entry == "" || d.Cluster == "" {
+// clustersFromEntryPoints returns the clusters that start from files or folders, by name.
+// It leaves out samples and the builds that nothing applies.
+func clustersFromEntryPoints(snapshot *repo.Snapshot, excluded []string) map[string]Cluster {
+	unapplied := snapshot.UnappliedBuildNames()
+
+	clusters := map[string]Cluster{}
+	for name, entryPoints := range entryPointsByCluster(snapshot) {
+		if lint.IsAtOrBelow(name, excluded...) || isSampleCluster(name) || slices.Contains(unapplied, name) {
 			continue
 		}
-		if out[d.Cluster] == nil {
-			out[d.Cluster] = map[string]bool{}
-		}
 
-		out[d.Cluster][entry] = true
+		paths := slices.Sorted(maps.Keys(entryPoints))
+		if containsExactly(snapshot, name, entryPoints) {
+			// Naming the folder also covers the Applications that are added to it later.
+			paths = []string{name}
+		}
+		clusters[name] = Cluster{Name: name, Paths: paths}
 	}
 
-	for name, entries := range out {
-		if isWholeFolder(snapshot, name, entries) {
-			out[name] = map[string]bool{name: true} // It takes in the Applications that are added later.
+	return clusters
+}
+
+// entryPointsByCluster returns the set of files and folders that each named cluster applies first.
+func entryPointsByCluster(snapshot *repo.Snapshot) map[string]map[string]bool {
+	byCluster := map[string]map[string]bool{}
+	for _, document := range snapshot.Documents {
+		entryPoint := findEntryPoint(snapshot, document)
+		if entryPoint == "" || document.Cluster == "" {
+			continue
+		}
+
+		if byCluster[document.Cluster] == nil {
+			byCluster[document.Cluster] = map[string]bool{}
+		}
+		byCluster[document.Cluster][entryPoint] = true
+	}
+
+	return byCluster
+}
+
+// findEntryPoint returns the path that a document's cluster starts from, or "" if the document does not reveal it.
+func findEntryPoint(snapshot *repo.Snapshot, document *repo.Document) string {
+	applier := document.AppliedBy()
+	isAppliedByArgoCD := applier != nil && argocd.IsOwner(deploy.KindIn(applier.Root().Object))
+	isArgoCDRoot := applier == nil && argocd.IsOwner(deploy.KindOf(&document.Unstructured))
+
+	switch {
+	case isAppliedByArgoCD:
+		return applier.EntryPoint()
+	case isArgoCDRoot && document.Built != nil:
+		return document.Built.EntryPoint()
+	case isArgoCDRoot:
+		file, _ := snapshot.Inside(document.File)
+		return file
+	case isApplierInClusterFolder(snapshot, document):
+		return document.Cluster
+	default:
+		return ""
+	}
+}
+
+// isApplierInClusterFolder reports whether a document applies other resources, as a Flux Kustomization does,
+// and is built from the folder that its cluster is named after.
+func isApplierInClusterFolder(snapshot *repo.Snapshot, document *repo.Document) bool {
+	if document.Built == nil || !document.Built.AppliesOthers() {
+		return false
+	}
+
+	info, err := fs.Stat(snapshot.Files, document.Cluster)
+	if err != nil || !info.IsDir() {
+		return false
+	}
+
+	return slices.ContainsFunc(document.Built.Inputs, func(input string) bool {
+		return lint.IsAtOrBelow(input, document.Cluster)
+	})
+}
+
+// containsExactly reports whether a folder contains the given files and nothing else.
+func containsExactly(snapshot *repo.Snapshot, folder string, files map[string]bool) bool {
+	children, _ := fs.ReadDir(snapshot.Files, folder) // A folder that does not exist counts as empty.
+	for _, child := range children {
+		if child.IsDir() || !files[path.Join(folder, child.Name())] {
+			return false
 		}
 	}
 
-	return out
+	return len(children) == len(files)
 }
 
-// isWholeFolder reports whether the entry points of a cluster are all that the folder of that name holds.
-func isWholeFolder(snapshot *repo.Snapshot, cluster string, entries map[string]bool) bool {
-	files, _ := fs.ReadDir(snapshot.Files, cluster)
-	isOther := func(file fs.DirEntry) bool { return !entries[path.Join(cluster, file.Name())] }
-	return len(files) == len(entries) && !slices.ContainsFunc(files, isOther) &&
-		!slices.ContainsFunc(files, fs.DirEntry.IsDir)
-}
-
-func isArgoRoot(d *repo.Document) bool {
-	return d.AppliedBy() == nil && argocd.IsOwner(deploy.KindOf(&d.Unstructured))
-}
-
-// isSample is false for a folder such as clusters/docs, which is a cluster whatever its name.
-func isSample(folder string) bool {
-	if above := path.Dir(folder); convention.Clusters.Is(path.Base(above)) {
-		folder = above
+// isSampleCluster reports whether a cluster's folder lies among samples, judging by its path.
+// A folder such as clusters/docs is a real cluster, whatever its own name is.
+func isSampleCluster(folder string) bool {
+	parent := path.Dir(folder)
+	if convention.Clusters.Is(path.Base(parent)) {
+		return convention.Samples.In(parent)
 	}
 	return convention.Samples.In(folder)
 }
 
-// isEntryPoint reports whether a document shows that its cluster starts from the folder of that name.
-func isEntryPoint(snapshot *repo.Snapshot, d *repo.Document) bool {
-	if d.Built == nil || !d.Built.AppliesOthers() {
-		return false
-	}
-	if info, err := fs.Stat(snapshot.Files, d.Cluster); err != nil || !info.IsDir() {
-		return false
-	}
-	return slices.ContainsFunc(d.Built.Inputs, func(name string) bool { return lint.IsAtOrBelow(name, d.Cluster) })
-}
-
-// environmentFiles returns the values files of an environment, shared ones first; nil for the name of a shared one.
-func environmentFiles(files map[string]string, name string) []string {
-	var out []string
-	for _, shared := range convention.SharedValues.Names() {
-		if file, ok := files[shared]; ok && len(files) > 1 {
-			if shared == name {
-				return nil
-			}
-			out = append(out, file)
+// addAppOfAppsClusters adds a cluster for each root chart that renders Applications whose sources were built.
+func addAppOfAppsClusters(clusters map[string]Cluster, entries []*lint.Entry) {
+	for _, entry := range entries {
+		if entry.HasFollowedSources() && entry.UsesGuessedValues() {
+			folder := entry.Document.ChartFolder
+			clusters[folder] = Cluster{Name: folder, RootCharts: []RootChart{{Path: folder}}}
 		}
 	}
-	return append(out, files[name])
 }
 
-const severityHint = "\n\n# DataLoss also fails where something outside the files may save the data. Any code takes error, warning or \"off\"."
+// addEnvironmentClusters treats each values file that no release reads as an environment,
+// and adds its chart to the cluster of that name.
+func addEnvironmentClusters(clusters map[string]Cluster, charts []lint.UnreadValues) {
+	hasAppOfApps := slices.ContainsFunc(charts, func(chart lint.UnreadValues) bool { return chart.AppOfApps })
 
-const argoCDHint = `
-# Under argocd.clusters, list the clusters that are registered with Argo CD. ApplicationSets are then checked for each of them.
-# argocd:
-#   clusters:
-#     - name: north
-#       labels: {stage: prod}
-`
+	for _, chart := range charts {
+		// The releases that an app of apps renders most likely read the values files of the other charts.
+		if hasAppOfApps && !chart.AppOfApps {
+			continue
+		}
 
-const hints = `
-# Without a Kubernetes version, what depends on it is only a warning. A cluster can set its own.
-# kubeVersion: "1.34"
+		for _, environment := range slices.Sorted(maps.Keys(chart.Files)) {
+			files := environmentFiles(chart.Files, environment)
+			if files == nil {
+				continue
+			}
 
-# exclude: [examples, "**/testdata"]
-
-# repositories:
-#   - url: https://git.example.com/team/charts
-#     path: ../charts
-
-# ignores:
-#   - code: UnknownValue
-#     key: region
-#     reason: read by the deployment script
-`
-
-// Text returns the configuration as a file, with the other settings as comments.
-func (c *Config) Text() ([]byte, error) {
-	out := bytes.NewBufferString("# Configuration of portcullis. For a JSON schema, run: portcullis schema config\n")
-	encoder := nodes.NewEncoder(out)
-	encoder.SetIndent(2)
-	if err := errors.Join(encoder.Encode(c), encoder.Close()); err != nil {
-		return nil, fmt.Errorf("write the configuration: %w", err)
+			cluster := clusters[environment]
+			cluster.Name = environment
+			cluster.RootCharts = append(cluster.RootCharts, RootChart{Path: chart.Folder, ValuesFiles: files})
+			clusters[environment] = cluster
+		}
 	}
-	if c.needsArgoCDClusters {
-		out.WriteString(argoCDHint)
+}
+
+// environmentFiles returns the values files of an environment, starting with shared files such as "common".
+// It returns nil if the name itself belongs to a shared file, unless that is the chart's only file.
+func environmentFiles(filesByName map[string]string, environment string) []string {
+	var files []string
+	for _, sharedName := range convention.SharedValues.Names() {
+		file, exists := filesByName[sharedName]
+		if !exists || len(filesByName) == 1 {
+			continue
+		}
+		if sharedName == environment {
+			return nil
+		}
+		files = append(files, file)
 	}
-	const key = "\nseverity:\n"
-	return append(bytes.Replace(out.Bytes(), []byte(key), []byte(severityHint+key), 1), hints...), nil
+
+	return append(files, filesByName[environment])
 }

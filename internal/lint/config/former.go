@@ -1,96 +1,107 @@
 package config
 
 import (
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// An ignore outlives the correction of a finding. When a finding gets another code or name, add the former one here.
+// Users accept a finding with an ignore that names its code, field or object. Such an ignore must keep matching
+// when a new version of Portcullis reports the finding differently. This file maps today's findings to their
+// former codes, fields and names. Extend it whenever one of them changes.
 
-// formerCodes returns those under which an earlier release reported a finding.
-func formerCodes(e *lint.Entry, f lint.Finding) []finding.Code {
-	if f.Unchecked == build.CauseIgnoredByGit {
+// chartValuesField is the field of a GitLabCore resource that holds Helm values.
+const chartValuesField = "spec.chart.values"
+
+// formerCodes returns the codes under which earlier versions reported a finding.
+func formerCodes(entry *lint.Entry, f lint.Finding) []finding.Code {
+	buildProblem := entry.Document.Problem
+	needsKSOPS := buildProblem != nil && buildProblem.Unchecked == build.CauseKSOPS
+
+	switch {
+	case f.Unchecked == build.CauseIgnoredByGit:
 		return []finding.Code{finding.ManifestInvalid, finding.ReferenceMissing}
-	}
-	gap := e.Document.Problem
-	isOfKSOPS := f.Code == finding.NotCompared && gap != nil && gap.Unchecked == build.CauseKSOPS
-	isOfEmptyBase := f.Code == finding.ManifestInvalid && e.Document.OfEmptyBase
-	if isOfKSOPS || isOfEmptyBase {
+	case f.Code == finding.NotCompared && needsKSOPS:
 		return []finding.Code{finding.NotBuilt}
+	case f.Code == finding.ManifestInvalid && entry.Document.OfEmptyBase:
+		return []finding.Code{finding.NotBuilt}
+	default:
+		return nil
 	}
-	return nil
 }
 
-const chartValues = "spec.chart.values"
-
-// formerFields returns the fields at which an earlier release reported a server that a GitLabCore omits.
+// formerFields returns the fields at which earlier versions reported a finding. A GitLabCore that omits
+// object storage, PostgreSQL or Redis used to be reported at the corresponding chart values.
 func formerFields(f lint.Finding) []string {
 	if f.Code != finding.RenderFailed {
 		return nil
 	}
+
 	switch f.Field {
 	case "spec.objectStorage":
-		return []string{chartValues, chartValues + ".global.appConfig.object_store"}
+		return []string{chartValuesField, chartValuesField + ".global.appConfig.object_store"}
 	case "spec.postgresql":
-		return []string{chartValues + ".global.psql.host", chartValues + ".global.psql.password.secret"}
+		return []string{chartValuesField + ".global.psql.host", chartValuesField + ".global.psql.password.secret"}
 	case "spec.redis":
-		return []string{chartValues + ".global.redis.host"}
+		return []string{chartValuesField + ".global.redis.host"}
+	default:
+		return nil
 	}
-	return nil
 }
 
-// formerKeys returns the former fields, each also as a chart value.
+// formerKeys returns the former fields in both spellings that an ignore's key may use,
+// such as "spec.chart.values.global.redis.host" and "global.redis.host".
 func formerKeys(f lint.Finding) []string {
 	fields := formerFields(f)
 	keys := make([]string, 0, 2*len(fields))
 	for _, field := range fields {
-		keys = append(keys, field, strings.TrimPrefix(field, chartValues+"."))
+		keys = append(keys, field, strings.TrimPrefix(field, chartValuesField+"."))
 	}
 	return keys
 }
 
-// formerComments returns the ignores on the lines of the former fields.
-func formerComments(e *lint.Entry, f lint.Finding, byLine map[repo.Position][]*rule) []*rule {
-	var out []*rule
+// formerComments returns the ignore comments for the lines at which a finding used to be reported.
+func formerComments(entry *lint.Entry, f lint.Finding, comments rulesByLine) []*ignoreRule {
+	var rules []*ignoreRule
 	for _, field := range formerFields(f) {
-		at := e.Locate(finding.Fault{Field: field})
-		out = slices.Concat(out, byLine[repo.Position{File: path.Clean(at.File), Line: at.Line}])
+		position := entry.Locate(finding.Fault{Field: field})
+		rules = slices.Concat(rules, comments.forLine(position))
 	}
-	return out
+	return rules
 }
 
-func (c *Config) isOff(code finding.Code) bool { return c.Severity[code] == Off }
-
-// formerNames returns those that a rendered object has as long as no file tells the parameters of
-// its generated Application.
-func formerNames(e *lint.Entry, o finding.Object) []finding.Object {
-	if e.Application() == "" || o.Name == "" {
+// formerNames returns the names that a rendered object had while the parameters of its ApplicationSet were unknown.
+// An Application "web-{{name}}" is then rendered under the example name "web-name", which an ignore may still use
+// after a file has supplied the real name.
+func formerNames(entry *lint.Entry, object finding.Object) []finding.Object {
+	if entry.Application() == "" || object.Name == "" {
 		return nil
 	}
 
-	expanded := e.ExpandApplicationSet()
-	var out []finding.Object
+	expanded := entry.ExpandApplicationSet()
+
+	var names []finding.Object
 	for _, application := range slices.Concat(expanded.Applications, expanded.Unbound) {
 		name := values.StringAt(application, "metadata", "name")
-		if !applicationset.HasMark(name) || !applicationset.MayBeEqual(name, e.Application()) {
+		hasUnknownParameter := applicationset.HasMark(name)
+		if !hasUnknownParameter || !applicationset.MayBeEqual(name, entry.Application()) {
 			continue
 		}
-		former := o
-		former.Name = strings.Replace(o.Name, e.Release.Key.Name, applicationset.Example(name), 1)
-		namespace := values.StringAt(application, "spec", "destination", "namespace")
-		if o.Namespace == e.Release.Key.Namespace {
+
+		release := entry.Release.Key
+		former := object
+		former.Name = strings.Replace(object.Name, release.Name, applicationset.Example(name), 1)
+		if object.Namespace == release.Namespace {
+			namespace := values.StringAt(application, "spec", "destination", "namespace")
 			former.Namespace = applicationset.Example(namespace)
 		}
-		out = append(out, former)
+		names = append(names, former)
 	}
 
-	return out
+	return names
 }

@@ -11,53 +11,71 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// countMinor replaces the minor warnings of a result by a note that counts them. Those of a code
-// with a configured severity stay. So do those that share their place and code with one that is not
-// minor: the same key can matter to another release.
-func (c *Config) countMinor(result *lint.Result) {
-	type place struct {
-		repo.Position
-		code  finding.Code
-		topic string
+// countMinorWarnings keeps a report short by replacing its minor warnings with a note that counts them.
+// A minor warning is true, but correcting it would change little or is up to the publisher of a chart.
+func (c *Config) countMinorWarnings(result *lint.Result) {
+	important := c.importantFindings(result)
+
+	hidden := map[findingKey]bool{}
+	for _, entry := range result.Entries {
+		entry.Hide(lint.Minor, func(_ int, f lint.Finding) bool {
+			key := newFindingKey(f)
+			if important[key] {
+				return false
+			}
+			hidden[key] = true
+			return true
+		})
 	}
-	placeOf := func(f lint.Finding) place { return place{f.Position, f.Code, f.Topic} }
-	listed := map[place]bool{}
-	left := map[place]bool{}
-	for _, e := range result.Entries {
-		ofOperator := e.Release != nil && e.Release.GitOps == nil // Its verdict is that of the webhook.
-		for _, f := range e.Findings {
-			isMinor := f.Minor && !ofOperator && f.Severity == finding.Warning && f.Unchecked == ""
-			if !isMinor || c.levelOf(f) != "" {
-				listed[placeOf(f)] = true
+
+	if len(hidden) > 0 {
+		result.Notes = append(result.Notes, minorWarningsNote(hidden))
+	}
+}
+
+// findingKey identifies one problem in a file, which several releases may report.
+type findingKey struct {
+	position repo.Position
+	code     finding.Code
+	topic    string
+}
+
+func newFindingKey(f lint.Finding) findingKey {
+	return findingKey{position: f.Position, code: f.Code, topic: f.Topic}
+}
+
+// importantFindings returns the findings that stay in the report. A problem that is minor for one release
+// can matter to another, in which case it stays for both.
+func (c *Config) importantFindings(result *lint.Result) map[findingKey]bool {
+	important := map[findingKey]bool{}
+	for _, entry := range result.Entries {
+		// The operator's own resources must get the same warnings here as from its webhook.
+		isOperatorRelease := entry.Release != nil && entry.Release.GitOps == nil
+
+		for _, f := range entry.Findings {
+			isMinor := f.Minor && f.Severity == finding.Warning && f.Unchecked == ""
+			hasConfiguredSeverity := c.configuredLevel(f) != ""
+			if !isMinor || isOperatorRelease || hasConfiguredSeverity {
+				important[newFindingKey(f)] = true
 			}
 		}
 	}
 
-	counts := map[finding.Code]int{}
-	for _, e := range result.Entries {
-		e.Hide(lint.Minor, func(_ int, f lint.Finding) bool {
-			at := placeOf(f)
-			if !listed[at] && !left[at] {
-				left[at] = true
-				counts[f.Code]++
-			}
-			return left[at]
-		})
+	return important
+}
+
+// minorWarningsNote tells the user how many warnings of each code were hidden, and how to list them.
+func minorWarningsNote(hidden map[findingKey]bool) string {
+	countByCode := map[finding.Code]int{}
+	for key := range hidden {
+		countByCode[key.code]++
 	}
 
-	parts := make([]string, 0, len(counts))
-	for _, code := range slices.Sorted(maps.Keys(counts)) {
-		parts = append(parts, fmt.Sprintf("%d %s", counts[code], code))
+	counts := make([]string, 0, len(countByCode))
+	for _, code := range slices.Sorted(maps.Keys(countByCode)) {
+		counts = append(counts, fmt.Sprintf("%d %s", countByCode[code], code))
 	}
 
-	if len(parts) > 0 {
-		result.Notes = append(
-			result.Notes,
-			fmt.Sprintf(
-				"minor warnings are left out: %d (%s); list them with --all-warnings",
-				len(left),
-				strings.Join(parts, ", "),
-			),
-		)
-	}
+	breakdown := strings.Join(counts, ", ")
+	return fmt.Sprintf("minor warnings are left out: %d (%s); list them with --all-warnings", len(hidden), breakdown)
 }

@@ -1,13 +1,10 @@
 package config
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
-	"path"
 	"reflect"
 	"regexp"
 	"slices"
@@ -19,253 +16,237 @@ import (
 	"github.com/portcullis-operator/portcullis/docs"
 	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxSize bounds the file, and maxKeys a map in it: the decoder compares all keys of a map with each other.
 const (
-	maxSize = 1 << 20
-	maxKeys = 5000
+	// maxMapKeys limits the size of a map, because the YAML decoder compares all of its keys with each other.
+	maxMapKeys = 5000
+	// maxErrors limits how many mistakes are reported for one file.
+	maxErrors = 20
 )
 
-// Find reads the nearest configuration at or above a path of a repository. Without one, it returns the zero Config.
-func Find(files fs.FS, at repo.Location, start string) (*Config, error) {
-	dir, ok := at.Inside(start)
-	if !ok {
-		dir = "."
-	}
-
-	for ; ; dir = path.Dir(dir) {
-		for _, name := range []string{path.Join(dir, FileName), path.Join(dir, ".portcullis.yml")} {
-			if _, err := fs.Lstat(files, name); err == nil {
-				return Read(files, name, at.DisplayPath(name), files, dir)
-			}
-		}
-		if dir == "." {
-			return &Config{}, nil
-		}
-	}
-}
-
-// Read reads a configuration, which messages call display. Its paths start from the folder dir of the repository.
-// The error has a line for each problem.
-func Read(from fs.FS, name, display string, repository fs.FS, dir string) (*Config, error) {
-	if info, err := fs.Stat(from, name); err == nil && info.Size() > maxSize {
-		return nil, fmt.Errorf("%s: larger than the limit of %d MiB", display, maxSize>>20)
-	}
-
-	text, err := fs.ReadFile(from, name)
-	if err != nil {
-		return nil, fmt.Errorf("read the configuration %s: %w", display, err)
-	}
-
-	root, err := document(text)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", display, err)
-	}
-
-	p := &parser{
-		Config: &Config{file: display, dir: dir, lines: map[string]int{"": 1}},
-		codes:  docs.Codes(),
-		files:  repository,
-	}
-	if root == nil {
-		return p.Config, nil
-	}
-
-	p.version(root)
-	if len(p.problems) == 0 {
-		p.walk(root, reflect.TypeFor[Config](), "")
-	}
-	if len(p.problems) == 0 {
-		if err := root.Decode(p.Config); err != nil {
-			return nil, fmt.Errorf("%s: %w", display, err)
-		}
-		p.validate()
-	}
-
-	return p.Config, errors.Join(p.problems...)
-}
-
-// At returns the configuration for another revision of the repository: its own clusters and
-// versions, if it has a valid file. Exclusions stay the same, since a path that is excluded on one
-// side only would look added or deleted.
-func (c *Config) At(files fs.FS, at repo.Location) *Config {
-	name, _ := at.Inside(cmp.Or(c.file, at.DisplayPath(FileName)))
-	other, err := Read(files, name, c.file, files, c.dir)
-	if err != nil {
-		return c
-	}
-	other.Exclude = c.Exclude
-	return other
-}
-
-// document returns the one document of a text, nil if it has none.
-func document(text []byte) (found *nodes.Node, err error) {
-	decoder, err := values.YAMLNodes(text)
-	for err == nil {
-		var next nodes.Node
-		if err = decoder.Decode(&next); err != nil || len(next.Content) == 0 || isNull(next.Content[0]) {
-			continue
-		}
-		if found != nil {
-			return nil, fmt.Errorf("line %d: only one YAML document is allowed", next.Line)
-		}
-		found = next.Content[0]
-	}
-
-	if errors.Is(err, io.EOF) {
-		return found, nil
-	}
-
-	return nil, fmt.Errorf("invalid YAML: %w", err)
-}
-
-// mayBeEmpty matches the fields whose values may be empty strings.
+// mayBeEmpty matches the fields that accept an empty string, such as "clusters[0].variables.suffix".
 var mayBeEmpty = regexp.MustCompile(`\.(variables|labels|annotations)\b`)
 
-func isNull(n *nodes.Node) bool { return n.ShortTag() == "!!null" }
-
+// parser turns a YAML document into a Config. Before decoding, it compares the document with the Go types,
+// so that it can report each mistake with its line, its field and a suggestion.
 type parser struct {
-	*Config
-	codes    []string
-	files    fs.FS
-	problems []error
-	// merging are the anchors whose merge is being checked.
-	merging []*nodes.Node
+	config     *Config
+	knownCodes []string
+	// repository is used to check that the configured paths exist.
+	repository fs.FS
+	errs       []error
+	// mergeStack holds the nodes whose merge with "<<" is being checked, to detect cycles.
+	mergeStack []*nodes.Node
 }
 
-func (p *parser) problem(field, format string, args ...any) {
-	const maxProblems = 20
-	if len(p.problems) < maxProblems {
-		p.problems = append(
-			p.problems,
-			fmt.Errorf(
-				"%s:%d: %s",
-				p.file,
-				p.lines[field],
-				strings.TrimPrefix(field+": "+fmt.Sprintf(format, args...), ": "),
-			),
-		)
+// parse checks the format version, the structure and the values. It stops after the first stage that has errors.
+func (p *parser) parse(root *nodes.Node) (*Config, error) {
+	// In another format version every key might be unknown, so the version comes first.
+	p.checkFormatVersion(root)
+	if len(p.errs) > 0 {
+		return p.config, errors.Join(p.errs...)
 	}
+
+	p.checkNode(root, reflect.TypeFor[Config](), "")
+	if len(p.errs) > 0 {
+		return p.config, errors.Join(p.errs...)
+	}
+
+	if err := root.Decode(p.config); err != nil {
+		return nil, fmt.Errorf("%s: %w", p.config.file, err)
+	}
+
+	p.validate()
+	return p.config, errors.Join(p.errs...)
 }
 
-// version refuses another format first, since its keys would all be unknown.
-func (p *parser) version(root *nodes.Node) {
+// addError records a mistake as "FILE:LINE: FIELD: MESSAGE". An empty field stands for the whole file.
+func (p *parser) addError(field, format string, args ...any) {
+	if len(p.errs) >= maxErrors {
+		return
+	}
+
+	message := field + ": " + fmt.Sprintf(format, args...)
+	message = strings.TrimPrefix(message, ": ")
+	p.errs = append(p.errs, fmt.Errorf("%s:%d: %s", p.config.file, p.config.fieldLines[field], message))
+}
+
+// checkFormatVersion rejects a "version" that this build cannot read.
+func (p *parser) checkFormatVersion(root *nodes.Node) {
 	for i := 0; i+1 < len(root.Content); i += 2 {
-		if key, value := root.Content[i], root.Content[i+1]; key.Value == "version" {
-			p.lines[key.Value], value.Tag, value.Style = key.Line, "!!int", 0
-			if value.Value != strconv.Itoa(Version) {
-				p.problem(key.Value, "format %q is not supported; this build reads version %d", value.Value, Version)
-			}
+		key := root.Content[i]
+		value := root.Content[i+1]
+		if key.Value != "version" {
+			continue
+		}
+		p.config.fieldLines[key.Value] = key.Line
+
+		// Let a quoted "1" decode as a number too.
+		value.Tag = "!!int"
+		value.Style = 0
+
+		if value.Value != strconv.Itoa(Version) {
+			p.addError(key.Value, "format %q is not supported; this build reads version %d", value.Value, Version)
 		}
 	}
 }
 
-// walk checks a node against the type that it is decoded into, and records the line of each field.
-func (p *parser) walk(n *nodes.Node, t reflect.Type, field string) {
-	n = cmp.Or(n.Alias, n)
-	isMap := t.Kind() == reflect.Struct || t.Kind() == reflect.Map
-	isList := t.Kind() == reflect.Slice
+// checkNode checks a node against the type that it will be decoded into, and records the line of each nested field.
+func (p *parser) checkNode(node *nodes.Node, target reflect.Type, field string) {
+	node = resolveAlias(node)
+	kind := target.Kind()
+	isCollection := kind == reflect.Slice || kind == reflect.Map
+
 	switch {
-	case t.Kind() == reflect.Interface, isNull(n) && (isList || t.Kind() == reflect.Map):
-	case isMap && n.Kind != nodes.MappingNode:
-		p.problem(field, "must be a map")
-	case isMap:
-		p.keys(n, t, field)
-		for _, f := range fieldsOf(t) {
-			if f.required && p.lines[values.Path{f.name}.Under(field)] == 0 {
-				p.problem(field, "%s is required", strings.Replace(f.name, "version", `"version: 1"`, 1))
-			}
-		}
-	case isList && n.Kind != nodes.SequenceNode:
-		p.problem(field, "must be a list")
-	case isList:
-		for i, child := range n.Content {
-			p.lines[item(field, i)] = child.Line
-			p.walk(child, t.Elem(), item(field, i))
-		}
-	case n.Kind != nodes.ScalarNode:
-		p.problem(field, "must be a string")
-	case isNull(n) || (strings.TrimSpace(n.Value) == "" && !mayBeEmpty.MatchString(field)):
-		p.problem(field, "must not be empty")
+	case kind == reflect.Interface:
+		// Helm values can have any shape.
+	case isCollection && isNull(node):
+		// A key without a value is an empty list or map.
+	case kind == reflect.Struct || kind == reflect.Map:
+		p.checkMap(node, target, field)
+	case kind == reflect.Slice:
+		p.checkList(node, target, field)
 	default:
-		p.word(n.Value, t, field)
+		p.checkScalar(node, target, field)
 	}
 }
 
-func (p *parser) keys(n *nodes.Node, t reflect.Type, field string) {
-	if len(n.Content) > 2*maxKeys {
-		p.problem(field, "has more than the limit of %d keys", maxKeys)
+func (p *parser) checkMap(node *nodes.Node, target reflect.Type, field string) {
+	if node.Kind != nodes.MappingNode {
+		p.addError(field, "must be a map")
 		return
 	}
 
-	known := map[string]reflect.Type{}
-	for _, f := range fieldsOf(t) {
-		known[f.name] = f.Type
-	}
+	p.checkKeys(node, target, field)
 
-	for pair := range slices.Chunk(n.Content, 2) {
-		key := pair[0].Value
-		below := values.Path{pair[0].Value}.Under(field)
-		p.lines[below] = pair[0].Line
-		switch {
-		case pair[0].ShortTag() == "!!merge":
-			p.merge(pair[1], t, field)
-		case t.Kind() == reflect.Map:
-			p.word(key, t.Key(), below)
-			p.walk(pair[1], t.Elem(), below)
-		case known[key] != nil:
-			p.walk(pair[1], known[key], below)
-		default:
-			names := slices.Sorted(maps.Keys(known))
-			p.problem(below, "unknown key; %s", suggestion(key, names, "known keys: "+strings.Join(names, ", ")))
+	for _, expected := range yamlFields(target) {
+		childField := values.Path{expected.key}.Under(field)
+		isPresent := p.config.fieldLines[childField] != 0
+		if expected.required && !isPresent {
+			// For the version, show the whole line that the user has to add.
+			missing := strings.Replace(expected.key, "version", `"version: 1"`, 1)
+			p.addError(field, "%s is required", missing)
 		}
 	}
 }
 
-// merge checks the maps behind "<<". The decoder refuses anything else, and cycles.
-func (p *parser) merge(n *nodes.Node, t reflect.Type, field string) {
-	n = cmp.Or(n.Alias, n)
-	if slices.Contains(p.merging, n) {
+func (p *parser) checkList(node *nodes.Node, target reflect.Type, field string) {
+	if node.Kind != nodes.SequenceNode {
+		p.addError(field, "must be a list")
 		return
 	}
-	p.merging = append(p.merging, n)
-	if n.Kind == nodes.MappingNode {
-		p.keys(n, t, field)
-	} else {
-		for _, child := range n.Content {
-			p.merge(child, t, field)
-		}
+
+	for i, child := range node.Content {
+		childField := itemField(field, i)
+		p.config.fieldLines[childField] = child.Line
+		p.checkNode(child, target.Elem(), childField)
 	}
-	p.merging = p.merging[:len(p.merging)-1]
 }
 
-// word checks a code or a level.
-func (p *parser) word(text string, t reflect.Type, field string) {
+func (p *parser) checkScalar(node *nodes.Node, target reflect.Type, field string) {
+	isBlank := strings.TrimSpace(node.Value) == ""
+
 	switch {
-	case t == reflect.TypeFor[finding.Code]() && !slices.Contains(p.codes, text):
-		p.problem(field, "%s", UnknownCode(text))
-	case t == reflect.TypeFor[Level]() && !slices.Contains(levels(), text):
-		p.problem(field, "must be error, warning or off, not %q", text)
+	case node.Kind != nodes.ScalarNode:
+		p.addError(field, "must be a string")
+	case isNull(node), isBlank && !mayBeEmpty.MatchString(field):
+		p.addError(field, "must not be empty")
+	default:
+		p.checkEnum(node.Value, target, field)
+	}
+}
+
+// checkKeys checks the keys and values of a mapping node, whose Content alternates between the two.
+func (p *parser) checkKeys(node *nodes.Node, target reflect.Type, field string) {
+	if len(node.Content) > 2*maxMapKeys {
+		p.addError(field, "has more than the limit of %d keys", maxMapKeys)
+		return
+	}
+
+	typeByKey := map[string]reflect.Type{}
+	for _, known := range yamlFields(target) {
+		typeByKey[known.key] = known.Type
+	}
+
+	for pair := range slices.Chunk(node.Content, 2) {
+		key := pair[0]
+		value := pair[1]
+		childField := values.Path{key.Value}.Under(field)
+		p.config.fieldLines[childField] = key.Line
+
+		switch {
+		case key.ShortTag() == "!!merge":
+			p.checkMerge(value, target, field)
+		case target.Kind() == reflect.Map:
+			p.checkEnum(key.Value, target.Key(), childField)
+			p.checkNode(value, target.Elem(), childField)
+		case typeByKey[key.Value] != nil:
+			p.checkNode(value, typeByKey[key.Value], childField)
+		default:
+			knownKeys := slices.Sorted(maps.Keys(typeByKey))
+			hint := suggest(key.Value, knownKeys, "known keys: "+strings.Join(knownKeys, ", "))
+			p.addError(childField, "unknown key; %s", hint)
+		}
+	}
+}
+
+// checkMerge checks the map, or list of maps, that a merge key includes, as in "<<: *prod".
+// Cycles and other values are skipped, because the decoder rejects them.
+func (p *parser) checkMerge(node *nodes.Node, target reflect.Type, field string) {
+	node = resolveAlias(node)
+	if slices.Contains(p.mergeStack, node) {
+		return
+	}
+
+	p.mergeStack = append(p.mergeStack, node)
+	if node.Kind == nodes.MappingNode {
+		p.checkKeys(node, target, field)
+	} else {
+		for _, child := range node.Content {
+			p.checkMerge(child, target, field)
+		}
+	}
+	p.mergeStack = p.mergeStack[:len(p.mergeStack)-1]
+}
+
+// checkEnum rejects an unknown finding code or severity level. Other types accept any text.
+func (p *parser) checkEnum(text string, target reflect.Type, field string) {
+	switch {
+	case target == reflect.TypeFor[finding.Code]() && !slices.Contains(p.knownCodes, text):
+		p.addError(field, "%s", UnknownCode(text))
+	case target == reflect.TypeFor[Level]() && !slices.Contains(levelNames(), text):
+		p.addError(field, "must be error, warning or off, not %q", text)
 	}
 }
 
 // UnknownCode returns the message for a word that is not a finding code.
 func UnknownCode(word string) string {
-	return fmt.Sprintf(
-		"unknown code %q; %s",
-		word,
-		suggestion(word, docs.Codes(), `"portcullis explain" lists the codes`),
-	)
+	hint := suggest(word, docs.Codes(), `"portcullis explain" lists the codes`)
+	return fmt.Sprintf("unknown code %q; %s", word, hint)
 }
 
-func suggestion(word string, known []string, otherwise string) string {
-	if near := schemas.Nearest(word, known); near != "" {
-		return fmt.Sprintf("did you mean %q?", near)
+// suggest proposes the known word that is closest to a misspelled word, or returns fallback if none is close.
+func suggest(word string, known []string, fallback string) string {
+	if nearest := schemas.Nearest(word, known); nearest != "" {
+		return fmt.Sprintf("did you mean %q?", nearest)
 	}
-	return otherwise
+	return fallback
 }
 
-func item(field string, i int) string { return field + "[" + strconv.Itoa(i) + "]" }
+// itemField returns the field of a list item, such as "clusters[0]".
+func itemField(listField string, index int) string {
+	return listField + "[" + strconv.Itoa(index) + "]"
+}
+
+func resolveAlias(node *nodes.Node) *nodes.Node {
+	if node.Alias != nil {
+		return node.Alias
+	}
+	return node
+}
+
+func isNull(node *nodes.Node) bool {
+	return node.ShortTag() == "!!null"
+}

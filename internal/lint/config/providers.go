@@ -7,7 +7,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 )
 
-// Provider declares objects that a cluster has and no manifest holds.
+// Provider declares objects that exist in a cluster without a manifest, so that references to them are not reported
+// as missing. This provider says that a controller creates a Secret for each Database:
+//
+//	from: Database.example.com
+//	kind: Secret
+//	name: "{metadata.name}-credentials"
+//	keys: [username, password]
 type Provider struct {
 	Kind      string   `yaml:"kind" doc:"Kind of the object, such as Secret, or Kind.group for a kind that no built-in reference names."`
 	Name      string   `yaml:"name" doc:"Its name; * matches any text, and {spec.field} is a field of the object named by from."`
@@ -16,69 +22,91 @@ type Provider struct {
 	From      string   `yaml:"from,omitempty" doc:"Kind.group whose objects each cause one. Default: the object always exists."`
 }
 
-// ProvidersOf returns the providers of all clusters and those of one.
-func (c *Config) ProvidersOf(cluster string) []references.Provider {
+// ProvidersOf returns the providers that all clusters share, followed by the named cluster's own providers.
+func (c *Config) ProvidersOf(clusterName string) []references.Provider {
 	declared := c.Providers
-	if i := slices.IndexFunc(c.Clusters, func(one Cluster) bool { return one.Name == cluster }); i >= 0 {
-		declared = slices.Concat(declared, c.Clusters[i].Providers)
+	if cluster := c.findCluster(clusterName); cluster != nil {
+		declared = slices.Concat(declared, cluster.Providers)
 	}
 
-	out := make([]references.Provider, 0, len(declared))
-	for _, p := range declared {
-		out = append(out, references.Provider{
-			From:      withGroup(p.From),
-			Kind:      withGroup(p.Kind),
-			Name:      p.Name,
-			Namespace: p.Namespace,
-			Keys:      p.Keys,
+	providers := make([]references.Provider, 0, len(declared))
+	for _, provider := range declared {
+		providers = append(providers, references.Provider{
+			From:      qualifyKind(provider.From),
+			Kind:      qualifyKind(provider.Kind),
+			Name:      provider.Name,
+			Namespace: provider.Namespace,
+			Keys:      provider.Keys,
 		})
 	}
 
-	return out
+	return providers
 }
 
-// withGroup completes a kind that the tables know.
-func withGroup(kind string) string {
-	known := references.Kinds()
-	i := slices.IndexFunc(known, func(full string) bool { return strings.HasPrefix(full+".", kind+".") })
-	if i >= 0 && !strings.Contains(kind, ".") {
-		return known[i]
+// qualifyKind completes a bare kind to Kind.group if the reference checks know its API group.
+func qualifyKind(kind string) string {
+	if strings.Contains(kind, ".") {
+		return kind
+	}
+
+	for _, qualified := range references.Kinds() {
+		if withoutGroup(qualified) == kind {
+			return qualified
+		}
 	}
 	return kind
 }
 
-// providers refuses what would silently match nothing.
-func (p *parser) providers(list string, providers []Provider) {
-	kinds := references.Kinds()
-	for i, full := range kinds {
-		kinds[i], _, _ = strings.Cut(full, ".")
+func withoutGroup(qualifiedKind string) string {
+	kind, _, _ := strings.Cut(qualifiedKind, ".")
+	return kind
+}
+
+// validateProviders rejects providers that would silently match nothing.
+func (p *parser) validateProviders(listField string, providers []Provider) {
+	knownKinds := references.Kinds()
+	for i, qualified := range knownKinds {
+		knownKinds[i] = withoutGroup(qualified)
 	}
 
 	for i, provider := range providers {
-		field := item(list, i)
-		for _, kind := range [][2]string{{"kind", provider.Kind}, {"from", provider.From}} {
-			grouped := strings.Index(kind[1], ".") > 0 && !strings.ContainsAny(kind[1], "/ ") && kind[1][0] <= 'Z'
-			if kind[1] != "" && !grouped && !slices.Contains(kinds, kind[1]) {
-				p.problem(
-					field+"."+kind[0],
-					"unknown kind %q; %s",
-					kind[1],
-					suggestion(kind[1], kinds, "write it as Kind.group"),
-				)
-			}
-		}
+		field := itemField(listField, i)
+		p.validateKind(field+".kind", provider.Kind, knownKinds)
+		p.validateKind(field+".from", provider.From, knownKinds)
 
-		for _, text := range [][2]string{{"name", provider.Name}, {"namespace", provider.Namespace}, {"keys", strings.Join(provider.Keys, ",")}} {
-			switch fields := strings.Count(text[1], "{"); {
-			case fields != strings.Count(text[1], "}") || strings.Contains(text[1], "{}") || strings.ContainsAny(text[1], " \t"):
-				p.problem(field+"."+text[0], "invalid pattern %q; use text without spaces, * and {field}", text[1])
-			case fields > 0 && provider.From == "":
-				p.problem(field+"."+text[0], "%q names a field, so from is required", text[1])
-			}
-		}
+		p.validateNamePattern(field+".name", provider.Name, provider.From)
+		p.validateNamePattern(field+".namespace", provider.Namespace, provider.From)
+		p.validateNamePattern(field+".keys", strings.Join(provider.Keys, ","), provider.From)
 
-		if kind := withGroup(provider.Kind); len(provider.Keys) > 0 && kind != "Secret" && kind != "ConfigMap" {
-			p.problem(field+".keys", "only a ConfigMap or a Secret has keys")
+		kind := qualifyKind(provider.Kind)
+		if len(provider.Keys) > 0 && kind != "Secret" && kind != "ConfigMap" {
+			p.addError(field+".keys", "only a ConfigMap or a Secret has keys")
 		}
+	}
+}
+
+// validateKind accepts a known kind, such as "Secret", or any kind with its group, such as "Database.example.com".
+func (p *parser) validateKind(field, kind string, knownKinds []string) {
+	if kind == "" || slices.Contains(knownKinds, kind) {
+		return
+	}
+
+	hasGroup := strings.Index(kind, ".") > 0 && !strings.ContainsAny(kind, "/ ")
+	startsLowercase := kind[0] > 'Z'
+	if !hasGroup || startsLowercase {
+		p.addError(field, "unknown kind %q; %s", kind, suggest(kind, knownKinds, "write it as Kind.group"))
+	}
+}
+
+// validateNamePattern checks a pattern such as "{metadata.name}-credentials", whose fields belong to fromKind.
+func (p *parser) validateNamePattern(field, pattern, fromKind string) {
+	fieldCount := strings.Count(pattern, "{")
+	hasInvalidBraces := fieldCount != strings.Count(pattern, "}") || strings.Contains(pattern, "{}")
+
+	switch {
+	case hasInvalidBraces || strings.ContainsAny(pattern, " \t"):
+		p.addError(field, "invalid pattern %q; use text without spaces, * and {field}", pattern)
+	case fieldCount > 0 && fromKind == "":
+		p.addError(field, "%q names a field, so from is required", pattern)
 	}
 }

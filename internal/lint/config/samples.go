@@ -10,28 +10,52 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// sampleFolders returns the top-level folders that hold fixtures or scaffolds by their name, and
-// that nothing outside them applies. A repository whose releases all lie in such folders has none.
+// sampleFolders returns the top-level folders that a new configuration should exclude. Their names suggest fixtures
+// or scaffolds, as "examples" does, and no resource outside them applies their manifests.
+//
+// If the repository deploys nothing from other folders, the samples are its real content, and none is excluded.
 func sampleFolders(snapshot *repo.Snapshot, result *lint.Result) []string {
-	found := map[string]bool{}
-	applied := map[string]bool{}
-	releases := false
-	for _, e := range result.Entries {
-		name, _ := snapshot.Inside(e.Document.File)
-		if built := e.Document.Built; built != nil && len(built.Inputs) > 0 {
-			name = built.Inputs[0]
+	candidates := map[string]bool{}
+	inUse := map[string]bool{}
+	deploysFromOtherFolders := false
+
+	for _, entry := range result.Entries {
+		folder := topLevelFolder(snapshot, entry.Document)
+		if convention.Samples.Is(folder) {
+			candidates[folder] = true
+			if isAppliedFromOutside(entry.Document, folder) {
+				inUse[folder] = true
+			}
+		} else if entry.Release != nil || entry.Document.AppliedBy() != nil {
+			deploysFromOtherFolders = true
 		}
-		top, _, _ := strings.Cut(name, "/")
-		if !convention.Samples.Is(top) {
-			releases = releases || e.Release != nil || e.Document.AppliedBy() != nil
-			continue
-		}
-		by := e.Document.AppliedBy()
-		found[top], applied[top] = true, applied[top] ||
-			(by != nil && (len(by.Inputs) == 0 || !lint.IsAtOrBelow(by.Inputs[0], top)))
 	}
 
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(found)), func(folder string) bool {
-		return applied[folder] || !releases
+	folders := slices.Sorted(maps.Keys(candidates))
+	return slices.DeleteFunc(folders, func(folder string) bool {
+		return inUse[folder] || !deploysFromOtherFolders
 	})
+}
+
+// topLevelFolder returns the first element of a document's path in the repository.
+// For the output of a build, it uses the path of the build's first input.
+func topLevelFolder(snapshot *repo.Snapshot, document *repo.Document) string {
+	file, _ := snapshot.Inside(document.File)
+	if built := document.Built; built != nil && len(built.Inputs) > 0 {
+		file = built.Inputs[0]
+	}
+
+	folder, _, _ := strings.Cut(file, "/")
+	return folder
+}
+
+// isAppliedFromOutside reports whether a Kustomization or Application outside the folder applies the document.
+// A resource without known input files counts as outside.
+func isAppliedFromOutside(document *repo.Document, folder string) bool {
+	applier := document.AppliedBy()
+	if applier == nil {
+		return false
+	}
+
+	return len(applier.Inputs) == 0 || !lint.IsAtOrBelow(applier.Inputs[0], folder)
 }

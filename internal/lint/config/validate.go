@@ -11,93 +11,119 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// validate checks what the types do not say. A path that does not exist is refused, since its
-// cluster would silently be empty.
+// validate checks the decoded configuration for mistakes that its types cannot rule out, such as an invalid version
+// or a missing path, and records an error for each. It also normalizes the Kubernetes versions.
 func (p *parser) validate() {
-	p.target("", &p.KubeVersion, p.APIVersions)
-	p.fluxVersion("fluxVersion", p.FluxVersion)
-	p.argoCD()
-	p.providers("providers", p.Providers)
-	names := map[string]bool{}
-	for i, cluster := range p.Clusters {
-		field := item("clusters", i)
-		if names[cluster.Name] {
-			p.problem(field+".name", "another cluster is named %q", cluster.Name)
-		}
+	config := p.config
+	config.KubeVersion = p.normalizeKubeVersion("kubeVersion", config.KubeVersion)
+	p.validateAPIVersions("apiVersions", config.APIVersions)
+	p.validateFluxVersion("fluxVersion", config.FluxVersion)
+	p.validateArgoCD(config.ArgoCD)
+	p.validateProviders("providers", config.Providers)
 
-		names[cluster.Name] = true
-		if len(cluster.Paths)+len(cluster.RootCharts) == 0 {
-			p.problem(field, "paths or rootCharts is required")
+	seenNames := map[string]bool{}
+	for i, cluster := range config.Clusters {
+		field := itemField("clusters", i)
+		if seenNames[cluster.Name] {
+			p.addError(field+".name", "another cluster is named %q", cluster.Name)
 		}
+		seenNames[cluster.Name] = true
 
-		p.target(field+".", &p.Clusters[i].KubeVersion, cluster.APIVersions)
-		p.fluxVersion(field+".fluxVersion", cluster.FluxVersion)
-		p.providers(field+".providers", cluster.Providers)
-		for j, name := range cluster.Paths {
-			p.exists(item(field+".paths", j), name)
-		}
-
-		for j, root := range cluster.RootCharts {
-			p.rootChart(item(field+".rootCharts", j), root)
-		}
+		p.validateCluster(field, &config.Clusters[i])
 	}
 
-	for i, pattern := range p.Exclude {
-		if strings.HasPrefix(pattern, "!") || strings.Contains(pattern, `\`) {
-			p.problem(
-				item("exclude", i),
-				"a pattern has / between folders and may use *, ** and ?, but not ! or a backslash",
-			)
-		}
+	for i, pattern := range config.Exclude {
+		p.validateExclude(itemField("exclude", i), pattern)
 	}
-
-	for i, ignore := range p.Ignores {
-		if ignore == (Ignore{Reason: ignore.Reason}) {
-			p.problem(item("ignores", i), "would ignore everything; set code, file, resource, cluster or key")
-		}
-		p.checkRoute(item("ignores", i)+".route", ignore.Route)
+	for i, ignore := range config.Ignores {
+		p.validateIgnore(itemField("ignores", i), ignore)
 	}
 }
 
-func (p *parser) checkRoute(field, route string) {
-	known := gitlabchart.RouteNames()
-	if route != "" && !slices.Contains(known, route) {
-		p.problem(field, "unknown route %q; use one of %s", route, strings.Join(known, ", "))
+func (p *parser) validateCluster(field string, cluster *Cluster) {
+	if len(cluster.Paths) == 0 && len(cluster.RootCharts) == 0 {
+		p.addError(field, "paths or rootCharts is required")
+	}
+
+	cluster.KubeVersion = p.normalizeKubeVersion(field+".kubeVersion", cluster.KubeVersion)
+	p.validateAPIVersions(field+".apiVersions", cluster.APIVersions)
+	p.validateFluxVersion(field+".fluxVersion", cluster.FluxVersion)
+	p.validateProviders(field+".providers", cluster.Providers)
+
+	for i, entryPoint := range cluster.Paths {
+		p.validatePathExists(itemField(field+".paths", i), entryPoint)
+	}
+	for i, root := range cluster.RootCharts {
+		p.validateRootChart(itemField(field+".rootCharts", i), root)
 	}
 }
 
-func (p *parser) rootChart(field string, root RootChart) {
-	p.exists(field+".path", path.Join(root.Path, "Chart.yaml"))
-	for i, name := range root.ValuesFiles {
-		p.exists(item(field+".valuesFiles", i), name)
+func (p *parser) validateRootChart(field string, root RootChart) {
+	p.validatePathExists(field+".path", path.Join(root.Path, "Chart.yaml"))
+	for i, file := range root.ValuesFiles {
+		p.validatePathExists(itemField(field+".valuesFiles", i), file)
 	}
 }
 
-func (p *parser) target(prefix string, kubeVersion *string, apiVersions []string) {
-	if *kubeVersion != "" {
-		full, ok := lint.KubeVersion(*kubeVersion)
-		if !ok {
-			p.problem(prefix+"kubeVersion", "invalid version %q; use one such as 1.34", *kubeVersion)
-		}
-		*kubeVersion = full
+// validateExclude rejects negation and backslashes, which would be matched literally.
+func (p *parser) validateExclude(field, pattern string) {
+	if strings.HasPrefix(pattern, "!") || strings.Contains(pattern, `\`) {
+		p.addError(field, "a pattern has / between folders and may use *, ** and ?, but not ! or a backslash")
 	}
+}
+
+func (p *parser) validateIgnore(field string, ignore Ignore) {
+	hasOnlyReason := ignore == Ignore{Reason: ignore.Reason}
+	if hasOnlyReason {
+		p.addError(field, "would ignore everything; set code, file, resource, cluster or key")
+	}
+
+	routes := gitlabchart.RouteNames()
+	if ignore.Route != "" && !slices.Contains(routes, ignore.Route) {
+		p.addError(field+".route", "unknown route %q; use one of %s", ignore.Route, strings.Join(routes, ", "))
+	}
+}
+
+// normalizeKubeVersion returns a version as chart templates see it, such as "v1.34.0" for "1.34".
+// It records an error if the version is invalid.
+func (p *parser) normalizeKubeVersion(field, version string) string {
+	if version == "" {
+		return ""
+	}
+
+	normalized, valid := lint.KubeVersion(version)
+	if !valid {
+		p.addError(field, "invalid version %q; use one such as 1.34", version)
+	}
+	return normalized
+}
+
+func (p *parser) validateAPIVersions(field string, apiVersions []string) {
 	for i, api := range apiVersions {
 		if !lint.IsAPI(api) {
-			p.problem(item(prefix+"apiVersions", i), "invalid API %q; use group/version or group/version/Kind", api)
+			p.addError(itemField(field, i), "invalid API %q; use group/version or group/version/Kind", api)
 		}
 	}
 }
 
-func (p *parser) fluxVersion(field, text string) {
-	if _, ok := flux.ParseVersion(text); !ok && text != "" {
-		p.problem(field, "invalid version %q; use one such as 2.9", text)
+func (p *parser) validateFluxVersion(field, version string) {
+	if version == "" {
+		return
+	}
+	if _, valid := flux.ParseVersion(version); !valid {
+		p.addError(field, "invalid version %q; use one such as 2.9", version)
 	}
 }
 
-func (p *parser) exists(field, name string) {
-	if !fs.ValidPath(p.path(name)) {
-		p.problem(field, "%q is outside the repository", name)
-	} else if _, err := fs.Stat(p.files, p.path(name)); err != nil {
-		p.problem(field, "%q does not exist in the repository", p.path(name))
+// validatePathExists rejects a path that is not in the repository, because its cluster would silently be empty.
+func (p *parser) validatePathExists(field, configuredPath string) {
+	repoPath := p.config.repoPath(configuredPath)
+	if !fs.ValidPath(repoPath) {
+		p.addError(field, "%q is outside the repository", configuredPath)
+		return
+	}
+
+	if _, err := fs.Stat(p.repository, repoPath); err != nil {
+		p.addError(field, "%q does not exist in the repository", repoPath)
 	}
 }

@@ -1,0 +1,182 @@
+package config
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// These regular expressions define where a match of a textPattern may end.
+const (
+	// endOfText requires the whole text to match.
+	endOfText = `$`
+	// endOfKey also accepts nested keys, so "image" matches "image.tag" and "image[0]".
+	endOfKey = `($|[.\[])`
+)
+
+// ignoreRule accepts findings, so that they are no longer reported. It comes from the "ignores" list of the
+// configuration file or from a "# portcullis:ignore" comment.
+type ignoreRule struct {
+	// position is where the ignore is written.
+	position repo.Position
+	// code is the finding code to accept. If it is empty, any code matches.
+	code finding.Code
+	// selects tests the other conditions. It is nil for a comment, which is looked up by its line.
+	selects func(*lint.Entry, lint.Finding) bool
+	// fullyChecked is true if the run checked everything that the rule could match.
+	fullyChecked bool
+	// used is set once the rule has matched a finding.
+	used bool
+}
+
+// markMatchingRules marks every rule that matches a finding as used, and reports whether any rule matched.
+func markMatchingRules(rules []*ignoreRule, entry *lint.Entry, f lint.Finding) bool {
+	matched := false
+	for _, rule := range rules {
+		if !rule.matchesCode(entry, f) {
+			continue
+		}
+		if rule.selects == nil || rule.selects(entry, f) {
+			rule.used = true
+			matched = true
+		}
+	}
+
+	return matched
+}
+
+// matchesCode accepts the finding's code, the code that it had before it became a RenderSkipped,
+// and the codes that earlier versions reported it under.
+func (r *ignoreRule) matchesCode(entry *lint.Entry, f lint.Finding) bool {
+	if r.code == "" || r.code == f.Code || r.code == f.OriginalFault().Code {
+		return true
+	}
+	return slices.Contains(formerCodes(entry, f), r.code)
+}
+
+// isUnused reports whether the rule matched nothing although the run gave it every chance to.
+func (r *ignoreRule) isUnused(scope Scope) bool {
+	// The findings about ignores are created last, so a rule for them cannot have matched yet.
+	if r.code == finding.IgnoreUnused || r.code == finding.IgnoreInvalid {
+		return false
+	}
+	return r.fullyChecked && !r.used && !slices.Contains(scope.NotRun, r.code)
+}
+
+// compileIgnores returns a rule for each ignore of the configuration file.
+func (c *Config) compileIgnores(location repo.Location, scope Scope) []*ignoreRule {
+	rules := make([]*ignoreRule, len(c.Ignores))
+	for i, ignore := range c.Ignores {
+		rules[i] = &ignoreRule{
+			position:     repo.Position{File: c.file, Line: c.fieldLines[itemField("ignores", i)], Column: 1},
+			code:         ignore.Code,
+			selects:      c.compileSelector(ignore, location),
+			fullyChecked: lint.IsAtOrBelow(c.repoPath(ignore.File), scope.Paths...),
+		}
+	}
+
+	return rules
+}
+
+// compileSelector returns a function that tests a finding against an ignore's route, file, cluster, key and resource.
+func (c *Config) compileSelector(ignore Ignore, location repo.Location) func(*lint.Entry, lint.Finding) bool {
+	file := filePattern(c.repoPath(ignore.File))
+	cluster := textPattern(ignore.Cluster, endOfText)
+	key := textPattern(ignore.Key, endOfKey)
+
+	// "Kind namespace/name" is matched as "Kind/namespace/name".
+	resourceParts := strings.Fields(applicationset.Pattern(ignore.Resource))
+	resource := textPattern(strings.Join(resourceParts, "/"), endOfText)
+
+	return func(entry *lint.Entry, f lint.Finding) bool {
+		if ignore.Route != "" && ignore.Route != gitlabchart.RouteOf(f.OriginalFault()) {
+			return false
+		}
+
+		fileName, _ := location.Inside(f.File)
+		if ignore.File != "" && !file.MatchString(fileName) {
+			return false
+		}
+		if !cluster.MatchString(entry.Cluster) && !entry.Document.StartsFrom(ignore.Cluster) {
+			return false
+		}
+
+		keys := append(f.Keys(), formerKeys(f)...)
+		if !slices.ContainsFunc(keys, key.MatchString) {
+			return false
+		}
+
+		return ignore.Resource == "" || slices.ContainsFunc(resourceNames(entry, f), resource.MatchString)
+	}
+}
+
+// textPattern compiles a pattern in which * matches any text. The empty pattern matches everything.
+// Users copy names from findings, so "[masked]" and ApplicationSet placeholders also match any text.
+func textPattern(pattern, end string) *regexp.Regexp {
+	pattern = applicationset.Pattern(strings.ReplaceAll(pattern, values.Mask, "*"))
+	if pattern == "" {
+		pattern = "*"
+	}
+
+	expression := strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, `.*`)
+	return regexp.MustCompile(`(?s)^` + expression + end)
+}
+
+// resourceNames returns every name by which an ignore can select a finding: the names of the affected object,
+// of the entry's resource, and of the parent resources that render it.
+func resourceNames(entry *lint.Entry, f lint.Finding) []string {
+	var names spellings
+	names.add(f.Object.Kind, f.Object.Namespace, f.Object.Name)
+	for _, former := range formerNames(entry, f.Object) {
+		names.add(former.Kind, former.Namespace, former.Name)
+	}
+	names.addBeforeRename(entry, f.Object.Kind, f.Object.Namespace, f.Object.Name)
+
+	for current := entry; current != nil && current.Resource != nil; current = current.Parent {
+		resource := current.Resource
+		names.addBeforeRename(current.Parent, resource.Kind, resource.Namespace, resource.Name)
+		names.add(resource.Kind, resource.Namespace, resource.Name)
+		names.add(resource.Kind, current.DisplayResource().Namespace, resource.Name)
+		names.add(argocd.KindApplication.Name(), resource.Namespace, current.Application())
+	}
+
+	return names
+}
+
+// spellings collects the names of objects, each with and without its kind and namespace.
+type spellings []string
+
+func (s *spellings) add(kind, namespace, name string) {
+	if name != "" {
+		*s = append(*s, kind+"/"+namespace+"/"+name, kind+"/"+name, namespace+"/"+name, name)
+	}
+}
+
+// addBeforeRename adds the name that a chart gave an object before Kustomize renamed it.
+func (s *spellings) addBeforeRename(renderedBy *lint.Entry, kind, namespace, name string) {
+	if renderedBy == nil || renderedBy.Release == nil {
+		return
+	}
+
+	for _, rename := range renderedBy.Release.Renamed {
+		sameNamespace := rename.To.Namespace == "" || rename.To.Namespace == namespace
+		if rename.To.GVK.Kind != kind || rename.To.Name != name || !sameNamespace {
+			continue
+		}
+
+		// If the chart sets no namespace, the ignore may use the final namespace or the release's.
+		original := rename.From
+		s.add(original.GVK.Kind, original.Namespace, original.Name)
+		s.add(original.GVK.Kind, cmp.Or(original.Namespace, namespace), original.Name)
+		s.add(original.GVK.Kind, cmp.Or(original.Namespace, renderedBy.Release.Key.Namespace), original.Name)
+	}
+}
