@@ -41,7 +41,7 @@ func TestALineEndsAtItsFirstSecret(t *testing.T) {
 		"line ends of another kind": {"a: \"\u2028\"\ntoken:\n  b: hunter2\nc: 1\n", 3, hidden},
 	} {
 		t.Run(name, func(t *testing.T) {
-			lines := excerpts(c.text, values.Redactor{}, false)
+			lines := printableLines(c.text, values.Redactor{}, false)
 			got, shown := lines[c.line]
 			if !shown {
 				got = hidden
@@ -61,13 +61,13 @@ func TestALineEndsAtItsFirstSecret(t *testing.T) {
 func TestTheMarkStaysUnderItsWord(t *testing.T) {
 	long := strings.Repeat("x", 3*textWidth)
 	for written, column := range map[string]int{"  tag: v1": 3, "{a: \"\x1b\u202e\",\ttag: v1}": 11, "{a: " + long + ", tag: " + long + "}": len(long) + 7} {
-		got := locate(written, written, column)
+		got := newSourceLine(written, written, column)
 		runes := []rune(got.text)
 		if got.word != "tag" || !strings.HasPrefix(string(runes[got.column:]), "tag") || len(runes) > textWidth+1 || Plain(got.text) != got.text {
 			t.Errorf("%q gives %+v", written, got)
 		}
 	}
-	if got := locate("{a: hunter2, tag: v1}", "{a: [masked], tag: v1}", 14); got != (sourceLine{text: "{a: [masked], tag: v1}"}) {
+	if got := newSourceLine("{a: hunter2, tag: v1}", "{a: [masked], tag: v1}", 14); got != (sourceLine{text: "{a: [masked], tag: v1}"}) {
 		t.Errorf("a line that is masked before the column gives %+v", got)
 	}
 }

@@ -12,76 +12,102 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Image is the use of an image by one release or applier in one cluster. Fields may be added, never changed.
+// Image records that a release, or a resource that applies manifests, uses a container image in one cluster.
+// Its JSON is a public interface: fields may be added, but never changed.
 type Image struct {
-	Image     string          `json:"image"`
-	Cluster   string          `json:"cluster"`
-	Release   string          `json:"release,omitempty"`
-	AppliedBy *lint.Resource  `json:"appliedBy,omitempty"`
-	Objects   []lint.Resource `json:"objects"`
+	Image   string `json:"image"`
+	Cluster string `json:"cluster"`
+	// Release is the Helm release that renders the objects, if any.
+	Release string `json:"release,omitempty"`
+	// AppliedBy is the Flux or Argo CD resource that applies the objects, if known.
+	AppliedBy *lint.Resource `json:"appliedBy,omitempty"`
+	// Objects lists the objects that refer to the image.
+	Objects []lint.Resource `json:"objects"`
 }
 
-func (i Image) applier() string {
+// imageKey holds the fields by which objects are grouped into one Image.
+type imageKey struct {
+	image   string
+	cluster string
+	release string
+	applier string
+}
+
+// Images lists the container images that the objects use, sorted by image name.
+func Images(objects []BuiltObject) []Image {
+	images := []Image{} // JSON would print nil as null.
+	indexByKey := map[imageKey]int{}
+
+	for _, built := range objects {
+		// The images of a resource such as a HelmRelease are found in the objects that it installs.
+		if built.installsObjects {
+			continue
+		}
+
+		manifest := &unstructured.Unstructured{Object: built.Object}
+		workload := lint.Resource{
+			APIVersion: manifest.GetAPIVersion(),
+			Kind:       manifest.GetKind(),
+			Namespace:  manifest.GetNamespace(),
+			Name:       cmp.Or(manifest.GetName(), manifest.GetGenerateName()),
+		}
+
+		for _, name := range object.Images(manifest) {
+			image := Image{Image: name, Cluster: built.Cluster, Release: built.Release, AppliedBy: built.AppliedBy}
+			key := image.key()
+			index, seen := indexByKey[key]
+			if !seen {
+				index = len(images)
+				indexByKey[key] = index
+				images = append(images, image)
+			}
+			images[index].Objects = append(images[index].Objects, workload)
+		}
+	}
+
+	slices.SortStableFunc(images, func(a, b Image) int { return cmp.Compare(a.Image, b.Image) })
+	return images
+}
+
+func (i Image) key() imageKey {
+	return imageKey{image: i.Image, cluster: i.Cluster, release: i.Release, applier: i.applierName()}
+}
+
+func (i Image) applierName() string {
 	if i.AppliedBy == nil {
 		return ""
 	}
 	return i.AppliedBy.String()
 }
 
-// Images returns the images of the objects, sorted by name.
-func Images(objects []BuiltObject) []Image {
-	out := []Image{}
-	index := map[[4]string]int{}
-	for _, o := range objects {
-		if o.installs {
-			continue
-		}
-
-		u := &unstructured.Unstructured{Object: o.Object}
-		user := lint.Resource{
-			APIVersion: u.GetAPIVersion(),
-			Kind:       u.GetKind(),
-			Namespace:  u.GetNamespace(),
-			Name:       cmp.Or(u.GetName(), u.GetGenerateName()),
-		}
-		for _, name := range object.Images(u) {
-			use := Image{Image: name, Cluster: o.Cluster, Release: o.Release, AppliedBy: o.AppliedBy}
-			key := [4]string{name, use.Cluster, use.Release, use.applier()}
-			i, seen := index[key]
-			if !seen {
-				i, index[key] = len(out), len(out)
-				out = append(out, use)
-			}
-			out[i].Objects = append(out[i].Objects, user)
-		}
-	}
-
-	slices.SortStableFunc(out, func(a, b Image) int { return cmp.Compare(a.Image, b.Image) })
-	return out
-}
-
-// WriteImages prints a table.
+// WriteImages prints the images as a table, with a dash in empty cells.
 func WriteImages(w io.Writer, images []Image) {
+	cell := func(text string) string { return cmp.Or(oneLine(text), "-") }
+
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	printf(table, "IMAGE\tCLUSTER\tRELEASE\tAPPLIED BY\n")
-	cell := func(text string) string { return cmp.Or(oneLine(text), "-") }
-	for _, i := range images {
-		printf(table, "%s\t%s\t%s\t%s\n", cell(i.Image), cell(i.Cluster), cell(i.Release), cell(i.applier()))
+	for _, row := range images {
+		printf(table, "%s\t%s\t%s\t%s\n",
+			cell(row.Image), cell(row.Cluster), cell(row.Release), cell(row.applierName()))
 	}
-	_ = table.Flush() // standard output is checked at the end
+	_ = table.Flush() // The command checks standard output for errors when it ends.
 }
 
-// WriteImageNames prints each image once, on a line of its own.
+// WriteImageNames prints each image name once, on its own line. The images must be sorted by name.
 func WriteImageNames(w io.Writer, images []Image) {
-	for _, i := range slices.CompactFunc(slices.Clone(images), func(a, b Image) bool { return a.Image == b.Image }) {
-		printf(w, "%s\n", oneLine(i.Image))
+	for i, image := range images {
+		isRepeat := i > 0 && image.Image == images[i-1].Image
+		if !isRepeat {
+			printf(w, "%s\n", oneLine(image.Image))
+		}
 	}
 }
 
-// WriteImagesJSON prints the images with the findings that say what is missing.
+// WriteImagesJSON prints the images as JSON, with the findings that explain why the list may be incomplete.
 func WriteImagesJSON(w io.Writer, images []Image, findings []Line) error {
-	return WriteJSON(w, struct {
+	type output struct {
 		Images   []Image `json:"images"`
 		Findings []Line  `json:"findings"`
-	}{images, findings})
+	}
+	return WriteJSON(w, output{Images: images, Findings: findings})
 }

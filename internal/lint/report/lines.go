@@ -3,18 +3,16 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Line is one finding as it is printed, with its repeats folded in. Fields may be added, never changed.
+// Line is a finding that is ready to print: its secrets are masked, and its occurrences in several releases or
+// clusters are merged. Its JSON is a public interface: fields may be added, but never changed.
 type Line struct {
 	File     string         `json:"file" mask:"-"`
 	Line     int            `json:"line"`
@@ -22,45 +20,30 @@ type Line struct {
 	Resource *lint.Resource `json:"resource,omitempty"`
 	Severity string         `json:"severity" mask:"-"`
 	Field    string         `json:"field,omitempty"`
-	// Message includes the Remedy.
+	// Message is the complete text, including the Remedy.
 	Message string         `json:"message"`
 	Code    finding.Code   `json:"code"`
 	Remedy  string         `json:"remedy,omitempty"`
 	Object  finding.Object `json:"object,omitzero"`
-	// WarningReason is the part of Message that says why a finding that would be an error is only a warning.
+	// WarningReason is the part of Message that explains why an error was lowered to a warning.
 	WarningReason string `json:"warningReason,omitempty"`
-	// Fingerprint is that of the first occurrence.
+	// Fingerprint identifies the first occurrence of the finding.
 	Fingerprint string `json:"fingerprint,omitempty" mask:"-"`
-	// Affects lists where the finding occurs, if Resource does not say it all.
+	// Affects lists the occurrences. It is empty if Resource fully describes the only occurrence.
 	Affects []Affected `json:"affects,omitempty"`
-	// Count is the number of results that have one cause. The first of them has it, and the others
-	// have its fingerprint as RepeatOf.
-	Count    int    `json:"count,omitempty"`
+	// Count is the number of lines that share one cause. It is set only on the first of these lines.
+	Count int `json:"count,omitempty"`
+	// RepeatOf is set on the other lines with that cause, and holds the Fingerprint of the first.
 	RepeatOf string `json:"repeatOf,omitempty"`
 
-	// explanation has the masked parts from which Message and Remedy are derived.
+	// explanation holds the masked parts from which Message and Remedy are derived.
 	explanation finding.Explanation
-	// standIn says that the Message ends with the note about a stand-in chart.
+	// standIn is true if Message ends with a note that the chart only imitates the published chart.
 	standIn bool
-	// said is the explanation without the names of other resources.
-	said finding.Explanation
-	// sharedCause takes its place where results are folded, unless it is empty.
+	// baseExplanation is the explanation without the names of other resources. It is compared to detect repeats.
+	baseExplanation finding.Explanation
+	// sharedCause, if set, is compared instead of baseExplanation.
 	sharedCause string
-}
-
-// WithExplanation returns the line with other words, which must be masked already.
-func (f Line) WithExplanation(explanation finding.Explanation) Line {
-	f.explanation = explanation
-	f.Remedy = explanation.RemedyText()
-	f.Message = explanation.Text()
-	if f.standIn {
-		f.Message += finding.StandInNote
-	}
-	return f
-}
-
-func (f Line) withDetail(label, text string) Line {
-	return f.WithExplanation(f.explanation.WithDetail(label, text))
 }
 
 // Affected is one occurrence of a finding.
@@ -71,195 +54,134 @@ type Affected struct {
 	Release     string         `json:"release,omitempty"`
 }
 
-// Lines returns the findings of entries by position. What several entries say about one position becomes one line.
-func Lines(entries ...*lint.Entry) []Line { return maskers{}.lines(entries, false) }
-
-// maskers has a Masker for each entry that was printed.
-type maskers map[*lint.Entry]lint.Masker
-
-func (m maskers) of(e *lint.Entry) lint.Masker {
-	if _, known := m[e]; !known {
-		m[e] = lint.NewMasker(e)
-	}
-	return m[e]
+// Lines returns the findings of the entries, sorted by position.
+// If several entries report the same problem at one position, it becomes a single line.
+func Lines(entries ...*lint.Entry) []Line {
+	return maskerCache{}.lines(entries, mergeAcrossResources)
 }
 
-func (m maskers) lines(entries []*lint.Entry, errorsPerResource bool) []Line {
-	releases := map[*lint.Resource]int{}
-	for _, e := range entries {
-		releases[e.Resource]++
+// WithExplanation returns a copy of the line with another message and remedy. The explanation must already be masked.
+func (l Line) WithExplanation(explanation finding.Explanation) Line {
+	l.explanation = explanation
+	l.Remedy = explanation.RemedyText()
+	l.Message = explanation.Text()
+	if l.standIn {
+		l.Message += finding.StandInNote
 	}
-	groups := fold(entries, errorsPerResource)
-	out := make([]Line, len(groups))
-	for i, g := range groups {
-		g.entries = slices.Compact(g.entries)
-		g.countPositions()
-		out[i] = g.line(releases[g.entries[0].Resource], m)
-	}
-	return sorted(out)
+	return l
 }
 
-// group is a finding with all entries that have it.
-type group struct {
-	lint.Finding
-	entries []*lint.Entry
-	// positions are those of all findings that it stands for, if they are about a chart whose values are not known.
-	positions []repo.Position
+func (l Line) withDetail(label, text string) Line {
+	return l.WithExplanation(l.explanation.WithDetail(label, text))
 }
 
-type groupKey struct {
-	at              repo.Position
-	severity        finding.Severity
-	code            finding.Code
-	topic, resource string
+// lines merges, masks and sorts the findings of the entries. It never returns nil, which JSON would print as null.
+func (m maskerCache) lines(entries []*lint.Entry, mode groupingMode) []Line {
+	releaseCounts := map[*lint.Resource]int{}
+	for _, entry := range entries {
+		releaseCounts[entry.Resource]++
+	}
+
+	groups := groupFindings(entries, mode)
+	lines := make([]Line, len(groups))
+	for i, group := range groups {
+		group.entries = slices.Compact(group.entries)
+		group.mentionOtherPositions()
+
+		line := m.newLine(group)
+		releaseCount := releaseCounts[group.entries[0].Resource]
+		lines[i] = m.withOccurrences(line, group.entries, releaseCount)
+	}
+
+	slices.SortStableFunc(lines, compareLines)
+	return lines
 }
 
-// listIndex says nothing of a cause. It also differs between overlays that add items before the same written one.
-var listIndex = regexp.MustCompile(`\[\d+\]`)
+// newLine returns the masked line for the first finding of a group.
+func (m maskerCache) newLine(group *findingGroup) Line {
+	first := group.entries[0]
+	mask := m.forEntry(first).For(group.Finding)
+	masked := group.MapText(mask)
 
-func fold(entries []*lint.Entry, errorsPerResource bool) []*group {
-	var groups []*group
-	index := map[groupKey]*group{}
-	for _, e := range entries {
-		for _, f := range e.Findings {
-			key := groupKey{at: f.Position, severity: f.Severity, code: f.Code, topic: f.Topic}
-			if f.Code == finding.SchemaUnreadable { // It is about the chart, not about one release.
-				key.at, key.topic = repo.Position{}, f.Statement()
-			} else if errorsPerResource && f.Severity == finding.Error {
-				key.resource = fmt.Sprint(e.Resource)
-			}
-
-			literal := key // A release name that is also a word of the message makes the topics differ.
-			literal.topic = listIndex.ReplaceAllString(f.Field, "") + "\x00" + f.Text()
-			if f.IsAboutUnknownRootValues() { // The chart is the one cause.
-				key.at = repo.Position{}
-				key.topic = e.Document.ChartFolder
-				key.resource = ""
-				literal = key
-			}
-
-			g := cmp.Or(index[key], index[literal])
-			if g == nil {
-				g = &group{Finding: f}
-				groups = append(groups, g)
-			}
-			if f.IsAboutUnknownRootValues() {
-				g.positions = append(g.positions, f.Position)
-			}
-
-			index[key], index[literal], g.entries = g, g, append(g.entries, e)
-		}
-	}
-
-	return groups
-}
-
-// field leaves out "dependencies", the field of Chart.yaml that stands for the release of a chart
-// folder, unless the finding is about them.
-func (g *group) field() string {
-	const release = "dependencies"
-	switch {
-	case g.entries[0].Document.ChartFolder == "":
-	case g.Source.Reference == release && strings.HasSuffix(g.File, g.Source.Name):
-		return g.Source.Path
-	case g.Field == release && !g.OfDependencies:
-		return ""
-	}
-	return g.Field
-}
-
-// countPositions adds the other findings about a chart whose values are not known to the message of the first.
-func (g *group) countPositions() {
-	if len(g.positions) < 2 {
-		return
-	}
-	if g.Code != finding.ValuesFileUnused {
-		g.Fault = g.AndOthers(len(g.positions) - 1)
-		return
-	}
-
-	names := make([]string, len(g.positions))
-	for i, at := range g.positions {
-		names[i] = path.Base(at.File)
-		if names[i] == "values.yaml" { // Its folder names the environment.
-			names[i] = path.Join(path.Base(path.Dir(at.File)), names[i])
-		}
-	}
-
-	g.Message = fmt.Sprintf(
-		"%d values files are not checked: no known release installs the chart with %s",
-		len(names),
-		few(names),
-	)
-}
-
-// line takes the number of releases that the resource of the first entry has.
-func (g *group) line(releases int, m maskers) Line {
-	first := g.entries[0]
-	mask := m.of(first).For(g.Finding)
-	masked := g.MapText(mask)
-
-	out := values.MaskAll(Line{
-		File:        finding.WithoutCredentials(g.File),
-		Line:        g.Position.Line,
-		Column:      g.Column,
+	line := Line{
+		File:        finding.WithoutCredentials(group.File),
+		Line:        group.Position.Line,
+		Column:      group.Column,
 		Resource:    first.Root().DisplayResource(),
-		Severity:    g.Severity.String(),
-		Field:       g.field(),
-		Code:        g.Code,
-		Object:      g.Object,
-		Fingerprint: g.Fingerprint,
-	}, mask)
-	out.WarningReason = masked.WarningReason()
-	out.standIn = g.StandIn
-	out.said = masked.Explanation()
-	out = out.WithExplanation(out.said)
+		Severity:    group.Severity.String(),
+		Field:       group.displayField(),
+		Code:        group.Code,
+		Object:      group.Object,
+		Fingerprint: group.Fingerprint,
+	}
+	line = values.MaskAll(line, mask)
 
-	if g.SharedCause != "" {
-		out.sharedCause = strings.Join([]string{g.SharedCause, g.Object.Template, g.RemedyText()}, "\x00")
+	line.WarningReason = masked.WarningReason()
+	line.standIn = group.StandIn
+	line.baseExplanation = masked.Explanation()
+	if group.SharedCause != "" {
+		parts := []string{group.SharedCause, group.Object.Template, group.RemedyText()}
+		line.sharedCause = strings.Join(parts, keySeparator)
 	}
 
-	var applications, others []string
-	for _, e := range g.entries {
-		one := Affected{Cluster: e.Cluster, Resource: e.DisplayResource(), Application: e.Application()}
-		if e.Release != nil {
-			one.Release = e.Release.Key.Name
-		}
-		one = values.MaskAll(one, m.of(e).Text)
-		if len(g.entries) > 1 || e.Cluster != "" || e.Parent != nil || one.Application != "" {
-			out.Affects = append(out.Affects, one)
-		}
-		if e.Resource == first.Resource && one.Application != "" {
-			applications = append(applications, one.Application)
-		} else if fmt.Sprint(e.Resource) != fmt.Sprint(first.Resource) {
-			others = append(others, m.name(e))
-		}
-	}
-
-	if len(applications) > 0 && len(applications) < releases {
-		out = out.withDetail("Where", "Application "+few(slices.Compact(applications)))
-	}
-
-	slices.Sort(others)
-	if len(others) > 0 {
-		out = out.withDetail("Where", "also in "+few(slices.Compact(others)))
-	}
-
-	return out
+	return line.WithExplanation(line.baseExplanation)
 }
 
-// few lists the first names and counts the rest.
-func few(names []string) string { return finding.List(names, 3) }
+// withOccurrences lists the entries that have a finding in the line's Affects and in its message.
+// releaseCount is the total number of releases of the first entry's resource, which may be an ApplicationSet.
+func (m maskerCache) withOccurrences(line Line, entries []*lint.Entry, releaseCount int) Line {
+	resource := entries[0].Resource
 
-// sorted returns results by position, errors first. It is never nil, which JSON would print as null.
-func sorted(results []Line) []Line {
-	out := append([]Line{}, results...)
-	slices.SortStableFunc(out, func(a, b Line) int {
-		return cmp.Or(
-			cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column),
-			cmp.Compare(a.Severity, b.Severity), cmp.Compare(a.Field, b.Field),
-			cmp.Compare(a.Code, b.Code), cmp.Compare(a.Message, b.Message),
-		)
-	})
-	return out
+	var applications, otherResources []string
+	for _, entry := range entries {
+		affected := m.newAffected(entry)
+		addsContext := entry.Cluster != "" || entry.Parent != nil || affected.Application != ""
+		if len(entries) > 1 || addsContext {
+			line.Affects = append(line.Affects, affected)
+		}
+
+		if entry.Resource == resource && affected.Application != "" {
+			applications = append(applications, affected.Application)
+		} else if fmt.Sprint(entry.Resource) != fmt.Sprint(resource) {
+			otherResources = append(otherResources, m.displayName(entry))
+		}
+	}
+
+	// Generated Applications are worth naming only if some of them do not have the finding.
+	if len(applications) > 0 && len(applications) < releaseCount {
+		line = line.withDetail("Where", "Application "+shortList(slices.Compact(applications)))
+	}
+	if len(otherResources) > 0 {
+		slices.Sort(otherResources)
+		line = line.withDetail("Where", "also in "+shortList(slices.Compact(otherResources)))
+	}
+
+	return line
+}
+
+func (m maskerCache) newAffected(entry *lint.Entry) Affected {
+	affected := Affected{Cluster: entry.Cluster, Resource: entry.DisplayResource(), Application: entry.Application()}
+	if entry.Release != nil {
+		affected.Release = entry.Release.Key.Name
+	}
+	return values.MaskAll(affected, m.forEntry(entry).Text)
+}
+
+// shortList lists the first names and counts the rest, as in "a, b, c and 2 more".
+func shortList(names []string) string {
+	const maxNames = 3
+	return finding.List(names, maxNames)
+}
+
+// compareLines orders lines by position. At the same position, errors come before warnings.
+func compareLines(a, b Line) int {
+	return cmp.Or(
+		cmp.Compare(a.File, b.File),
+		cmp.Compare(a.Line, b.Line),
+		cmp.Compare(a.Column, b.Column),
+		cmp.Compare(a.Severity, b.Severity),
+		cmp.Compare(a.Field, b.Field),
+		cmp.Compare(a.Code, b.Code),
+		cmp.Compare(a.Message, b.Message),
+	)
 }

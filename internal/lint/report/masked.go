@@ -1,7 +1,6 @@
 package report
 
 import (
-	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -12,78 +11,132 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// report is all that a writer gets. Its texts are masked, and nothing in it leads back to an entry or a finding.
+// report is the input of every output format. Its texts are masked, and none of its fields leads back to the
+// unmasked result, so a writer cannot print a secret by accident.
+// Data that only some formats need is computed on demand by the function fields.
 type report struct {
-	// Terminal, Colour and Version are those of the Options.
-	Terminal, Colour bool
-	Version          string
+	// Terminal selects the multi-line text layout with source lines.
+	Terminal bool
+	// Colour allows ANSI colours.
+	Colour bool
+	// Version is the version of the program.
+	Version string
 
 	results []Line
 	summary Summary
-	// perResource returns the results with an error once for each resource that it fails.
-	perResource func() []Line
-	verdicts    func() []verdict
-	// source returns the line of a file that a result points at.
-	source func(Line) (sourceLine, bool)
+	// resultsPerResource is like results, but repeats an error for each resource that has it.
+	resultsPerResource func() []Line
+	// verdicts returns the outcome for each entry.
+	verdicts func() []verdict
+	// findSourceLine returns the line of a file that a result points at, if it can be shown.
+	findSourceLine func(Line) (sourceLine, bool)
 }
 
-// verdict is an entry for the formats that list every one.
+// verdict is the outcome for one entry, which is a release or a document in one cluster.
+// Formats such as JUnit use it to list the entries that passed as well.
 type verdict struct {
-	// at may take another build of its overlay.
+	// at returns the document's position. It is a function because it may need another Kustomize build.
 	at   func() repo.Position
 	kind schema.GroupKind
-	// name is that of the resource, and fullName has its kind and cluster too. Both are empty for a
-	// document that cannot be read.
-	name, fullName string
-	state          lint.State
-	// failure says why the check did not finish.
-	failure           string
-	results           []Line
-	failed, unchecked bool
+	// name is the resource's name. It is empty for an unreadable document.
+	name string
+	// fullName is like name, but includes the kind and the cluster.
+	fullName string
+	state    lint.State
+	// failure is the error that kept a check from finishing, if any.
+	failure string
+	results []Line
+	// failed is true if the entry's findings fail the run.
+	failed bool
+	// unchecked is true if a part of the entry could not be checked.
+	unchecked bool
 }
 
-// masked is the only way from a result to a writer.
-func masked(found *lint.Result, options Options) *report {
-	m := maskers{}
-	files := sync.OnceValue(func() *sources { return newSources(found.Entries) })
-	r := &report{
-		Terminal:    options.Terminal,
-		Colour:      options.Colour,
-		Version:     options.Version,
-		results:     m.lines(found.Entries, false),
-		summary:     m.summarize(found, options),
-		perResource: func() []Line { return m.lines(found.Entries, true) },
-		verdicts:    func() []verdict { return m.verdicts(found.Entries, options) },
-		source:      func(l Line) (sourceLine, bool) { return files().line(l) },
-	}
-	if whole := options.WithoutBase; whole != nil {
-		whole.MaskLike(found)
-		r.results = withOld(r.results, m.lines(whole.Entries, false))
+// newMaskedReport prepares the result of a run for the writers. It is their only access to that result.
+func newMaskedReport(result *lint.Result, options Options) *report {
+	maskers := maskerCache{}
+	sources := sync.OnceValue(func() *sourceIndex { return newSourceIndex(result.Entries) })
+
+	masked := &report{
+		Terminal:           options.Terminal,
+		Colour:             options.Colour,
+		Version:            options.Version,
+		results:            maskers.lines(result.Entries, mergeAcrossResources),
+		summary:            maskers.summarize(result, options),
+		resultsPerResource: func() []Line { return maskers.lines(result.Entries, keepErrorsPerResource) },
+		verdicts:           func() []verdict { return maskers.verdicts(result.Entries, options) },
+		findSourceLine:     func(line Line) (sourceLine, bool) { return sources().find(line) },
 	}
 
-	return r
+	// Some formats also need the findings that existed before the change.
+	if fullResult := options.WithoutBase; fullResult != nil {
+		fullResult.MaskLike(result)
+		revisionLines := maskers.lines(fullResult.Entries, mergeAcrossResources)
+		masked.results = appendMissingLines(revisionLines, masked.results)
+	}
+
+	return masked
 }
 
-func (m maskers) verdicts(entries []*lint.Entry, options Options) []verdict {
-	out := make([]verdict, len(entries))
-	for i, e := range entries {
-		v := verdict{
-			kind:      e.Object.GroupVersionKind().GroupKind(),
-			state:     e.State,
-			results:   m.lines([]*lint.Entry{e}, false),
-			failed:    options.fails(e),
-			unchecked: slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Unchecked != "" }),
-		}
-		v.at = func() repo.Position { return values.MaskAll(e.Document.Position(""), finding.WithoutCredentials) }
-		if e.Resource != nil {
-			v.name, v.fullName = m.of(e).Text(e.Resource.Name), m.fullName(e)
-		}
-		if e.Failure != nil {
-			v.failure = m.of(e).Quotation(e.Failure.Error())
-		}
+// maskerCache creates the secret masker of each entry once. Its methods convert entries to masked output.
+type maskerCache map[*lint.Entry]lint.Masker
 
-		out[i] = v
+func (m maskerCache) forEntry(entry *lint.Entry) lint.Masker {
+	masker, cached := m[entry]
+	if !cached {
+		masker = lint.NewMasker(entry)
+		m[entry] = masker
+	}
+	return masker
+}
+
+func (m maskerCache) verdicts(entries []*lint.Entry, options Options) []verdict {
+	verdicts := make([]verdict, len(entries))
+	for i, entry := range entries {
+		verdicts[i] = m.newVerdict(entry, options)
+	}
+	return verdicts
+}
+
+func (m maskerCache) newVerdict(entry *lint.Entry, options Options) verdict {
+	outcome := verdict{
+		at: func() repo.Position {
+			return values.MaskAll(entry.Document.Position(""), finding.WithoutCredentials)
+		},
+		kind:      entry.Object.GroupVersionKind().GroupKind(),
+		state:     entry.State,
+		results:   m.lines([]*lint.Entry{entry}, mergeAcrossResources),
+		failed:    options.countsAsFailed(entry),
+		unchecked: hasUncheckedPart(entry),
 	}
 
-	return out
+	if entry.Resource != nil {
+		outcome.name = m.forEntry(entry).Text(entry.Resource.Name)
+		outcome.fullName = m.nameWithCluster(entry)
+	}
+	if entry.Failure != nil {
+		outcome.failure = m.forEntry(entry).Quotation(entry.Failure.Error())
+	}
+
+	return outcome
+}
+
+// displayName names an entry by its generated Application, its resource, or else its file and line.
+func (m maskerCache) displayName(entry *lint.Entry) string {
+	switch {
+	case entry.Application() != "":
+		return "Application " + m.forEntry(entry).Text(entry.Application())
+	case entry.Resource != nil:
+		return values.MaskAll(entry.DisplayResource(), m.forEntry(entry).Text).String()
+	default:
+		return finding.WithoutCredentials(entry.Document.FileLine())
+	}
+}
+
+// nameWithCluster is like displayName, but adds the cluster if it has a meaningful name.
+func (m maskerCache) nameWithCluster(entry *lint.Entry) string {
+	if entry.Cluster == "" || entry.Cluster == "." {
+		return m.displayName(entry)
+	}
+	return m.displayName(entry) + " of " + entry.Cluster
 }

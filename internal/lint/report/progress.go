@@ -6,41 +6,48 @@ import (
 	"time"
 )
 
-// eraseLine moves the cursor to the start of the line and clears it.
+// eraseLine is the ANSI sequence that moves the cursor to the start of the line and clears the line.
 const eraseLine = "\r\x1b[K"
 
-// Progress shows how many resources are checked, in a line that is overwritten. Other text for the
-// terminal must go through Write.
+// Progress shows a status line such as "checked 7 of 50 resources" and updates it in place.
+// All other output for the terminal must go through Write, so that it does not mix with the status line.
+// Progress is safe for concurrent use.
 type Progress struct {
+	// Terminal receives the status line and the text passed to Write.
 	Terminal io.Writer
-	// Ticks limit how soon and how often the line is written.
+	// Ticks limits the updates to one per tick. A run that ends before the first tick shows no progress.
 	Ticks <-chan time.Time
 
-	mu    sync.Mutex
-	done  int
-	shown bool
+	// mu guards the fields below and the writes to Terminal.
+	mu          sync.Mutex
+	checked     int
+	lineVisible bool
 }
 
-// Step counts one resource.
+// Step counts one checked resource out of total, and updates the status line if a tick is due.
 func (p *Progress) Step(total int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.done++
+
+	p.checked++
+
 	select {
 	case <-p.Ticks:
-		printf(p.Terminal, "%schecked %d of %d resources", eraseLine, p.done, total)
-		p.shown = true
+		printf(p.Terminal, "%schecked %d of %d resources", eraseLine, p.checked, total)
+		p.lineVisible = true
 	default:
 	}
 }
 
-// Write replaces the line with a text, which may be empty.
+// Write erases the status line and writes text to the terminal. Pass empty text to only erase the line.
 func (p *Progress) Write(text []byte) (int, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.shown {
+
+	if p.lineVisible {
 		printf(p.Terminal, eraseLine)
-		p.shown = false
+		p.lineVisible = false
 	}
-	return p.Terminal.Write(text) //nolint:wrapcheck // it stands for the writer
+
+	return p.Terminal.Write(text) //nolint:wrapcheck // Progress is a transparent wrapper around the writer.
 }

@@ -3,106 +3,124 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// maxRepeats is how often the same finding is printed at positions of its own.
+// maxRepeats is the largest number of findings with the same cause that are still printed separately.
 const maxRepeats = 3
 
-// Repeats groups the items that have one cause, in the order of their first. An item without a
-// cause, or with one that few share, stays alone.
-func Repeats[T any](items []T, cause func(T) string) [][]T {
-	return repeats(items, cause, func(T) int { return maxRepeats })
+// Repeats groups the items that have the same cause, so that a mistake in many places can be printed once.
+// An item gets its own group if its cause is empty or occurs at most three times.
+// The groups are ordered by their first item.
+func Repeats[T any](items []T, causeOf func(T) string) [][]T {
+	return groupRepeats(items, causeOf, func(T) int { return maxRepeats })
 }
 
-// repeats is Repeats with a limit for each item of how many may stay alone.
-func repeats[T any](items []T, cause func(T) string, limit func(T) int) [][]T {
+// groupRepeats is like Repeats, but limitOf decides how often an item's cause may occur before it is grouped.
+func groupRepeats[T any](items []T, causeOf func(T) string, limitOf func(T) int) [][]T {
 	causes := make([]string, len(items))
-	byCause := map[string][]T{}
+	itemsByCause := map[string][]T{}
 	for i, item := range items {
-		causes[i] = cause(item)
-		byCause[causes[i]] = append(byCause[causes[i]], item)
+		cause := causeOf(item)
+		causes[i] = cause
+		itemsByCause[cause] = append(itemsByCause[cause], item)
 	}
 
-	out := make([][]T, 0, len(items))
-	printed := map[string]bool{}
+	groups := make([][]T, 0, len(items))
+	grouped := map[string]bool{}
 	for i, item := range items {
-		switch same := byCause[causes[i]]; {
-		case causes[i] == "" || len(same) <= limit(item):
-			out = append(out, []T{item})
-		case !printed[causes[i]]:
-			out = append(out, same)
-			printed[causes[i]] = true
+		cause := causes[i]
+		switch {
+		case cause == "" || len(itemsByCause[cause]) <= limitOf(item):
+			groups = append(groups, []T{item})
+		case !grouped[cause]:
+			groups = append(groups, itemsByCause[cause])
+			grouped[cause] = true
 		}
 	}
 
-	return out
+	return groups
 }
 
-// AlsoAt counts the positions of a finding, and names some after the first.
+// AlsoAt describes the positions of a repeated finding, as in "5 times; also at a:1, b:1, c:1 and 1 more".
+// It counts the first position without naming it, because the finding is printed there.
 func AlsoAt(positions []string) string {
-	return fmt.Sprintf("%d times; also at %s", len(positions), few(positions[1:]))
+	return fmt.Sprintf("%d times; also at %s", len(positions), shortList(positions[1:]))
 }
 
-// byCause makes one line of a finding that says the same in many places, for the formats that people read.
-func byCause(results []Line) []Line {
-	groups := repeats(results, Line.cause, Line.maxAlone)
-	out := make([]Line, len(groups))
+// byCause merges each frequently repeated finding into one line that lists its positions.
+// It is used by the formats that people read.
+func byCause(lines []Line) []Line {
+	groups := groupRepeats(lines, Line.causeKey, Line.repeatLimit)
+
+	merged := make([]Line, len(groups))
 	for i, group := range groups {
-		out[i] = group[0]
+		merged[i] = mergeLines(group)
+	}
+	return merged
+}
+
+func mergeLines(group []Line) Line {
+	first := group[0]
+	if len(group) == 1 {
+		return first
+	}
+
+	positions := make([]string, len(group))
+	for i, line := range group {
+		positions[i] = fmt.Sprintf("%s:%d", line.File, line.Line)
+	}
+	return first.WithExplanation(first.baseExplanation.WithDetail("Count", AlsoAt(positions)))
+}
+
+// markRepeats sets Count and RepeatOf, in place, on the lines that byCause would merge.
+// It is used by the JSON format, which keeps every position.
+func markRepeats(lines []Line) []Line {
+	pointers := make([]*Line, len(lines))
+	for i := range lines {
+		pointers[i] = &lines[i]
+	}
+
+	for _, group := range groupRepeats(pointers, (*Line).causeKey, (*Line).repeatLimit) {
 		if len(group) == 1 {
 			continue
 		}
-		positions := make([]string, len(group))
-		for j, l := range group {
-			positions[j] = fmt.Sprintf("%s:%d", l.File, l.Line)
-		}
-		out[i] = group[0].WithExplanation(group[0].said.WithDetail("Count", AlsoAt(positions)))
-	}
 
-	return out
-}
-
-// withRepeats marks the results that byCause folds, for the format that keeps each position.
-func withRepeats(results []Line) []Line {
-	all := make([]*Line, len(results))
-	for i := range results {
-		all[i] = &results[i]
-	}
-	for _, group := range repeats(all, (*Line).cause, (*Line).maxAlone) {
+		first := group[0]
+		first.Count = len(group)
 		for _, repeat := range group[1:] {
-			group[0].Count, repeat.RepeatOf = len(group), group[0].Fingerprint
+			repeat.RepeatOf = first.Fingerprint
 		}
 	}
-	return results
+
+	return lines
 }
 
-// maxAlone is 1 where one edit resolves all findings of a cause.
-func (f Line) maxAlone() int {
-	if f.Code == finding.AppliedTooLate {
-		return 1
+// repeatLimit returns how many findings with the line's cause are still printed separately.
+func (l Line) repeatLimit() int {
+	if l.Code == finding.AppliedTooLate {
+		return 1 // A single edit resolves all of these findings.
 	}
 	return maxRepeats
 }
 
-// cause is empty for a chart that is not available or has unread values files, which is listed by
-// itself, and for a loss of data, each of which needs a decision.
-func (f Line) cause() string {
-	if f.Code == finding.ChartPending || f.Code == finding.ValuesFileUnused || f.Code == finding.DataLoss {
+// causeKey returns a key that is equal for lines with the same cause, or "" if the line must not be merged.
+func (l Line) causeKey() string {
+	// These findings are already listed once per chart.
+	if l.Code == finding.ChartPending || l.Code == finding.ValuesFileUnused {
 		return ""
 	}
-	// These name what is missing, whichever field needs it.
-	if slices.Contains([]finding.Code{finding.ReferenceMissing, finding.AppliedTooLate}, f.Code) {
-		f.Field = ""
+	// Each loss of data needs its own decision.
+	if l.Code == finding.DataLoss {
+		return ""
 	}
-	return fmt.Sprint(
-		f.Severity,
-		f.Code,
-		"\x00",
-		listIndex.ReplaceAllString(f.Field, ""),
-		"\x00",
-		listIndex.ReplaceAllString(cmp.Or(f.sharedCause, f.said.Text()), ""),
-	)
+
+	field := withoutListIndexes(l.Field)
+	if l.Code == finding.ReferenceMissing || l.Code == finding.AppliedTooLate {
+		field = "" // The missing object is the cause, whichever field refers to it.
+	}
+
+	cause := cmp.Or(l.sharedCause, l.baseExplanation.Text())
+	return fmt.Sprint(l.Severity, l.Code, keySeparator, field, keySeparator, withoutListIndexes(cause))
 }

@@ -1,4 +1,5 @@
-// Package report prints the result of a run. It counts first, and folds repeated findings only for printing.
+// Package report prints the findings of a run as text, JSON or a format for a CI system, with secrets masked.
+// It counts the results first, and merges repeated findings only for printing.
 package report
 
 import (
@@ -9,96 +10,95 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// Options say how a result is counted and printed.
+// Options control how a result is counted and printed.
 type Options struct {
 	// FailOnWarning counts an entry with a warning as failed.
 	FailOnWarning bool
-	// Terminal says that a person reads the text, which then shows source lines. Colour says that it may have colours.
-	Terminal, Colour bool
-	// Version is that of the program.
+	// Terminal selects the text layout for people, which quotes the source line of each finding.
+	Terminal bool
+	// Colour allows ANSI colours in the text format.
+	Colour bool
+	// Version is the version of the program.
 	Version string
-	// WithoutBase is the result of the same run without a base revision, for the formats for which
-	// NeedsOldFindings holds.
+	// WithoutBase is the result of the same run without a base revision, so it includes the findings that existed
+	// before the change. It is used only if NeedsOldFindings is true for the format.
 	WithoutBase *lint.Result
 }
 
-// Formats returns the formats of Write.
+// Formats returns the names of the formats that Write supports.
 func Formats() []string {
 	return []string{"text", "json", "sarif", "junit", "codequality", "github", "status"}
 }
 
-// NeedsOldFindings reports whether the reader of a format compares reports itself, and takes what
-// is left out for resolved.
-func NeedsOldFindings(format string) bool { return format == "codequality" }
+// NeedsOldFindings reports whether a format must include the findings that existed before a change.
+// GitLab compares Code Quality reports itself, and would show an omitted finding as resolved.
+func NeedsOldFindings(format string) bool {
+	return format == "codequality"
+}
 
 // Write prints a result in one of the Formats, and returns its summary.
-func Write(w io.Writer, format string, found *lint.Result, options Options) (Summary, error) {
-	write, ok := map[string]func(*report, io.Writer) error{
+func Write(w io.Writer, format string, result *lint.Result, options Options) (Summary, error) {
+	writers := map[string]func(*report, io.Writer) error{
 		"text":        writeText,
-		"json":        writeResults,
+		"json":        writeJSONReport,
 		"sarif":       writeSARIF,
 		"junit":       writeJUnit,
 		"codequality": writeCodeQuality,
 		"github":      writeGitHub,
 		"status":      writeStatus,
-	}[format]
-	if !ok {
+	}
+	write, known := writers[format]
+	if !known {
 		return Summary{}, fmt.Errorf("unknown output format %q", format)
 	}
+
 	if !NeedsOldFindings(format) {
 		options.WithoutBase = nil
 	}
 
-	r := masked(found, options)
-	return r.summary, write(r, w)
+	masked := newMaskedReport(result, options)
+	return masked.summary, write(masked, w)
 }
 
-// withOld returns all findings of a revision, followed by those that only the comparison with its base has.
-func withOld(ofChange, all []Line) []Line {
-	type key struct {
-		file         string
-		line, column int
-		code         finding.Code
-		field        string
-	}
-	known := map[key]bool{}
-	for _, l := range all {
-		known[key{l.File, l.Line, l.Column, l.Code, l.Field}] = true
-	}
-
-	for _, l := range ofChange {
-		if !known[key{l.File, l.Line, l.Column, l.Code, l.Field}] {
-			all = append(all, l)
-		}
-	}
-
-	return all
-}
-
-// causes are the results that a resource fails by: its errors, or the warnings if they count as failures.
-func (v verdict) causes() []Line {
-	var errors, warnings []Line
-	for _, f := range v.results {
-		if f.Severity == finding.Error.String() {
-			errors = append(errors, f)
-		} else if warningFails(f.Code) {
-			warnings = append(warnings, f)
-		}
-	}
-	if len(errors) > 0 {
-		return errors
-	}
-	return warnings
-}
-
-// writeResults lists an error once for each resource that it fails, so that a script finds them all.
-func writeResults(r *report, w io.Writer) error {
-	return WriteJSON(w, struct {
+// writeJSONReport prints the findings and the summary. It repeats an error for each resource that has it,
+// so that a script can find all failed resources.
+func writeJSONReport(r *report, w io.Writer) error {
+	type output struct {
 		Results []Line  `json:"results"`
 		Summary Summary `json:"summary"`
-	}{withRepeats(r.perResource()), r.summary})
+	}
+	return WriteJSON(w, output{Results: markRepeats(r.resultsPerResource()), Summary: r.summary})
 }
 
-// printf ignores errors: standard output is buffered and checked when it is flushed, and a lost standard error has
-// nowhere to be reported.
-func printf(w io.Writer, format string, args ...any) { _, _ = fmt.Fprintf(w, format, args...) }
+// appendMissingLines appends each candidate whose position, code and field do not occur in lines.
+func appendMissingLines(lines, candidates []Line) []Line {
+	type lineKey struct {
+		file   string
+		line   int
+		column int
+		code   finding.Code
+		field  string
+	}
+	keyOf := func(l Line) lineKey {
+		return lineKey{file: l.File, line: l.Line, column: l.Column, code: l.Code, field: l.Field}
+	}
+
+	present := map[lineKey]bool{}
+	for _, line := range lines {
+		present[keyOf(line)] = true
+	}
+
+	for _, candidate := range candidates {
+		if !present[keyOf(candidate)] {
+			lines = append(lines, candidate)
+		}
+	}
+
+	return lines
+}
+
+// printf writes formatted text and ignores errors. Standard output is buffered and checked when it is flushed,
+// and a failure of standard error cannot be reported anywhere.
+func printf(w io.Writer, format string, args ...any) {
+	_, _ = fmt.Fprintf(w, format, args...)
+}

@@ -9,53 +9,75 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// writeStatus prints a list with a Status for each resource, as the API server answers when it is
-// applied. Warnings are left out unless the resource fails by them, as the API server sends them
-// beside the Status.
+// statusList is a Kubernetes List of Status objects.
+type statusList struct {
+	metav1.TypeMeta `json:",inline"`
+	Metadata        struct{}        `json:"metadata"`
+	Items           []metav1.Status `json:"items"`
+}
+
+// writeStatus prints the "status" format: for each resource, the Status with which the API server would answer
+// when it is applied. The API server sends warnings outside the Status, so they appear only if they fail the resource.
 func writeStatus(r *report, w io.Writer) error {
-	list := struct {
-		metav1.TypeMeta `json:",inline"`
-		Metadata        struct{}        `json:"metadata"`
-		Items           []metav1.Status `json:"items"`
-	}{
+	list := statusList{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "List"},
 		Items:    []metav1.Status{},
 	}
-	for _, v := range r.verdicts() {
-		if v.state != lint.Skipped || v.failed {
-			list.Items = append(list.Items, v.status())
+
+	for _, outcome := range r.verdicts() {
+		if outcome.state == lint.Skipped && !outcome.failed {
+			continue
 		}
+
+		status := outcome.status()
+		status.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
+		list.Items = append(list.Items, *status)
 	}
 
 	return WriteJSON(w, list)
 }
 
-func (v verdict) status() metav1.Status {
-	kind := v.kind
-	name := v.name
-	status := &metav1.Status{
-		Status:  metav1.StatusSuccess,
-		Details: &metav1.StatusDetails{Group: kind.Group, Kind: kind.Kind, Name: name},
-	}
-	if v.failed {
-		causes := v.causes()
-		faults := make([]finding.Fault, len(causes))
-		for i, f := range causes {
-			parts := f.explanation
-			faults[i] = finding.Fault{
-				Code:    f.Code,
-				Field:   f.Field,
-				StandIn: f.standIn,
-				Message: parts.Message,
-				Notes:   parts.Notes,
-				Fixes:   parts.Fixes,
-				Details: parts.Details,
-			}
+// status returns a success for a resource that passed, and otherwise a rejection that lists the causes.
+func (v verdict) status() *metav1.Status {
+	if !v.failed {
+		return &metav1.Status{
+			Status:  metav1.StatusSuccess,
+			Details: &metav1.StatusDetails{Group: v.kind.Group, Kind: v.kind.Kind, Name: v.name},
 		}
-
-		status = finding.Refusal(kind, name, faults)
 	}
 
-	status.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
-	return *status
+	// The faults are rebuilt from the masked lines, because the original faults may contain secrets.
+	causes := v.causes()
+	faults := make([]finding.Fault, len(causes))
+	for i, line := range causes {
+		faults[i] = finding.Fault{
+			Code:    line.Code,
+			Field:   line.Field,
+			StandIn: line.standIn,
+			Message: line.explanation.Message,
+			Notes:   line.explanation.Notes,
+			Fixes:   line.explanation.Fixes,
+			Details: line.explanation.Details,
+		}
+	}
+
+	return finding.Refusal(v.kind, v.name, faults)
+}
+
+// causes returns the findings that explain why a resource failed: its errors or, if it has none,
+// the warnings that count under Options.FailOnWarning.
+func (v verdict) causes() []Line {
+	var errors, warnings []Line
+	for _, line := range v.results {
+		if line.Severity == finding.Error.String() {
+			errors = append(errors, line)
+		} else if canFailAsWarning(line.Code) {
+			warnings = append(warnings, line)
+		}
+	}
+
+	if len(errors) > 0 {
+		return errors
+	}
+	return warnings
 }

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -10,166 +9,189 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Summary counts entries, and distinct warnings. Fields may be added, never changed.
+// Summary holds the totals of a run. Most fields count entries; an entry is one release or document in one cluster.
+// Its JSON is a public interface: fields may be added, but never changed.
 type Summary struct {
-	Passed   int `json:"passed"`
-	Failed   int `json:"failed"`
+	Passed int `json:"passed"`
+	Failed int `json:"failed"`
+	// Warnings counts distinct warnings, however many entries share them.
 	Warnings int `json:"warnings"`
 	Skipped  int `json:"skipped"`
-	// Unchecked counts the entries that were not checked completely, and NotChecked names them by cause.
-	Unchecked  int      `json:"unchecked,omitempty"`
-	NotChecked []Gap    `json:"notChecked,omitempty"`
-	Unchanged  int      `json:"unchanged,omitempty"`
-	Existing   int      `json:"existing,omitempty"`
-	Ignored    int      `json:"ignored,omitempty"`
-	Notes      []string `json:"notes,omitempty"`
-	// Paths are those that differ from the base revision, if there is one.
+	// Unchecked counts the entries that could not be checked completely.
+	Unchecked int `json:"unchecked,omitempty"`
+	// NotChecked names these entries by cause, with the most frequent cause first.
+	NotChecked []Gap `json:"notChecked,omitempty"`
+	// Unchanged counts the entries that are the same in the base revision.
+	Unchanged int `json:"unchanged,omitempty"`
+	// Existing counts the findings that are hidden because the base revision has them too.
+	Existing int `json:"existing,omitempty"`
+	// Ignored counts the findings that the user has ignored or turned off.
+	Ignored int `json:"ignored,omitempty"`
+	// Notes are remarks about the run as a whole.
+	Notes []string `json:"notes,omitempty"`
+	// Paths describes the files that differ from the base revision, if there is one.
 	Paths *lint.ChangedPaths `json:"changedPaths,omitempty" mask:"-"`
-	// Hidden counts the findings that are not reported, by reason, once for each release and cluster that has them.
+	// Hidden counts the unreported findings by reason, once for each release and cluster that has them.
 	Hidden map[lint.HideReason]int `json:"hidden,omitempty"`
-	// Rendered counts the Flux, Argo CD and Kustomize releases that were rendered, and NotRendered
-	// the others that have their chart.
-	Rendered    int `json:"rendered,omitempty"`
+	// Rendered counts the Flux, Argo CD and Kustomize releases that were rendered.
+	Rendered int `json:"rendered,omitempty"`
+	// NotRendered counts the releases that were not rendered although their chart was available.
 	NotRendered int `json:"notRendered,omitempty"`
-	// Incomplete says that a check failed.
+	// Incomplete is true if a check could not finish.
 	Incomplete bool `json:"-"`
-	// GapNotes are those of the Notes that say what a gap hid, for the formats that have no summary.
+	// GapNotes repeats the Notes about findings that missing input may hide, for the formats that print no summary.
 	GapNotes []string `json:"-"`
 }
 
-// Gap is what was not checked for one cause.
+// Gap lists the entries that were not checked completely for the same cause, such as an unavailable chart.
 type Gap struct {
 	Cause  finding.Cause `json:"cause"`
 	Remedy string        `json:"remedy,omitempty"`
 	Names  []string      `json:"names"`
 }
 
-// Summarize counts a result.
-func Summarize(found *lint.Result, options Options) Summary {
-	return maskers{}.summarize(found, options)
+// Summarize returns the totals of a result, with secrets masked in all names and notes.
+func Summarize(result *lint.Result, options Options) Summary {
+	return maskerCache{}.summarize(result, options)
 }
 
-func (m maskers) summarize(found *lint.Result, options Options) Summary {
-	s := Summary{
-		Existing: found.Existing,
-		Ignored:  found.Ignored,
-		Notes:    found.Notes,
-		GapNotes: found.GapNotes,
-		Paths:    found.Paths,
+func (m maskerCache) summarize(result *lint.Result, options Options) Summary {
+	summary := Summary{
+		Existing: result.Existing,
+		Ignored:  result.Ignored,
+		Notes:    slices.Clip(result.Notes), // Appending must not write into the result's array.
+		GapNotes: result.GapNotes,
+		Paths:    result.Paths,
 	}
-	for _, line := range found.Paths.Lines() {
-		s.Notes = append(slices.Clip(s.Notes), strings.ToLower(line.Label)+line.Names())
+	for _, line := range result.Paths.Lines() {
+		summary.Notes = append(summary.Notes, strings.ToLower(line.Label)+line.Names())
+	}
+	summary = values.MaskAll(summary, result.Masker().Text)
+
+	for _, entry := range result.Entries {
+		summary.countHidden(entry)
+		summary.countRender(entry)
+		summary.addGaps(entry, m)
+		summary.countOutcome(entry, options)
 	}
 
-	s = values.MaskAll(s, found.Masker().Text)
-	for _, e := range found.Entries {
-		s.addHidden(e)
-		s.Incomplete = s.Incomplete || e.Failure != nil
-		if e.RenderStatus() == lint.Rendered {
-			s.Rendered++
-		} else if e.RenderStatus() == lint.Unrendered && e.Release.Tools.Schemas != nil { // Only a release with a chart gets that far.
-			s.NotRendered++
-		}
-
-		switch unchecked := s.addGaps(e, m); {
-		case options.fails(e):
-			s.Failed++
-		case unchecked:
-		case e.State == lint.Unchanged:
-			s.Unchanged++
-		case e.State == lint.Skipped:
-			s.Skipped++
-		default:
-			s.Passed++
+	for _, group := range groupFindings(result.Entries, mergeAcrossResources) {
+		if group.Severity == finding.Warning {
+			summary.Warnings++
 		}
 	}
 
-	for _, g := range fold(found.Entries, false) {
-		if g.Severity == finding.Warning {
-			s.Warnings++
-		}
-	}
-
-	slices.SortStableFunc(s.NotChecked, func(a, b Gap) int { return len(b.Names) - len(a.Names) })
-	return s
+	slices.SortStableFunc(summary.NotChecked, func(a, b Gap) int { return len(b.Names) - len(a.Names) })
+	return summary
 }
 
-func (s *Summary) addHidden(e *lint.Entry) {
-	for _, why := range e.Hidden {
+func (s *Summary) countHidden(entry *lint.Entry) {
+	for _, reason := range entry.Hidden {
 		if s.Hidden == nil {
 			s.Hidden = map[lint.HideReason]int{}
 		}
-		s.Hidden[why]++
+		s.Hidden[reason]++
 	}
 }
 
-func countWarnings(results []Line) (count int) {
-	for _, line := range results {
-		if line.Severity == finding.Warning.String() {
-			count++
-		}
+func (s *Summary) countRender(entry *lint.Entry) {
+	status := entry.RenderStatus()
+	if status == lint.Rendered {
+		s.Rendered++
 	}
-	return count
+
+	// A release gets its schemas only after its chart was found.
+	if status == lint.Unrendered && entry.Release.Tools.Schemas != nil {
+		s.NotRendered++
+	}
 }
 
-// addGaps reports whether a part of an entry was not checked, and counts it.
-func (s *Summary) addGaps(e *lint.Entry, m maskers) bool {
-	var counted []int
-	unchecked := false
-	for _, f := range e.Findings {
+func (s *Summary) countOutcome(entry *lint.Entry, options Options) {
+	if entry.Failure != nil {
+		s.Incomplete = true
+	}
+
+	switch {
+	case options.countsAsFailed(entry):
+		s.Failed++
+	case hasUncheckedPart(entry):
+		// The entry has not passed, and addGaps accounts for it.
+	case entry.State == lint.Unchanged:
+		s.Unchanged++
+	case entry.State == lint.Skipped:
+		s.Skipped++
+	default:
+		s.Passed++
+	}
+}
+
+// addGaps lists an entry once under each cause that left a part of it unchecked, and counts it as unchecked.
+func (s *Summary) addGaps(entry *lint.Entry, maskers maskerCache) {
+	listedInGap := map[int]bool{}
+	for _, f := range entry.Findings {
 		if f.Unchecked == "" {
 			continue
 		}
 
-		unchecked = true
-		remedy := cmp.Or(m.of(e).Text(f.GapRemedy()), "see: portcullis explain "+string(f.Code))
-		i := slices.IndexFunc(s.NotChecked, func(g Gap) bool { return g.Cause == f.Unchecked && g.Remedy == remedy })
-		if i < 0 {
-			i, s.NotChecked = len(s.NotChecked), append(s.NotChecked, Gap{Cause: f.Unchecked, Remedy: remedy})
+		remedy := maskers.forEntry(entry).Text(f.GapRemedy())
+		if remedy == "" {
+			remedy = "see: portcullis explain " + string(f.Code)
+		}
+		index := s.findOrAddGap(f.Unchecked, remedy)
+		gap := &s.NotChecked[index]
+
+		name := maskers.nameWithCluster(entry)
+		isListed := listedInGap[index]
+		if f.IsAboutUnknownRootValues() {
+			// A chart whose deployed values are unknown counts once, however many entries it renders.
+			name = maskers.nameWithCluster(entry.Root())
+			isListed = slices.Contains(gap.Names, name)
 		}
 
-		what := m.fullName(e)
-		known := slices.Contains(counted, i)
-		if f.IsAboutUnknownRootValues() { // The chart counts once, with all that it renders.
-			what = m.fullName(e.Root())
-			known = slices.Contains(s.NotChecked[i].Names, what)
-		}
-		if !known {
-			counted, s.NotChecked[i].Names = append(counted, i), append(s.NotChecked[i].Names, what)
+		if !isListed {
+			gap.Names = append(gap.Names, name)
+			listedInGap[index] = true
 		}
 	}
 
-	s.Unchecked += min(len(counted), 1)
-	return unchecked
+	if len(listedInGap) > 0 {
+		s.Unchecked++
+	}
 }
 
-// warningFails is false for ObjectSkipped, which most charts cause whatever their values are, and
-// for IgnoreUnused, which any release causes that narrows a warning.
-func warningFails(code finding.Code) bool {
+// findOrAddGap returns the index in NotChecked of the gap with the given cause and remedy.
+func (s *Summary) findOrAddGap(cause finding.Cause, remedy string) int {
+	for i, gap := range s.NotChecked {
+		if gap.Cause == cause && gap.Remedy == remedy {
+			return i
+		}
+	}
+
+	s.NotChecked = append(s.NotChecked, Gap{Cause: cause, Remedy: remedy})
+	return len(s.NotChecked) - 1
+}
+
+func hasUncheckedPart(entry *lint.Entry) bool {
+	return slices.ContainsFunc(entry.Findings, func(f lint.Finding) bool { return f.Unchecked != "" })
+}
+
+// countsAsFailed reports whether an entry has an error or, with FailOnWarning, a warning that fails it.
+// A warning that only reports a skipped check does not fail the entry.
+func (o Options) countsAsFailed(entry *lint.Entry) bool {
+	if entry.HasError() {
+		return true
+	}
+	if !o.FailOnWarning || entry.State == lint.Skipped {
+		return false
+	}
+
+	return slices.ContainsFunc(entry.Findings, func(f lint.Finding) bool {
+		return canFailAsWarning(f.Code) && f.Unchecked == ""
+	})
+}
+
+// canFailAsWarning reports whether FailOnWarning applies to a code. Most charts cause ObjectSkipped whatever their
+// values are, and IgnoreUnused appears whenever a new version of Portcullis narrows a warning, so both are exempt.
+func canFailAsWarning(code finding.Code) bool {
 	return code != finding.ObjectSkipped && code != finding.IgnoreUnused
-}
-
-func (o Options) fails(e *lint.Entry) bool {
-	return e.HasError() ||
-		(o.FailOnWarning && e.State != lint.Skipped && slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
-			return warningFails(f.Code) && f.Unchecked == ""
-		}))
-}
-
-// name names the release of an entry, or else its resource or file.
-func (m maskers) name(e *lint.Entry) string {
-	switch {
-	case e.Application() != "":
-		return "Application " + m.of(e).Text(e.Application())
-	case e.Resource != nil:
-		return values.MaskAll(e.DisplayResource(), m.of(e).Text).String()
-	}
-	return finding.WithoutCredentials(e.Document.FileLine())
-}
-
-func (m maskers) fullName(e *lint.Entry) string {
-	if e.Cluster == "" || e.Cluster == "." {
-		return m.name(e)
-	}
-	return m.name(e) + " of " + e.Cluster
 }

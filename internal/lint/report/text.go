@@ -8,7 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// writeText prints the results, what was not checked, and the counts.
+// writeText prints the default format: the findings, the resources that were not checked, the notes and the totals.
 //
 //nolint:unparam // Every format has this signature.
 func writeText(r *report, w io.Writer) error {
@@ -18,53 +18,71 @@ func writeText(r *report, w io.Writer) error {
 		WriteLines(w, r.results, r.Colour)
 	}
 
-	s := r.summary
-	s.Warnings -= countWarnings(r.results) - countWarnings(byCause(r.results))
-	for _, gap := range s.NotChecked {
-		printf(
-			w,
-			"not checked: %s\n",
-			oneLine(
-				strings.TrimSuffix(
-					fmt.Sprintf("%s (%d): %s; %s", gap.Cause, len(gap.Names), few(gap.Names), gap.Remedy),
-					"; ",
-				),
-			),
-		)
+	summary := r.summary
+	for _, gap := range summary.NotChecked {
+		description := fmt.Sprintf("%s (%d): %s; %s", gap.Cause, len(gap.Names), shortList(gap.Names), gap.Remedy)
+		printf(w, "not checked: %s\n", oneLine(strings.TrimSuffix(description, "; ")))
 	}
-
-	for _, note := range s.Notes {
+	for _, note := range summary.Notes {
 		printf(w, "note: %s\n", oneLine(note))
 	}
 
-	warnings := "warnings"
-	if s.Warnings == 1 {
-		warnings = "warning"
-	}
+	// Warnings that were merged because they have the same cause count once.
+	mergedWarnings := countWarnings(r.results) - countWarnings(byCause(r.results))
+	summary.Warnings -= mergedWarnings
+	writeTotals(w, summary)
 
-	printf(w, "%d passed, %d failed, %d %s, %d skipped", s.Passed, s.Failed, s.Warnings, warnings, s.Skipped)
-	labels := []string{"not checked", "unchanged", "existing", "ignored"}
-	for i, count := range []int{s.Unchecked, s.Unchanged, s.Existing, s.Ignored} {
-		if count > 0 {
-			printf(w, ", %d %s", count, labels[i])
-		}
-	}
-
-	printf(w, "\n")
 	return nil
 }
 
-// WriteLines prints a line for each result, and one for each chart that was not read. Further lines
-// of a chart's message are indented.
-func WriteLines(w io.Writer, results []Line, colour bool) {
-	for _, f := range withStandInOnce(withoutRepeatedCharts(byCause(results))) {
-		severity := f.Severity
-		if colour {
-			severity = coloured(severity)
+// writeTotals prints a line such as "3 passed, 0 failed, 1 warning, 0 skipped, 2 ignored".
+func writeTotals(w io.Writer, summary Summary) {
+	warningNoun := "warnings"
+	if summary.Warnings == 1 {
+		warningNoun = "warning"
+	}
+	printf(w, "%d passed, %d failed, %d %s, %d skipped",
+		summary.Passed, summary.Failed, summary.Warnings, warningNoun, summary.Skipped)
+
+	writeUnlessZero := func(count int, label string) {
+		if count > 0 {
+			printf(w, ", %d %s", count, label)
 		}
-		first, rest, _ := strings.Cut(f.text(), "\n")
-		printf(w, "%s:%d:%d: %s: %s [%s]\n", oneLine(f.File), f.Line, f.Column, severity, first, f.Code)
-		for line := range strings.Lines(rest) {
+	}
+	writeUnlessZero(summary.Unchecked, "not checked")
+	writeUnlessZero(summary.Unchanged, "unchanged")
+	writeUnlessZero(summary.Existing, "existing")
+	writeUnlessZero(summary.Ignored, "ignored")
+	printf(w, "\n")
+}
+
+func countWarnings(results []Line) int {
+	count := 0
+	for _, result := range results {
+		if result.Severity == finding.Warning.String() {
+			count++
+		}
+	}
+	return count
+}
+
+// WriteLines prints each finding as "FILE:LINE:COLUMN: SEVERITY: MESSAGE [CODE]", after merging repeated findings.
+// If a message has several lines, as a chart's error may, the further lines are indented below the first.
+func WriteLines(w io.Writer, results []Line, colour bool) {
+	results = withoutRepeatedCharts(byCause(results))
+	removeRepeatedStandInNotes(results)
+
+	for _, result := range results {
+		severity := result.Severity
+		if colour {
+			severity = applyStyle(severityStyle(severity), severity)
+		}
+
+		firstLine, furtherLines, _ := strings.Cut(result.text(), "\n")
+		printf(w, "%s:%d:%d: %s: %s [%s]\n",
+			oneLine(result.File), result.Line, result.Column, severity, firstLine, result.Code)
+
+		for line := range strings.Lines(furtherLines) {
 			line = strings.TrimSpace(line)
 			if line != "" {
 				printf(w, "    %s\n", line)
@@ -73,72 +91,71 @@ func WriteLines(w io.Writer, results []Line, colour bool) {
 	}
 }
 
-// withStandInOnce leaves the note about a stand-in chart only on the first result that has it. It works in place.
-func withStandInOnce(results []Line) []Line {
-	said := false
-	for i, f := range results {
-		if f.standIn && said {
-			f.standIn = false
-			results[i] = f.WithExplanation(f.explanation)
+// removeRepeatedStandInNotes keeps only the first note which says that a chart imitates the published chart.
+func removeRepeatedStandInNotes(results []Line) {
+	noteSeen := false
+	for i, result := range results {
+		if !result.standIn {
+			continue
 		}
-		said = said || f.standIn
+
+		if noteSeen {
+			result.standIn = false
+			results[i] = result.WithExplanation(result.explanation) // This rebuilds the message without the note.
+		}
+		noteSeen = true
 	}
-	return results
 }
 
-// withoutRepeatedCharts keeps one result for each chart that was not read, which counts the others.
+// withoutRepeatedCharts keeps the first finding about each unavailable chart, and adds the number of its repeats.
 func withoutRepeatedCharts(results []Line) []Line {
-	pending := map[string]int{}
-	for _, f := range results {
-		if f.Code == finding.ChartPending {
-			pending[f.Message]++
+	countByMessage := map[string]int{}
+	for _, result := range results {
+		if result.Code == finding.ChartPending {
+			countByMessage[result.Message]++
 		}
 	}
 
-	out := make([]Line, 0, len(results))
-	for _, f := range results {
-		if f.Code == finding.ChartPending {
-			more := pending[f.Message] - 1
-			if more < 0 {
-				continue
-			}
-			pending[f.Message] = 0
-			if more > 0 {
-				f = f.withDetail("Count", fmt.Sprintf("and for %d more", more))
-			}
+	kept := make([]Line, 0, len(results))
+	seen := map[string]bool{}
+	for _, result := range results {
+		if result.Code != finding.ChartPending {
+			kept = append(kept, result)
+			continue
 		}
-		out = append(out, f)
+		if seen[result.Message] {
+			continue
+		}
+		seen[result.Message] = true
+
+		if repeats := countByMessage[result.Message] - 1; repeats > 0 {
+			result = result.withDetail("Count", fmt.Sprintf("and for %d more", repeats))
+		}
+		kept = append(kept, result)
 	}
 
-	return out
+	return kept
 }
 
-// text returns the message after the resource and the field it is about.
-func (f Line) text() string {
+// text returns "RESOURCE: FIELD: MESSAGE", without the resource or the field if the finding has none.
+func (l Line) text() string {
 	var parts []string
-	if f.Resource != nil {
-		parts = append(parts, oneLine(f.Resource.String()))
+	if l.Resource != nil {
+		parts = append(parts, oneLine(l.Resource.String()))
 	}
-	if f.Field != "" {
-		parts = append(parts, oneLine(f.Field))
+	if l.Field != "" {
+		parts = append(parts, oneLine(l.Field))
 	}
-	return Plain(strings.Join(append(parts, strings.TrimSpace(f.Message)), ": "))
+	parts = append(parts, strings.TrimSpace(l.Message))
+
+	return Plain(strings.Join(parts, ": "))
 }
 
-// level returns the severity as tools with three of them know it. ObjectSkipped, which most charts
-// cause, is not worth a warning beside each merge request.
-func (f Line) level(lowest string) string {
-	if f.Code == finding.ObjectSkipped {
-		return lowest
+// level returns the severity for a format that has a level below warning, such as GitHub's "notice".
+// ObjectSkipped gets that level: most charts cause it, so it does not deserve a warning on every merge request.
+func (l Line) level(lowestLevel string) string {
+	if l.Code == finding.ObjectSkipped {
+		return lowestLevel
 	}
-	return f.Severity
-}
-
-// coloured returns an error in red and a warning in yellow, both bold.
-func coloured(severity string) string {
-	code := 31
-	if severity == finding.Warning.String() {
-		code = 33
-	}
-	return fmt.Sprintf("\x1b[1;%dm%s\x1b[0m", code, severity)
+	return l.Severity
 }
