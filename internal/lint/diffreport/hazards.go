@@ -9,72 +9,102 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
 
-// hazards returns what is wrong with the change.
-func hazards(d *compare.Diff) []compare.Hazard {
-	return byCause(slices.DeleteFunc(slices.Clone(d.Hazards), func(h compare.Hazard) bool { return !isHazard(h) }))
+// The findings of a diff are shown in two sections. Hazards are problems with the change itself, such as a loss of
+// data. The other findings only say that something could not be checked, such as a release without its chart.
+
+// hazards returns the problems with the change, with repeated findings merged.
+func hazards(change *compare.Diff) []compare.Hazard {
+	problems, _ := splitFindings(change)
+	return mergeRepeats(problems)
 }
 
-// notChecked returns the findings that only say what the diff could not look at.
-func notChecked(d *compare.Diff) []compare.Hazard {
-	return byCause(slices.DeleteFunc(slices.Clone(d.Hazards), isHazard))
+// notChecked returns the findings about parts that could not be checked, with repeated findings merged.
+func notChecked(change *compare.Diff) []compare.Hazard {
+	_, unchecked := splitFindings(change)
+	return mergeRepeats(unchecked)
 }
 
-// isHazard also holds for an error that leaves the diff incomplete, such as a release that does not render.
-func isHazard(h compare.Hazard) bool {
-	return h.Code != string(finding.CheckFailed) && (!h.Incomplete || h.Severity == finding.Error.String())
-}
-
-// byCause makes one of the findings that say the same in many places.
-func byCause(all []compare.Hazard) []compare.Hazard {
-	groups := report.Repeats(all, func(h compare.Hazard) string {
-		if h.Code == string(finding.DataLoss) {
-			return ""
-		}
-		return h.Severity + h.Code + h.Message
-	})
-	out := make([]compare.Hazard, len(groups))
-	for i, group := range groups {
-		out[i] = group[0]
-		if len(group) > 1 {
-			positions := make([]string, len(group))
-			for j, h := range group {
-				positions[j] = position(h)
-			}
-			out[i].Explanation = out[i].Explanation.WithDetail("Count", report.AlsoAt(positions))
+func splitFindings(change *compare.Diff) (problems, unchecked []compare.Hazard) {
+	for _, hazard := range change.Hazards {
+		if isProblemWithChange(hazard) {
+			problems = append(problems, hazard)
+		} else {
+			unchecked = append(unchecked, hazard)
 		}
 	}
-
-	return out
+	return problems, unchecked
 }
 
-// standInSentence is empty unless a finding comes from a stand-in chart.
-func standInSentence(d *compare.Diff) string {
-	if slices.ContainsFunc(d.Hazards, func(h compare.Hazard) bool { return h.StandIn }) {
-		return finding.StandInSentence
+func isProblemWithChange(hazard compare.Hazard) bool {
+	if hazard.Code == string(finding.CheckFailed) {
+		return false
+	}
+
+	// An error counts even if it also leaves the diff incomplete, as a release that fails to render does.
+	return hazard.Severity == finding.Error.String() || !hazard.Incomplete
+}
+
+// mergeRepeats replaces a finding that occurs in many places with its first occurrence and a list of the others.
+func mergeRepeats(findings []compare.Hazard) []compare.Hazard {
+	groups := report.Repeats(findings, causeKey)
+
+	merged := make([]compare.Hazard, len(groups))
+	for i, group := range groups {
+		merged[i] = group[0]
+		if len(group) == 1 {
+			continue
+		}
+
+		positions := make([]string, len(group))
+		for j, hazard := range group {
+			positions[j] = formatPosition(hazard)
+		}
+		merged[i].Explanation = merged[i].Explanation.WithDetail("Count", report.AlsoAt(positions))
+	}
+
+	return merged
+}
+
+// causeKey is equal for findings that may be merged. It is empty for a loss of data, which needs its own decision.
+func causeKey(hazard compare.Hazard) string {
+	if hazard.Code == string(finding.DataLoss) {
+		return ""
+	}
+	return hazard.Severity + hazard.Code + hazard.Message
+}
+
+// standInSentence returns a caution if any finding comes from a chart that only imitates the published chart.
+func standInSentence(change *compare.Diff) string {
+	for _, hazard := range change.Hazards {
+		if hazard.StandIn {
+			return finding.StandInSentence
+		}
 	}
 	return ""
 }
 
-// subject names the resource and the field of a finding. It is empty if the finding has neither.
-func subject(h compare.Hazard) string {
-	resource := h.Resource + inClusters(h.Clusters)
-	if resource == "" || h.Field == "" {
-		return resource + h.Field
-	}
-	return resource + ": " + h.Field
+// oneLineDescription returns a finding's subject and message, without its fixes.
+func oneLineDescription(hazard compare.Hazard) string {
+	explanation := hazard.Explanation
+	explanation.Fixes = nil
+	return strings.TrimPrefix(formatSubject(hazard)+": "+explanation.Text(), ": ")
 }
 
-// statement returns a finding on one line, without its fixes.
-func statement(h compare.Hazard) string {
-	h.Explanation.Fixes = nil
-	return strings.TrimPrefix(subject(h)+": "+h.Explanation.Text(), ": ")
-}
-
-// layout returns the lines that a person reads below the position and the code of a finding.
-func layout(h compare.Hazard) []string {
-	lines := h.Explanation.Layout()
-	if subject(h) == "" {
+// fullDescription returns the lines of a finding's subject, message and fixes.
+func fullDescription(hazard compare.Hazard) []string {
+	lines := hazard.Explanation.Layout()
+	subject := formatSubject(hazard)
+	if subject == "" {
 		return lines
 	}
-	return slices.Insert(lines, 0, subject(h))
+	return slices.Insert(lines, 0, subject)
+}
+
+// formatSubject returns "RESOURCE (CLUSTERS): FIELD", without the parts that the finding does not have.
+func formatSubject(hazard compare.Hazard) string {
+	resource := hazard.Resource + clusterSuffix(hazard.Clusters)
+	if resource == "" || hazard.Field == "" {
+		return resource + hazard.Field
+	}
+	return resource + ": " + hazard.Field
 }

@@ -9,28 +9,35 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
+// pageTemplate is a self-contained page with its styles and a script that filters the changes.
+//
 //go:embed page.html
 var pageTemplate string
 
-func writeHTML(w io.Writer, d *compare.Diff) error {
-	parsed, err := template.New("page").Funcs(template.FuncMap{
-		"summary":    summary,
-		"overview":   overview,
-		"title":      title,
-		"position":   position,
-		"layout":     layout,
+// writeHTML prints a diff as a single HTML page. Unlike the Markdown format, the page has no size limit.
+// The html/template package escapes all text that comes from the repository.
+func writeHTML(w io.Writer, change *compare.Diff) error {
+	// The page uses the same helpers as the text and Markdown formats, so that their wording agrees.
+	helpers := template.FuncMap{
+		"summary":    summaryLine,
+		"overview":   overviewLists,
+		"title":      releaseTitle,
+		"position":   formatPosition,
+		"layout":     fullDescription,
 		"hazards":    hazards,
 		"notChecked": notChecked,
-		"style":      style,
-		"plain":      plain,
+		"style":      diffLineStyle,
+		"plain":      plainLine,
 		"standIn":    standInSentence,
-	}).Parse(pageTemplate)
-	if err == nil {
-		err = parsed.Execute(w, d)
 	}
+
+	page, err := template.New("page").Funcs(helpers).Parse(pageTemplate)
 	if err != nil {
 		return fmt.Errorf("render the page: %w", err)
 	}
 
+	if err := page.Execute(w, change); err != nil {
+		return fmt.Errorf("render the page: %w", err)
+	}
 	return nil
 }

@@ -6,83 +6,109 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// retag is the change of an image's tag or digest within its repository.
-type retag struct{ from, to string }
+// minDistinctTagLength is the length of an abbreviated commit hash. A shorter tag may equal an unrelated value
+// by chance, such as a number of replicas.
+const minDistinctTagLength = 7
 
-// splitImage returns the repository of an image, and its tag with its digest.
-func splitImage(image string) (repository, tag string) {
-	name := strings.LastIndexByte(image, '/') + 1
-	if at := strings.IndexAny(image[name:], ":@"); at >= 0 {
-		return image[:name+at], image[name+at+1:]
-	}
-	return image, ""
+// tagChange is the change of an image's tag or digest within the same repository.
+// One version bump often reaches many containers and labels, so the report spells out each tagChange only once.
+type tagChange struct {
+	from string
+	to   string
 }
 
-// retagOf returns false if more than the tag changes.
-func retagOf(i compare.Image) (repository string, change retag, ok bool) {
-	before, from := splitImage(i.From)
-	repository, to := splitImage(i.To)
-	return repository, retag{from, to}, before == repository && from != "" && to != "" && from != to
-}
-
-// imageLines has a line for each container. Those whose tags change alike follow each other, and
-// only the first has the tags.
-func imageLines(d *compare.Diff) []string {
+// imageLines returns the "Images" list, with a line for each container whose image changes.
+// Containers with the same tag change are listed together, and only the first of them shows the tags.
+func imageLines(change *compare.Diff) []string {
 	var groups [][]string
-	groupOf := map[retag]int{}
-	for _, r := range d.Releases {
-		for _, i := range r.Images {
-			container := fmt.Sprintf("%s%s, container %s: ", i.Workload, inClusters(r.Clusters), i.Container)
-			repository, change, isRetag := retagOf(i)
-			if at, known := groupOf[change]; isRetag && known {
-				groups[at] = append(groups[at], container+repository+", tag as above")
-				continue
+	groupIndex := map[tagChange]int{}
+
+	for _, release := range change.Releases {
+		for _, image := range release.Images {
+			prefix := fmt.Sprintf("%s%s, container %s: ",
+				image.Workload, clusterSuffix(release.Clusters), image.Container)
+
+			repository, tags, onlyTagChanged := findTagChange(image)
+			if onlyTagChanged {
+				if i, listed := groupIndex[tags]; listed {
+					groups[i] = append(groups[i], prefix+repository+", tag as above")
+					continue
+				}
+				groupIndex[tags] = len(groups)
 			}
-			if isRetag {
-				groupOf[change] = len(groups)
-			}
-			groups = append(groups, []string{container + cmp.Or(i.From, "(none)") + " -> " + cmp.Or(i.To, "(none)")})
+
+			line := prefix + cmp.Or(image.From, "(none)") + " -> " + cmp.Or(image.To, "(none)")
+			groups = append(groups, []string{line})
 		}
 	}
 
 	return slices.Concat(groups...)
 }
 
-// retags returns each change of a tag once.
-func retags(d *compare.Diff) []retag {
-	var out []retag
-	for _, r := range d.Releases {
-		for _, i := range r.Images {
-			if _, change, isRetag := retagOf(i); isRetag && !slices.Contains(out, change) {
-				out = append(out, change)
+// distinctTagChanges returns each tag change of a diff once.
+func distinctTagChanges(change *compare.Diff) []tagChange {
+	var distinct []tagChange
+	for _, release := range change.Releases {
+		for _, image := range release.Images {
+			_, tags, onlyTagChanged := findTagChange(image)
+			if onlyTagChanged && !slices.Contains(distinct, tags) {
+				distinct = append(distinct, tags)
 			}
 		}
 	}
-	return out
+
+	return distinct
 }
 
-// distinctTag is the length of an abbreviated commit. A shorter tag may equal another value by
-// chance, such as a number of replicas.
-const distinctTag = 7
+// findTagChange returns an image's new repository and both tags, and reports whether only the tag changed.
+func findTagChange(image compare.Image) (repository string, tags tagChange, onlyTagChanged bool) {
+	oldRepository, oldTag := splitImage(image.From)
+	newRepository, newTag := splitImage(image.To)
 
-// onlyRetags reports whether a field of one line changes by nothing but a tag. Unless the field is
-// the image itself, that must be a distinct tag and the only one, so that its reader can tell
-// which.
-func onlyRetags(f compare.Field, changes []retag) bool {
-	if len(f.Lines) != 2 || style(f.Lines[0]) != diff.Removed || style(f.Lines[1]) != diff.Added {
+	bothTagged := oldTag != "" && newTag != ""
+	onlyTagChanged = oldRepository == newRepository && bothTagged && oldTag != newTag
+	return newRepository, tagChange{from: oldTag, to: newTag}, onlyTagChanged
+}
+
+// splitImage splits "registry:5000/web:v1" into "registry:5000/web" and "v1". A digest counts as part of the tag.
+func splitImage(image string) (repository, tag string) {
+	// A colon before the last slash belongs to the registry's port.
+	nameStart := strings.LastIndexByte(image, '/') + 1
+	nameLength := strings.IndexAny(image[nameStart:], ":@")
+	if nameLength < 0 {
+		return image, ""
+	}
+
+	separator := nameStart + nameLength
+	return image[:separator], image[separator+1:]
+}
+
+// changesOnlyByTag reports whether one of the listed tag changes fully explains the change of a single-line field.
+func changesOnlyByTag(field compare.Field, listed []tagChange) bool {
+	lines := field.Lines
+	replacesOneLine := len(lines) == 2 &&
+		diffLineStyle(lines[0]) == styleRemoved && diffLineStyle(lines[1]) == styleAdded
+	if !replacesOneLine {
 		return false
 	}
-	isDistinct := len(changes) == 1 && len(changes[0].to) >= distinctTag
-	if !isDistinct && !strings.HasSuffix(f.Path, "].image") {
+
+	// In other fields than an image, such as a label, the reader must be able to tell which tag is meant.
+	isImageField := strings.HasSuffix(field.Path, "].image")
+	isUnambiguous := len(listed) == 1 && len(listed[0].to) >= minDistinctTagLength
+	if !isImageField && !isUnambiguous {
 		return false
 	}
-	before := f.Lines[0][1:]
-	after := f.Lines[1][1:]
-	return slices.ContainsFunc(changes, func(change retag) bool {
-		return before != after && strings.ReplaceAll(before, change.from, change.to) == after
+
+	oldValue := strings.TrimPrefix(lines[0], "-")
+	newValue := strings.TrimPrefix(lines[1], "+")
+	if oldValue == newValue {
+		return false
+	}
+
+	return slices.ContainsFunc(listed, func(tags tagChange) bool {
+		return strings.ReplaceAll(oldValue, tags.from, tags.to) == newValue
 	})
 }

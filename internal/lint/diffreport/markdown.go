@@ -8,190 +8,249 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// reserved is the room kept for the closing note, and for the marker of a comment.
-const reserved = 256
+const (
+	// reservedBytes is kept free for the closing notes, and for the marker that identifies a review comment.
+	reservedBytes = 256
+	// onlySourceCodeMarker tells ci/review.sh that the page is no reason to open a comment.
+	onlySourceCodeMarker = "<!-- portcullis: only source code -->"
+	// maxExcerptLines is the number of lines that a shortened diff shows for each object.
+	maxExcerptLines = 12
+)
 
-// markOnlySourceCode tells ci/review.sh that the page is no reason to open a comment.
-const markOnlySourceCode = "<!-- portcullis: only source code -->"
+// formatMarkdown returns a diff as a merge request comment of at most maxBytes.
+// The sections are written in order of importance, so hazards are the last content to be shortened.
+func formatMarkdown(change *compare.Diff, maxBytes int) string {
+	page := markdownPage{budget: maxBytes - reservedBytes}
+	page.addIntroduction(change)
 
-// block is one item in its forms, the shortest first.
-type block []string
+	omittedHazards := page.addSection("Hazards", toBlocks(hazards(change), hazardBlock))
+	if !page.shortened {
+		page.addDetails(change)
+	}
 
-// page fills a byte budget in order of importance.
-type page struct {
+	if omittedHazards > 0 {
+		page.WriteString("\n**" + countNoun(omittedHazards, "more hazard") + " did not fit.**\n")
+	}
+	if page.shortened {
+		page.WriteString("\nShortened to fit. `portcullis diff -o html` shows everything.\n")
+	}
+
+	return page.String()
+}
+
+// markdownPage builds a page within a size limit.
+type markdownPage struct {
 	strings.Builder
-	budget    int
+	// budget is the size in bytes up to which sections may fill the page.
+	budget int
+	// shortened is set once a block has been abbreviated or left out.
 	shortened bool
 }
 
-// add writes as many blocks as fit in their shortest form, then uses the remaining room for longer
-// forms, the cheapest first. It returns how many blocks were left out.
-func (p *page) add(heading string, blocks []block) int {
-	heading = "\n#### " + heading + "\n\n"
-	room := p.budget - p.Len() - len(heading)
-	var chosen []string
-	var order []int
-	for i, b := range blocks {
-		if len(b[0]) > room {
-			p.shortened = true
-			break
-		}
-		room, chosen, order = room-len(b[0]), append(chosen, b[0]), append(order, i)
-	}
+// block holds the alternative texts for one item, from the least to the most detailed.
+// All blocks of a section have the same number of alternatives.
+type block []string
 
-	if len(chosen) == 0 {
-		return len(blocks)
-	}
-
-	for form := 1; form < len(blocks[0]); form++ {
-		slices.SortStableFunc(order, func(a, b int) int {
-			return cmp.Compare(len(blocks[a][form]), len(blocks[b][form]))
-		})
-		for _, i := range order {
-			if extra := len(blocks[i][form]) - len(chosen[i]); extra <= room {
-				room = room - extra
-				chosen[i] = blocks[i][form]
-			} else {
-				p.shortened = true
-			}
-		}
-	}
-
-	p.WriteString(heading + strings.Join(chosen, ""))
-	return len(blocks) - len(chosen)
-}
-
-func markdown(d *compare.Diff, maxBytes int) string {
-	p := page{budget: maxBytes - reserved}
-	p.WriteString("### Portcullis\n\n" + summary(d) + ".\n")
-	if sentence := standInSentence(d); sentence != "" {
+// addIntroduction writes the title, the summary and the notes about changed files.
+func (p *markdownPage) addIntroduction(change *compare.Diff) {
+	p.WriteString("### Portcullis\n\n" + summaryLine(change) + ".\n")
+	if sentence := standInSentence(change); sentence != "" {
 		p.WriteString("\n" + sentence + "\n")
 	}
 
-	p.addPaths(d)
-	if len(d.Releases)+len(d.Hazards) == 0 && d.Paths.OnlySourceCode() {
-		p.WriteString("\n" + markOnlySourceCode + "\n")
-	}
-
-	omitted := p.add("Hazards", blocksOf(hazards(d), hazardBlock))
-	if !p.shortened {
-		p.add("Not checked", blocksOf(notChecked(d), gapBlock))
-		for _, l := range overview(d) {
-			p.add(l.Title, blocksOf(l.Items, func(item string) block { return block{"- " + code(item) + "\n"} }))
-		}
-		var listed []retag
-		if !p.shortened {
-			listed = retags(d)
-		}
-		p.add("Changes", blocksOf(d.Releases, func(r compare.Release) block { return releaseBlock(r, listed) }))
-	}
-	if omitted > 0 {
-		p.WriteString("\n**" + count(omitted, "more hazard") + " did not fit.**\n")
-	}
-	if p.shortened {
-		p.WriteString("\nShortened to fit. `portcullis diff -o html` shows everything.\n")
-	}
-
-	return p.String()
-}
-
-// addPaths only counts the files if their names would take the room of the hazards.
-func (p *page) addPaths(d *compare.Diff) {
-	for _, line := range d.Paths.Lines() {
-		names := code(line.Names())
-		if len(names) > p.budget/8 {
-			names = count(len(line.Files), "file")
+	// Long lists of files are only counted, to leave room for the hazards.
+	maxNamesBytes := p.budget / 8
+	for _, line := range change.Paths.Lines() {
+		names := codeSpan(line.Names())
+		if len(names) > maxNamesBytes {
+			names = countNoun(len(line.Files), "file")
 		}
 		p.WriteString("\n" + line.Label + names + "\n")
 	}
-}
 
-func blocksOf[T any](items []T, forms func(T) block) []block {
-	out := make([]block, len(items))
-	for i, item := range items {
-		out[i] = forms(item)
+	if isEmpty(change) && change.Paths.OnlySourceCode() {
+		p.WriteString("\n" + onlySourceCodeMarker + "\n")
 	}
-	return out
 }
 
-func hazardBlock(h compare.Hazard) block { return findingBlock("- **"+h.Severity+"** ", h) }
+// addDetails writes the sections that follow the hazards.
+func (p *markdownPage) addDetails(change *compare.Diff) {
+	p.addSection("Not checked", toBlocks(notChecked(change), notCheckedBlock))
+	for _, list := range overviewLists(change) {
+		p.addSection(list.Title, toBlocks(list.Items, listItemBlock))
+	}
 
-func gapBlock(h compare.Hazard) block { return findingBlock("- ", h) }
+	// The changes may refer to the "Images" list only if that list is known to be complete.
+	var listedTags []tagChange
+	if !p.shortened {
+		listedTags = distinctTagChanges(change)
+	}
 
-func findingBlock(start string, h compare.Hazard) block {
-	head := start + h.Code + " at " + code(position(h))
-	stated := head + ": " + code(statement(h))
+	releases := toBlocks(change.Releases, func(release compare.Release) block {
+		return releaseBlock(release, listedTags)
+	})
+	p.addSection("Changes", releases)
+}
+
+// addSection writes as many blocks as fit in their shortest form, and spends the remaining room on more detail.
+// It returns the number of blocks that were left out.
+func (p *markdownPage) addSection(title string, blocks []block) (omitted int) {
+	heading := "\n#### " + title + "\n\n"
+	room := p.budget - p.Len() - len(heading)
+
+	fitting := 0
+	for _, alternatives := range blocks {
+		shortest := alternatives[0]
+		if len(shortest) > room {
+			p.shortened = true
+			break
+		}
+		room -= len(shortest)
+		fitting++
+	}
+
+	if fitting > 0 {
+		p.WriteString(heading)
+		p.writeExpanded(blocks[:fitting], room)
+	}
+	return len(blocks) - fitting
+}
+
+// writeExpanded writes blocks with as much detail as spareBytes allows beyond their shortest forms.
+// It raises the detail one level at a time, and expands the smallest blocks first.
+func (p *markdownPage) writeExpanded(blocks []block, spareBytes int) {
+	chosen := make([]string, len(blocks))
+	order := make([]int, len(blocks))
+	for i := range blocks {
+		chosen[i] = blocks[i][0]
+		order[i] = i
+	}
+
+	for level := 1; level < len(blocks[0]); level++ {
+		slices.SortStableFunc(order, func(a, b int) int {
+			return cmp.Compare(len(blocks[a][level]), len(blocks[b][level]))
+		})
+
+		for _, i := range order {
+			extraBytes := len(blocks[i][level]) - len(chosen[i])
+			if extraBytes > spareBytes {
+				p.shortened = true
+				continue
+			}
+			spareBytes -= extraBytes
+			chosen[i] = blocks[i][level]
+		}
+	}
+
+	p.WriteString(strings.Join(chosen, ""))
+}
+
+func toBlocks[T any](items []T, toBlock func(T) block) []block {
+	blocks := make([]block, len(items))
+	for i, item := range items {
+		blocks[i] = toBlock(item)
+	}
+	return blocks
+}
+
+func listItemBlock(item string) block {
+	return block{"- " + codeSpan(item) + "\n"}
+}
+
+func hazardBlock(hazard compare.Hazard) block {
+	return findingBlock("- **"+hazard.Severity+"** ", hazard)
+}
+
+func notCheckedBlock(hazard compare.Hazard) block {
+	return findingBlock("- ", hazard)
+}
+
+// findingBlock offers a finding as its code and position, with its message, and with its full explanation.
+func findingBlock(prefix string, hazard compare.Hazard) block {
+	heading := prefix + hazard.Code + " at " + codeSpan(formatPosition(hazard))
+	withMessage := heading + ": " + codeSpan(oneLineDescription(hazard))
 
 	var full strings.Builder
-	full.WriteString(head + "\n")
-	for line := range strings.Lines(fenced("text", layout(h))) {
-		full.WriteString("  " + line) // The indentation keeps the block inside its list item.
+	full.WriteString(heading + "\n")
+	for line := range strings.Lines(fencedCode("text", fullDescription(hazard))) {
+		full.WriteString("  " + line) // The indentation keeps the code inside its list item.
 	}
-	return block{head + "\n", stated + "\n", full.String()}
+
+	return block{heading + "\n", withMessage + "\n", full.String()}
 }
 
-// releaseBlock does not repeat the tags that are listed under Images.
-func releaseBlock(r compare.Release, listed []retag) block {
-	head := code(title(r)) + "\n\n"
-	if len(r.Objects) == 0 {
-		return block{head, head, head, head}
+// releaseBlock offers a release as its title, with its object names, with an excerpt per object, and in full.
+func releaseBlock(release compare.Release, listedTags []tagChange) block {
+	heading := codeSpan(releaseTitle(release)) + "\n\n"
+	if len(release.Objects) == 0 {
+		return block{heading, heading, heading, heading}
 	}
 
-	const excerptLines = 12
-	var names, excerpt, all []string
-	for _, o := range r.Objects {
-		lines := []string{"@@ " + o.Change + " " + o.String() + " @@"}
-		for _, f := range o.Fields {
-			heading := "# " + strings.TrimSpace(f.Path+"  "+causes(f))
-			if onlyRetags(f, listed) {
-				lines = append(lines, heading+": the new tag, see Images")
-			} else {
-				lines = append(append(lines, heading), f.Lines...)
-			}
-		}
+	var names, excerpts, full []string
+	for _, object := range release.Objects {
+		lines := objectDiffLines(object, listedTags)
+		names = append(names, lines[0])
+		full = append(full, lines...)
 
-		names, all = append(names, lines[0]), append(all, lines...)
-		excerpt = append(excerpt, lines[:min(excerptLines, len(lines))]...)
-		if more := len(lines) - excerptLines; more > 0 {
-			excerpt = append(excerpt, "# "+count(more, "more line"))
+		excerpts = append(excerpts, lines[:min(maxExcerptLines, len(lines))]...)
+		if omitted := len(lines) - maxExcerptLines; omitted > 0 {
+			excerpts = append(excerpts, "# "+countNoun(omitted, "more line"))
 		}
 	}
 
-	details := func(lines []string) string {
-		return head + "<details><summary>" + count(
-			len(r.Objects),
-			"object",
-		) + "</summary>\n\n" + fenced(
-			"diff",
-			lines,
-		) + "\n</details>\n\n"
+	opening := heading + "<details><summary>" + countNoun(len(release.Objects), "object") + "</summary>\n\n"
+	collapsible := func(lines []string) string {
+		return opening + fencedCode("diff", lines) + "\n</details>\n\n"
 	}
-	return block{head, details(names), details(excerpt), details(all)}
+	return block{heading, collapsible(names), collapsible(excerpts), collapsible(full)}
 }
 
-// code returns a code span, in which links, mentions and HTML have no effect.
-func code(text string) string {
-	text = plain(text)
-	ticks := delimiter(text, 1)
-	if len(ticks) > 1 {
-		text = " " + text + " "
+// objectDiffLines returns a line that names an object, followed by the diff of each changed field.
+// It does not repeat the tag changes that are listed under "Images".
+func objectDiffLines(object compare.Object, listedTags []tagChange) []string {
+	lines := []string{"@@ " + object.Change + " " + object.String() + " @@"}
+	for _, field := range object.Fields {
+		heading := "# " + fieldHeading(field)
+		if changesOnlyByTag(field, listedTags) {
+			lines = append(lines, heading+": the new tag, see Images")
+			continue
+		}
+
+		lines = append(lines, heading)
+		lines = append(lines, field.Lines...)
 	}
-	return ticks + text + ticks
+
+	return lines
 }
 
-func fenced(language string, lines []string) string {
+// codeSpan returns text as inline code, in which links, mentions and HTML have no effect.
+func codeSpan(text string) string {
+	text = plainLine(text)
+	delimiter := backtickDelimiter(text, 1)
+	if len(delimiter) > 1 {
+		text = " " + text + " " // A backtick at either end must not join the delimiter.
+	}
+	return delimiter + text + delimiter
+}
+
+// fencedCode returns lines as a code block that their content cannot close.
+func fencedCode(language string, lines []string) string {
+	const minFenceLength = 3
+
 	var body strings.Builder
 	for _, line := range lines {
-		body.WriteString(plain(line) + "\n")
+		body.WriteString(plainLine(line) + "\n")
 	}
-	fence := delimiter(body.String(), 3)
+
+	fence := backtickDelimiter(body.String(), minFenceLength)
 	return fence + language + "\n" + body.String() + fence + "\n"
 }
 
-// delimiter returns more backticks than the text has in a row.
-func delimiter(text string, length int) string {
-	for run := range strings.FieldsFuncSeq(text, func(r rune) bool { return r != '`' }) {
-		length = max(length, len(run)+1)
+// backtickDelimiter returns at least minLength backticks, and more than text contains in a row.
+func backtickDelimiter(text string, minLength int) string {
+	length := minLength
+	for backticks := range strings.FieldsFuncSeq(text, func(r rune) bool { return r != '`' }) {
+		length = max(length, len(backticks)+1)
 	}
 	return strings.Repeat("`", length)
 }

@@ -1,101 +1,130 @@
 package diffreport
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-type terminal struct {
-	strings.Builder
-	// colours maps a style to its ANSI code.
-	colours map[string]string
+// The styles that only the text format uses. Severities and kinds of change are style names too.
+const (
+	styleNone  = ""
+	styleTitle = "title"
+	styleField = "field"
+)
+
+// formatText returns a diff for a terminal or a CI log. It shows the findings, the changed images and restarts,
+// the changed objects of each release, and finally a summary.
+func formatText(change *compare.Diff, options Options) string {
+	var w textWriter
+	if options.Colour {
+		w.ansiCodes = map[string]string{
+			styleTitle:   "1",  // bold
+			styleField:   "36", // cyan
+			styleAdded:   "32", // green
+			styleRemoved: "31", // red
+			"error":      "31", // red
+			"warning":    "33", // yellow
+		}
+	}
+
+	for _, hazard := range slices.Concat(hazards(change), notChecked(change)) {
+		if options.Terminal {
+			w.writeFullFinding(hazard)
+		} else {
+			w.writeCompactFinding(hazard)
+		}
+		w.WriteString("\n")
+	}
+
+	for _, list := range overviewLists(change) {
+		w.writeList(list)
+	}
+	for _, release := range change.Releases {
+		w.writeRelease(release)
+	}
+	w.writeSummary(change)
+
+	return w.String()
 }
 
-func (t *terminal) line(depth int, style, text string) {
-	text = plain(text)
-	if code := t.colours[style]; code != "" {
+// textWriter builds indented and optionally coloured lines.
+type textWriter struct {
+	strings.Builder
+	// ansiCodes maps a style to its ANSI code. It is nil if colours are off.
+	ansiCodes map[string]string
+}
+
+// writeFullFinding writes a finding over several lines, for a person at a terminal.
+func (w *textWriter) writeFullFinding(hazard compare.Hazard) {
+	heading := fmt.Sprintf("%s: %s: [%s]", formatPosition(hazard), hazard.Severity, hazard.Code)
+	w.writeLine(0, hazard.Severity, heading)
+
+	for _, line := range fullDescription(hazard) {
+		w.writeLine(0, styleNone, line)
+	}
+}
+
+// writeCompactFinding writes a finding on one line and its remedy on the next, for a log.
+func (w *textWriter) writeCompactFinding(hazard compare.Hazard) {
+	description := oneLineDescription(hazard)
+	line := fmt.Sprintf("%s: %s: %s [%s]", formatPosition(hazard), hazard.Severity, description, hazard.Code)
+	w.writeLine(0, hazard.Severity, line)
+
+	if hazard.Remedy != "" {
+		w.writeLine(1, styleNone, hazard.Remedy)
+	}
+}
+
+func (w *textWriter) writeList(list titledList) {
+	w.writeLine(0, styleTitle, list.Title)
+	for _, item := range list.Items {
+		w.writeLine(1, styleNone, item)
+	}
+	w.WriteString("\n")
+}
+
+func (w *textWriter) writeRelease(release compare.Release) {
+	w.writeLine(0, styleTitle, releaseTitle(release))
+	for _, object := range release.Objects {
+		w.writeLine(1, object.Change, object.Change+" "+object.String())
+		for _, field := range object.Fields {
+			w.writeField(field)
+		}
+	}
+	w.WriteString("\n")
+}
+
+func (w *textWriter) writeField(field compare.Field) {
+	w.writeLine(2, styleField, fieldHeading(field))
+	for _, line := range field.Lines {
+		style := diffLineStyle(line)
+		if style == styleContext {
+			// CI runners skip leading spaces when they look for commands, so the line needs a visible prefix.
+			line = "|" + strings.TrimPrefix(line, " ")
+		}
+		w.writeLine(3, style, line)
+	}
+}
+
+// writeSummary writes the notes about changed files and charts, followed by the totals.
+func (w *textWriter) writeSummary(change *compare.Diff) {
+	for _, line := range change.Paths.Lines() {
+		w.writeLine(0, styleNone, line.String())
+	}
+	if sentence := standInSentence(change); sentence != "" {
+		w.writeLine(0, styleNone, sentence)
+	}
+	w.writeLine(0, styleNone, summaryLine(change))
+}
+
+// writeLine escapes text and writes it as one line, indented by two spaces per level.
+func (w *textWriter) writeLine(indentLevel int, style, text string) {
+	text = plainLine(text)
+	if code := w.ansiCodes[style]; code != "" {
 		text = "\x1b[" + code + "m" + text + "\x1b[0m"
 	}
-	t.WriteString(strings.Repeat("  ", depth) + text + "\n")
-}
-
-func text(d *compare.Diff, options Options) string {
-	var t terminal
-	if options.Colour {
-		t.colours = map[string]string{
-			"title":   "1",
-			"error":   "31",
-			"removed": "31",
-			"added":   "32",
-			"warning": "33",
-			"field":   "36",
-		}
-	}
-
-	for _, h := range append(hazards(d), notChecked(d)...) {
-		if options.Terminal {
-			t.findingLayout(h)
-		} else {
-			t.findingLine(h)
-		}
-		t.WriteString("\n")
-	}
-
-	for _, l := range overview(d) {
-		t.line(0, "title", l.Title)
-		for _, item := range l.Items {
-			t.line(1, "", item)
-		}
-		t.WriteString("\n")
-	}
-
-	for _, r := range d.Releases {
-		t.line(0, "title", title(r))
-		for _, o := range r.Objects {
-			t.object(o)
-		}
-		t.WriteString("\n")
-	}
-
-	for _, line := range d.Paths.Lines() {
-		t.line(0, "", line.String())
-	}
-
-	if sentence := standInSentence(d); sentence != "" {
-		t.line(0, "", sentence)
-	}
-
-	t.line(0, "", summary(d))
-	return t.String()
-}
-
-func (t *terminal) findingLayout(h compare.Hazard) {
-	t.line(0, h.Severity, position(h)+": "+h.Severity+": ["+h.Code+"]")
-	for _, line := range layout(h) {
-		t.line(0, "", line)
-	}
-}
-
-func (t *terminal) findingLine(h compare.Hazard) {
-	t.line(0, h.Severity, position(h)+": "+h.Severity+": "+statement(h)+" ["+h.Code+"]")
-	if h.Remedy != "" {
-		t.line(1, "", h.Remedy)
-	}
-}
-
-func (t *terminal) object(o compare.Object) {
-	t.line(1, o.Change, o.Change+" "+o.String())
-	for _, f := range o.Fields {
-		t.line(2, "field", strings.TrimSpace(f.Path+"  "+causes(f)))
-		for _, line := range f.Lines {
-			if style(line) == "context" {
-				line = "|" + strings.TrimPrefix(
-					line,
-					" ",
-				) // CI runners skip leading spaces when they look for commands.
-			}
-			t.line(3, style(line), line)
-		}
-	}
+	w.WriteString(strings.Repeat("  ", indentLevel) + text + "\n")
 }

@@ -1,54 +1,63 @@
-// Package diffreport prints a compare.Diff as text, JSON, Markdown or HTML. Text from the
-// repository stays text in each.
+// Package diffreport prints the effects of a change, given as a compare.Diff, as text, JSON, Markdown or HTML.
+// Every format escapes text from the repository, so that it cannot act as markup or as a terminal or CI command.
 package diffreport
 
 import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
 
 // Limits of Options.MaxBytes.
 const (
-	// DefaultMaxBytes is the size of the longest GitHub comment.
+	// DefaultMaxBytes is the maximum size of a GitHub comment.
 	DefaultMaxBytes = 65536
-	// MinBytes leaves room for the summary and for saying what was left out.
+	// MinBytes leaves room for the summary and for a note about omitted content.
 	MinBytes = 512
 )
 
-// Options adjust the output.
+// The styles of the lines in a field's diff. The HTML page uses them as CSS classes.
+const (
+	styleAdded   = diff.Added
+	styleRemoved = diff.Removed
+	styleContext = "context"
+)
+
+// Options adjust the output of Write.
 type Options struct {
-	// Terminal says that a person reads the text, so that findings take several lines.
+	// Terminal selects the text layout for people, in which a finding takes several lines.
 	Terminal bool
-	// Colour adds ANSI colours to text.
+	// Colour adds ANSI colours to the text format.
 	Colour bool
-	// MaxBytes bounds Markdown.
+	// MaxBytes limits the size of the Markdown format. Zero means DefaultMaxBytes.
 	MaxBytes int
 }
 
-// Formats returns the names of the formats, the default first.
-func Formats() []string { return []string{"text", "json", "markdown", "html"} }
+// Formats returns the names of the formats that Write supports, starting with the default.
+func Formats() []string {
+	return []string{"text", "json", "markdown", "html"}
+}
 
-// Write prints a diff in one of the Formats.
-func Write(w io.Writer, format string, d *compare.Diff, options Options) error {
+// Write prints a diff in one of the Formats. Any other format name selects text.
+func Write(w io.Writer, format string, change *compare.Diff, options Options) error {
 	var err error
 	switch format {
 	case "json":
-		return report.WriteJSON(w, d)
+		return report.WriteJSON(w, change)
 	case "markdown":
-		_, err = io.WriteString(w, markdown(d, cmp.Or(options.MaxBytes, DefaultMaxBytes)))
+		maxBytes := cmp.Or(options.MaxBytes, DefaultMaxBytes)
+		_, err = io.WriteString(w, formatMarkdown(change, maxBytes))
 	case "html":
-		err = writeHTML(w, d)
+		err = writeHTML(w, change)
 	default:
-		_, err = io.WriteString(w, text(d, options))
+		_, err = io.WriteString(w, formatText(change, options))
 	}
-
 	if err != nil {
 		return fmt.Errorf("write the diff: %w", err)
 	}
@@ -56,113 +65,133 @@ func Write(w io.Writer, format string, d *compare.Diff, options Options) error {
 	return nil
 }
 
-func summary(d *compare.Diff) string {
-	objects := 0
-	severities := map[string]int{}
-	for _, r := range d.Releases {
-		objects += len(r.Objects) * max(1, len(r.Clusters))
+// summaryLine returns the totals of a diff, such as "2 objects changed, 1 error, 0 warnings; 5 releases unchanged".
+func summaryLine(change *compare.Diff) string {
+	summary := describeTotals(change)
+	if _, unchecked := splitFindings(change); len(unchecked) > 0 {
+		summary += ", " + strconv.Itoa(len(unchecked)) + " not checked"
+	}
+	if change.Unchanged > 0 {
+		summary += "; " + countNoun(change.Unchanged, "release") + " unchanged"
+	}
+	if change.Folded > 0 {
+		summary += "; " + countNoun(change.Folded, "field") + " folded (version labels, checksums, random or ignored)"
 	}
 
-	for _, h := range hazards(d) {
-		severities[h.Severity]++
-	}
-
-	out := "No changes"
-	if len(d.Releases)+len(d.Hazards) > 0 || !d.Paths.AllHarmless() || d.InputsMayDiffer {
-		out = count(
-			objects,
-			"object",
-		) + " changed, " + count(
-			severities["error"],
-			"error",
-		) + ", " + count(
-			severities["warning"],
-			"warning",
-		)
-	}
-	if gaps := len(slices.DeleteFunc(slices.Clone(d.Hazards), isHazard)); gaps > 0 {
-		out += ", " + strconv.Itoa(gaps) + " not checked"
-	}
-	if d.Unchanged > 0 {
-		out += "; " + count(d.Unchanged, "release") + " unchanged"
-	}
-	if d.Folded > 0 {
-		out += "; " + count(d.Folded, "field") + " folded (version labels, checksums, random or ignored)"
-	}
-
-	return out
+	return summary
 }
 
-func count(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
+// describeTotals counts the changed objects, errors and warnings. It says "No changes" only if no changed file
+// or input could have an effect that the diff does not show.
+func describeTotals(change *compare.Diff) string {
+	if isEmpty(change) && change.Paths.AllHarmless() && !change.InputsMayDiffer {
+		return "No changes"
 	}
-	return strconv.Itoa(n) + " " + noun
+
+	objectCount := 0
+	for _, release := range change.Releases {
+		clusterCount := max(1, len(release.Clusters))
+		objectCount += len(release.Objects) * clusterCount
+	}
+
+	countBySeverity := map[string]int{}
+	for _, hazard := range hazards(change) {
+		countBySeverity[hazard.Severity]++
+	}
+
+	errors := countNoun(countBySeverity["error"], "error")
+	warnings := countNoun(countBySeverity["warning"], "warning")
+	return countNoun(objectCount, "object") + " changed, " + errors + ", " + warnings
 }
 
-func inClusters(clusters []string) string {
+func isEmpty(change *compare.Diff) bool {
+	return len(change.Releases) == 0 && len(change.Hazards) == 0
+}
+
+// titledList is a section of the overview. Its fields are exported for the HTML template.
+type titledList struct {
+	Title string
+	Items []string
+}
+
+// overviewLists returns the changed images and the restarted workloads, which are shown between the findings
+// and the changed objects. It leaves out empty lists.
+func overviewLists(change *compare.Diff) []titledList {
+	var lists []titledList
+	if images := imageLines(change); len(images) > 0 {
+		lists = append(lists, titledList{Title: "Images", Items: images})
+	}
+
+	var restarts []string
+	for _, release := range change.Releases {
+		for _, workload := range release.Restarts {
+			restarts = append(restarts, workload+clusterSuffix(release.Clusters))
+		}
+	}
+	if len(restarts) > 0 {
+		lists = append(lists, titledList{Title: "Restarts", Items: restarts})
+	}
+
+	return lists
+}
+
+// releaseTitle returns "NAME (CLUSTERS): chart CHART", without the parts that are empty.
+func releaseTitle(release compare.Release) string {
+	title := release.Name + clusterSuffix(release.Clusters)
+	if release.Chart != "" {
+		title += ": chart " + release.Chart
+	}
+	return title
+}
+
+// fieldHeading returns the path of a changed field, followed by the first few edits that cause the change.
+func fieldHeading(field compare.Field) string {
+	const maxCauses = 4
+
+	causes := make([]string, 0, maxCauses+1)
+	for _, cause := range field.Causes[:min(maxCauses, len(field.Causes))] {
+		causes = append(causes, cause.String())
+	}
+	if omitted := len(field.Causes) - maxCauses; omitted > 0 {
+		causes = append(causes, strconv.Itoa(omitted)+" more")
+	}
+
+	return strings.TrimSpace(field.Path + "  from " + strings.Join(causes, "; "))
+}
+
+// diffLineStyle classifies a line of a field's diff by its first character.
+func diffLineStyle(line string) string {
+	switch {
+	case strings.HasPrefix(line, "+"):
+		return styleAdded
+	case strings.HasPrefix(line, "-"):
+		return styleRemoved
+	default:
+		return styleContext
+	}
+}
+
+func formatPosition(hazard compare.Hazard) string {
+	return hazard.File + ":" + strconv.Itoa(hazard.Line)
+}
+
+// clusterSuffix returns a text such as " (dev, prod)", or "" if there are no clusters.
+func clusterSuffix(clusters []string) string {
 	if len(clusters) == 0 {
 		return ""
 	}
 	return " (" + strings.Join(clusters, ", ") + ")"
 }
 
-func title(r compare.Release) string {
-	if r.Chart != "" {
-		return r.Name + inClusters(r.Clusters) + ": chart " + r.Chart
+// countNoun returns a text such as "1 error" or "2 errors".
+func countNoun(count int, noun string) string {
+	if count != 1 {
+		noun += "s"
 	}
-	return r.Name + inClusters(r.Clusters)
+	return strconv.Itoa(count) + " " + noun
 }
 
-func position(h compare.Hazard) string { return h.File + ":" + strconv.Itoa(h.Line) }
-
-// list is a titled list that stands between the hazards and the objects.
-type list struct {
-	Title string
-	Items []string
+// plainLine escapes the newlines, control characters and CI commands in text from the repository.
+func plainLine(text string) string {
+	return report.Plain(strings.ReplaceAll(text, "\n", `\n`))
 }
-
-func overview(d *compare.Diff) []list {
-	images := list{Title: "Images", Items: imageLines(d)}
-	restarts := list{Title: "Restarts"}
-	for _, r := range d.Releases {
-		for _, workload := range r.Restarts {
-			restarts.Items = append(restarts.Items, workload+inClusters(r.Clusters))
-		}
-	}
-
-	var out []list
-	for _, l := range []list{images, restarts} {
-		if len(l.Items) > 0 {
-			out = append(out, l)
-		}
-	}
-
-	return out
-}
-
-func causes(f compare.Field) string {
-	const shown = 4
-	names := make([]string, 0, shown+1)
-	for _, c := range f.Causes[:min(shown, len(f.Causes))] {
-		names = append(names, c.String())
-	}
-	if more := len(f.Causes) - shown; more > 0 {
-		names = append(names, strconv.Itoa(more)+" more")
-	}
-	return "from " + strings.Join(names, "; ")
-}
-
-// style says how a line of a field is highlighted.
-func style(line string) string {
-	switch {
-	case strings.HasPrefix(line, "+"):
-		return "added"
-	case strings.HasPrefix(line, "-"):
-		return "removed"
-	}
-	return "context"
-}
-
-// plain keeps text from the repository on one line, without control characters or CI commands.
-func plain(text string) string { return report.Plain(strings.ReplaceAll(text, "\n", `\n`)) }
