@@ -1,6 +1,8 @@
-// Package diskcache keeps results between runs. An entry is encrypted with a key that is derived
-// from the inputs it was computed from, so it shows nothing to a reader who does not have those,
-// and damage is detected. Any failure is a cache miss.
+// Package diskcache keeps results on disk between runs.
+//
+// Each entry is encrypted with a key that is derived from the inputs of its result. It therefore reveals nothing
+// to a reader who does not have those inputs, and damage is detected. The cache only saves time, so it reports
+// no errors: any failure is a cache miss.
 package diskcache
 
 import (
@@ -18,69 +20,104 @@ import (
 	"time"
 )
 
-// Store is a folder of entries. Several goroutines and processes may use it at once.
+const (
+	aesKeyBytes    = 32
+	diskBlockBytes = 4096
+)
+
+// Store is a folder with one file per entry. When it is full, the least recently used entries are removed.
+// Several goroutines and processes may use it at once.
 type Store struct {
+	// Dir is the folder. Put creates it if necessary.
 	Dir string
-	// Build identifies the program, whose entries no other build reads.
+	// Build identifies the build of the program. A build never reads the entries of another build.
 	Build []byte
-	// MaxBytes bounds the folder. Between two trims, each process may add a quarter of that.
+	// MaxBytes limits the size of the folder. Between two trims, each process may add a quarter of this size.
 	MaxBytes int64
-	// Now is when the run started. Entries that were not used for the longest time are removed first.
+	// Now is the start of the run. It is recorded as the time at which an entry was last used.
 	Now time.Time
 
-	trimmed sync.Once
-	written atomic.Int64
+	firstTrim      sync.Once
+	bytesSinceTrim atomic.Int64
 }
 
-// entry returns the file and the cipher of a key.
-func (s *Store) entry(key []byte) (string, cipher.AEAD) {
-	sum := sha512.Sum512(slices.Concat(s.Build, key))
-	block, _ := aes.NewCipher(sum[:32]) // Neither call fails for a key of this size.
-	aead, _ := cipher.NewGCMWithRandomNonce(block)
-	return filepath.Join(s.Dir, hex.EncodeToString(sum[32:])), aead
-}
-
-// Get returns the value of a key.
+// Get returns the value of a key, or false if the entry is missing or damaged.
 func (s *Store) Get(key []byte) ([]byte, bool) {
-	file, aead := s.entry(key)
-	sealed, err := os.ReadFile(file)
+	file, aead := s.fileAndCipher(key)
+	encrypted, err := os.ReadFile(file)
 	if err != nil {
 		return nil, false
 	}
+
+	// Mark the entry as recently used. If this fails, the entry is merely evicted sooner.
 	_ = os.Chtimes(file, s.Now, s.Now)
-	value, err := aead.Open(nil, nil, sealed, nil)
+
+	value, err := aead.Open(nil, nil, encrypted, nil)
 	return value, err == nil
 }
 
-// Put stores a value. A reader sees the whole entry or none.
+// Put stores a value under a key. It skips a value that would take more than an eighth of the cache.
 func (s *Store) Put(key, value []byte) {
-	if int64(len(value)) > s.MaxBytes/8 || os.MkdirAll(s.Dir, 0o700) != nil {
+	size := int64(len(value))
+	if size > s.MaxBytes/8 {
+		return
+	}
+	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
 		return
 	}
 
-	s.trimmed.Do(s.trim)
-	if s.written.Add(occupied(int64(len(value)))) > s.MaxBytes/4 {
-		s.written.Store(occupied(int64(len(value))))
-		s.trim()
-	}
+	s.makeRoom(diskUsage(size))
 
+	file, aead := s.fileAndCipher(key)
+	s.writeAtomically(file, aead.Seal(nil, nil, value, nil))
+}
+
+// fileAndCipher derives an entry's file name and encryption key from separate halves of one hash,
+// so the name does not reveal the encryption key.
+func (s *Store) fileAndCipher(key []byte) (string, cipher.AEAD) {
+	hash := sha512.Sum512(slices.Concat(s.Build, key))
+	encryptionKey := hash[:aesKeyBytes]
+	fileName := hex.EncodeToString(hash[aesKeyBytes:])
+
+	// Neither call can fail for a key of this size.
+	block, _ := aes.NewCipher(encryptionKey)
+	aead, _ := cipher.NewGCMWithRandomNonce(block)
+
+	return filepath.Join(s.Dir, fileName), aead
+}
+
+// writeAtomically writes a temporary file and renames it, so that a reader never sees a partial entry.
+func (s *Store) writeAtomically(file string, content []byte) {
 	temporary, err := os.CreateTemp(s.Dir, "new-")
 	if err != nil {
 		return
 	}
 
-	file, aead := s.entry(key)
-	_, err = temporary.Write(aead.Seal(nil, nil, value, nil))
-	if errors.Join(err, temporary.Close(), os.Chtimes(temporary.Name(), s.Now, s.Now)) != nil ||
-		os.Rename(temporary.Name(), file) != nil {
-		_ = os.Remove(temporary.Name())
+	_, writeErr := temporary.Write(content)
+	closeErr := temporary.Close()
+	touchErr := os.Chtimes(temporary.Name(), s.Now, s.Now)
+
+	err = errors.Join(writeErr, closeErr, touchErr)
+	if err == nil {
+		err = os.Rename(temporary.Name(), file)
+	}
+	if err != nil {
+		_ = os.Remove(temporary.Name()) // If the file stays, trim removes it eventually.
 	}
 }
 
-// occupied adds a disk block to a size, which also bounds the number of files.
-func occupied(size int64) int64 { return size + 4096 }
+// makeRoom trims the folder before the first write, and whenever this process has used up the headroom.
+func (s *Store) makeRoom(neededBytes int64) {
+	s.firstTrim.Do(s.trim)
 
-// trim makes room for a quarter of MaxBytes. What a killed process left behind ages out like an entry.
+	if s.bytesSinceTrim.Add(neededBytes) > s.headroom() {
+		s.bytesSinceTrim.Store(neededBytes)
+		s.trim()
+	}
+}
+
+// trim removes the least recently used files until the headroom is free. The temporary files of a killed process
+// age out like entries. Errors are ignored, since another process may be removing the same files.
 func (s *Store) trim() {
 	entries, _ := os.ReadDir(s.Dir)
 	files := make([]fs.FileInfo, 0, len(entries))
@@ -90,12 +127,24 @@ func (s *Store) trim() {
 		}
 	}
 
-	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	left := s.MaxBytes - s.MaxBytes/4
-	for _, info := range files {
-		left -= occupied(info.Size())
-		if left < 0 {
-			_ = os.Remove(filepath.Join(s.Dir, info.Name()))
+	newestFirst := func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) }
+	slices.SortFunc(files, newestFirst)
+
+	remainingBytes := s.MaxBytes - s.headroom()
+	for _, file := range files {
+		remainingBytes -= diskUsage(file.Size())
+		if remainingBytes < 0 {
+			_ = os.Remove(filepath.Join(s.Dir, file.Name()))
 		}
 	}
+}
+
+// headroom returns the number of bytes that a trim leaves free for new entries.
+func (s *Store) headroom() int64 {
+	return s.MaxBytes / 4
+}
+
+// diskUsage estimates the space that a file takes. The added block also limits the number of small files.
+func diskUsage(size int64) int64 {
+	return size + diskBlockBytes
 }

@@ -14,7 +14,7 @@ func TestAnEntryIsUnreadableWithoutItsKeyAndDamageIsAMiss(t *testing.T) {
 	if _, ok := (&Store{Dir: s.Dir, Build: []byte("next")}).Get(key); ok {
 		t.Error("another build reads the entry")
 	}
-	file, _ := s.entry(key)
+	file, _ := s.fileAndCipher(key)
 	sealed, err := os.ReadFile(file)
 	if err != nil || bytes.Contains(sealed, secret) {
 		t.Fatalf("the file holds %q: %v", sealed, err)
