@@ -2,7 +2,6 @@ package replay
 
 import (
 	"context"
-	"fmt"
 	"io/fs"
 	"strings"
 	"sync"
@@ -11,150 +10,167 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// Recorder passes reads on to Inputs and notes their answers. It is safe for concurrent use.
+// Recorder forwards the reads of a run to Inputs, and records a digest of each result. A later run can pass
+// the recorded Answers to Inputs.Unchanged to learn whether it may reuse this run's output.
+// A Recorder is safe for concurrent use.
 type Recorder struct {
 	Inputs Inputs
-	// answers maps a Read to the digest of its first answer.
-	answers sync.Map
-	// exact has the reads whose digest is that of the very bytes which the run got.
-	exact sync.Map
+
+	// digests maps each Read to the digest of its result.
+	digests sync.Map
+	// exactReads is the set of reads whose digest was computed from the same bytes that the run received.
+	// Other file digests come from a separate access, and the file may have changed in between.
+	exactReads sync.Map
 }
 
-// Answers returns what was read, and false if the run cannot be repeated or a file changed while it ran.
-func (r *Recorder) Answers(ctx context.Context) ([]Answer, bool) {
-	var out, repeated []Answer
-	for read, sum := range r.answers.Range {
-		a := Answer{read.(Read), sum.(string)}
-		address := a.In + " " + a.Query.Repository
-		if a.Digest == unrepeatable ||
-			(a.Op >= opChart && (strings.Contains(address, "?") || finding.WithoutCredentials(address) != address)) {
-			return nil, false // Addresses are stored, so none may hold a password or a token.
+// Answers returns the recorded reads with their digests. It returns false if they must not be stored:
+// a read cannot be repeated, an address may contain credentials, or a file changed during the run.
+func (r *Recorder) Answers(ctx context.Context) (answers []Answer, reusable bool) {
+	var toVerify []Answer
+	for read, sum := range r.digests.Range {
+		answer := Answer{Read: read.(Read), Digest: sum.(string)}
+		if answer.Digest == unrepeatable || mayContainCredentials(answer.Read) {
+			return nil, false
 		}
-		out = append(out, a)
-		if _, exact := r.exact.Load(read); !exact {
-			repeated = append(repeated, a)
+
+		answers = append(answers, answer)
+		if _, isExact := r.exactReads.Load(read); !isExact {
+			toVerify = append(toVerify, answer)
 		}
 	}
-	return out, r.Inputs.sameFiles(ctx, repeated)
+
+	return answers, r.Inputs.localInputsUnchanged(ctx, toVerify)
 }
 
-func (r *Recorder) note(read Read, sum string) {
-	if first, _ := r.answers.LoadOrStore(read, sum); first != sum {
-		r.answers.Store(read, unrepeatable)
+// mayContainCredentials reports whether a remote address has a password, or a query that could hold a token.
+func mayContainCredentials(read Read) bool {
+	if !read.mayUseNetwork() {
+		return false
 	}
+
+	addresses := read.In + " " + read.Query.Repository
+	return strings.Contains(addresses, "?") || finding.WithoutCredentials(addresses) != addresses
 }
 
-// Lookup reads an environment variable.
+// Lookup reads an environment variable and records the result.
 func (r *Recorder) Lookup(name string) (string, bool) {
-	value, set := r.Inputs.Lookup(name)
-	r.note(Read{Op: opVariable, Name: name}, digest([]byte(value), set))
-	return value, set
+	value, isSet := r.Inputs.Lookup(name)
+	r.record(Read{Op: opVariable, Name: name}, digest([]byte(value), isSet))
+	return value, isSet
 }
 
-// Ignored returns what Git ignores in a checkout.
+// Ignored returns and records the paths that Git ignores in a checkout.
 func (r *Recorder) Ignored(dir string) []string {
 	names := r.Inputs.Ignored(dir)
-	r.note(Read{Op: opIgnored, In: dir}, digest(fmt.Appendf(nil, "%q", names)))
+	r.record(Read{Op: opIgnored, In: dir}, namesDigest(names))
 	return names
 }
 
-// Find returns a chart.
-func (r *Recorder) Find(ctx context.Context, q chart.Query) (*chart.Chart, error) {
-	found, err := r.Inputs.Puller.Find(ctx, q)
-	r.note(Read{Op: opChart, Query: q}, chartDigest(found, err))
+// Find pulls a chart and records the result.
+func (r *Recorder) Find(ctx context.Context, query chart.Query) (*chart.Chart, error) {
+	found, err := r.Inputs.Puller.Find(ctx, query)
+	r.record(Read{Op: opChart, Query: query}, chartDigest(found, err))
 	return found, err
 }
 
-// File returns a remote file.
+// File downloads a remote file and records the result.
 func (r *Recorder) File(ctx context.Context, address string, fixed bool) ([]byte, error) {
-	found, err := r.Inputs.Puller.File(ctx, address, fixed)
-	r.note(Read{Op: opFile, In: address, Flag: fixed}, digest(found, err))
-	return found, err
+	content, err := r.Inputs.Puller.File(ctx, address, fixed)
+	r.record(Read{Op: opFile, In: address, Flag: fixed}, digest(content, err))
+	return content, err
 }
 
-// Clone reads a ref of another repository.
-func (r *Recorder) Clone(url, ref string) (fs.FS, bool, error) {
-	files, stale, err := r.Inputs.Git.Clone(url, ref)
-	r.note(Read{Op: opClone, In: url, Name: ref}, gitDigest(err))
+// Clone reads a ref of another repository. If it succeeds, the run's output cannot be reused.
+func (r *Recorder) Clone(url, ref string) (files fs.FS, stale bool, err error) {
+	files, stale, err = r.Inputs.Git.Clone(url, ref)
+	r.record(Read{Op: opClone, In: url, Name: ref}, gitDigest(err))
 	return files, stale, err
 }
 
-// Revision reads a ref of a checkout.
+// Revision reads a ref of a local checkout. If it succeeds, the run's output cannot be reused.
 func (r *Recorder) Revision(dir, ref string) (fs.FS, error) {
 	files, err := r.Inputs.Git.Revision(dir, ref)
-	r.note(Read{Op: opRevision, In: dir, Name: ref}, gitDigest(err))
+	r.record(Read{Op: opRevision, In: dir, Name: ref}, gitDigest(err))
 	return files, err
 }
 
-// Dir records the reads of files, which are what Inputs.Dir returns for the same arguments.
+// Dir wraps files so that every access is recorded. The files must be the result of Inputs.Dir(dir, confined).
 func (r *Recorder) Dir(files fs.FS, dir string, confined bool) fs.FS {
-	return &recordedDir{r, files, Read{In: dir, Flag: confined}}
+	return &recordingFS{recorder: r, files: files, dir: dir, confined: confined}
 }
 
-type recordedDir struct {
+// record stores the digest of a read. A read with two different results in one run is marked as unrepeatable.
+func (r *Recorder) record(read Read, sum string) {
+	firstSum, _ := r.digests.LoadOrStore(read, sum)
+	if firstSum != sum {
+		r.digests.Store(read, unrepeatable)
+	}
+}
+
+func (r *Recorder) hasRecorded(read Read) bool {
+	_, recorded := r.digests.Load(read)
+	return recorded
+}
+
+// recordingFS is a file system that reports every access to a Recorder.
+type recordingFS struct {
 	recorder *Recorder
 	files    fs.FS
-	read     Read
+	dir      string
+	confined bool
 }
 
-// noting notes an operation before its first use, and returns the files to run it on.
-func (d *recordedDir) noting(op operation, name string) fs.FS {
-	read := d.read
-	read.Op = op
-	read.Name = name
-	if _, known := d.recorder.answers.Load(read); !known {
-		d.recorder.note(read, fileDigest(d.files, read))
+func (f *recordingFS) Open(name string) (fs.File, error) {
+	f.recordOnce(opOpen, name)
+	return f.files.Open(name) //nolint:wrapcheck // The wrapper must not change errors.
+}
+
+// ReadFile reads a regular file only once, and uses the content both for the caller and for the digest.
+func (f *recordingFS) ReadFile(name string) ([]byte, error) {
+	info, err := fs.Stat(f.files, name)
+	if err != nil || !canDigestContent(info) {
+		f.recordOnce(opOpen, name)
+		return fs.ReadFile(f.files, name) //nolint:wrapcheck // The wrapper must not change errors.
 	}
-	return d.files
-}
 
-func (d *recordedDir) Open(name string) (fs.File, error) {
-	return d.noting(opOpen, name).Open(name) //nolint:wrapcheck // a file system passes on the error of the one below it
-}
-
-// ReadFile reads a regular file once, for the run and for its digest.
-func (d *recordedDir) ReadFile(name string) ([]byte, error) {
-	if info, err := fs.Stat(d.files, name); err != nil || !info.Mode().IsRegular() || info.Size() > maxSize {
-		return fs.ReadFile(
-			d.noting(opOpen, name),
-			name,
-		) //nolint:wrapcheck // a file system passes on the error of the one below it
+	read := f.newRead(opOpen, name)
+	content, err := fs.ReadFile(f.files, name)
+	if !f.recorder.hasRecorded(read) {
+		f.recorder.exactReads.Store(read, true)
 	}
-	read := d.read
-	read.Op = opOpen
-	read.Name = name
-	text, err := fs.ReadFile(d.files, name)
-	if _, known := d.recorder.answers.Load(read); !known {
-		d.recorder.exact.Store(read, true)
+	f.recorder.record(read, digest(content, err))
+
+	return content, err //nolint:wrapcheck // The wrapper must not change errors.
+}
+
+func (f *recordingFS) ReadDir(name string) ([]fs.DirEntry, error) {
+	f.recordOnce(opOpen, name)
+	return fs.ReadDir(f.files, name) //nolint:wrapcheck // The wrapper must not change errors.
+}
+
+func (f *recordingFS) Stat(name string) (fs.FileInfo, error) {
+	f.recordOnce(opStat, name)
+	return fs.Stat(f.files, name) //nolint:wrapcheck // The wrapper must not change errors.
+}
+
+func (f *recordingFS) Lstat(name string) (fs.FileInfo, error) {
+	f.recordOnce(opStat, name)
+	return fs.Lstat(f.files, name) //nolint:wrapcheck // The wrapper must not change errors.
+}
+
+func (f *recordingFS) ReadLink(name string) (string, error) {
+	f.recordOnce(opStat, name)
+	return fs.ReadLink(f.files, name) //nolint:wrapcheck // The wrapper must not change errors.
+}
+
+// recordOnce records the state of a path before an operation is first used on it.
+func (f *recordingFS) recordOnce(op operation, name string) {
+	read := f.newRead(op, name)
+	if !f.recorder.hasRecorded(read) {
+		f.recorder.record(read, fileDigest(f.files, read))
 	}
-	d.recorder.note(read, digest(text, err))
-	return text, err //nolint:wrapcheck // as above
 }
 
-func (d *recordedDir) ReadDir(name string) ([]fs.DirEntry, error) {
-	return fs.ReadDir(
-		d.noting(opOpen, name),
-		name,
-	) //nolint:wrapcheck // a file system passes on the error of the one below it
-}
-
-func (d *recordedDir) Stat(name string) (fs.FileInfo, error) {
-	return fs.Stat(
-		d.noting(opStat, name),
-		name,
-	) //nolint:wrapcheck // a file system passes on the error of the one below it
-}
-
-func (d *recordedDir) Lstat(name string) (fs.FileInfo, error) {
-	return fs.Lstat(
-		d.noting(opStat, name),
-		name,
-	) //nolint:wrapcheck // a file system passes on the error of the one below it
-}
-
-func (d *recordedDir) ReadLink(name string) (string, error) {
-	return fs.ReadLink(
-		d.noting(opStat, name),
-		name,
-	) //nolint:wrapcheck // a file system passes on the error of the one below it
+func (f *recordingFS) newRead(op operation, name string) Read {
+	return Read{Op: op, In: f.dir, Name: name, Flag: f.confined}
 }

@@ -1,60 +1,70 @@
-// Package replay records what a run reads. If all of that is unchanged, the next run can repeat the
-// output without any check.
+// Package replay records the files, environment variables and downloads that a run reads.
+// If none of them has changed, the next run can print the stored output instead of repeating the checks.
 package replay
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
-	"fmt"
 	"io/fs"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
+const maxParallelDownloads = 8
+
+// errChanged signals that a repeated download has a different result.
+var errChanged = errors.New("the answer has changed")
+
 // Puller downloads charts and files.
 type Puller interface {
-	Find(ctx context.Context, q chart.Query) (*chart.Chart, error)
+	Find(ctx context.Context, query chart.Query) (*chart.Chart, error)
 	File(ctx context.Context, address string, fixed bool) ([]byte, error)
 }
 
-// Inputs are all that a run reads from. Ignored, Puller and Git may be nil.
+// Inputs holds every source that a run reads from. Ignored, Puller and Git may be nil if the run does not use them.
 type Inputs struct {
-	// Dir opens a directory; a confined one follows no link out of it.
-	Dir    func(dir string, confined bool) fs.FS
+	// Dir opens a directory. If confined is set, links that lead out of the directory are not followed.
+	Dir func(dir string, confined bool) fs.FS
+	// Lookup reads an environment variable.
 	Lookup func(name string) (string, bool)
-	// Ignored returns what Git ignores in a checkout.
+	// Ignored returns the paths that Git ignores in a checkout.
 	Ignored func(dir string) []string
 	Puller  Puller
 	Git     remote.Git
 }
 
+// operation is the kind of a Read.
 type operation int
 
-// The operations from opChart on may use the network.
+// The local operations come first. The operations from opChart on may use the network.
 const (
-	opStat operation = iota
-	opOpen
-	opVariable
-	opIgnored
-	opChart
-	opFile
-	opClone
-	opRevision
+	opStat     operation = iota // the metadata of a path in Inputs.Dir
+	opOpen                      // the content of a file or folder in Inputs.Dir
+	opVariable                  // Inputs.Lookup
+	opIgnored                   // Inputs.Ignored
+	opChart                     // Puller.Find
+	opFile                      // Puller.File
+	opClone                     // Git.Clone
+	opRevision                  // Git.Revision
 )
 
-// Read is one access to the Inputs.
+// Read describes one access to the Inputs, with the arguments that are needed to repeat it.
 type Read struct {
 	Op operation
-	// In is a directory or a URL, and Name a file, variable or revision.
-	In, Name string `json:",omitempty"`
-	// Flag is confined for a directory, and fixed for a remote file.
-	Flag  bool        `json:",omitempty"`
+	// In is the directory or URL that is read from.
+	In string `json:",omitempty"`
+	// Name is the name of a file, an environment variable or a Git ref.
+	Name string `json:",omitempty"`
+	// Flag is the "confined" argument of Inputs.Dir, or the "fixed" argument of Puller.File.
+	Flag bool `json:",omitempty"`
+	// Query is the argument of Puller.Find.
 	Query chart.Query `json:",omitzero"`
+}
+
+func (r Read) mayUseNetwork() bool {
+	return r.Op >= opChart
 }
 
 // Answer is a Read with the digest of its result.
@@ -63,118 +73,79 @@ type Answer struct {
 	Digest string
 }
 
-// unrepeatable is the digest of what cannot be compared in a later run, such as a pipe or a Git clone.
-const unrepeatable = ""
-
-func digest(content []byte, more ...any) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%x %v", sha256.Sum256(content), more))
-	return hex.EncodeToString(sum[:16])
+// Unchanged repeats the recorded reads, and reports whether they all have the same results.
+// It uses the network only if all local inputs are unchanged.
+func (in Inputs) Unchanged(ctx context.Context, answers []Answer) bool {
+	return in.localInputsUnchanged(ctx, answers) && in.remoteInputsUnchanged(ctx, answers)
 }
 
-// Unchanged reports whether the inputs still give the answers. The network is asked only if all files are the same.
-func (in Inputs) Unchanged(ctx context.Context, answers []Answer) bool {
-	if !in.sameFiles(ctx, answers) {
-		return false
+func (in Inputs) localInputsUnchanged(ctx context.Context, answers []Answer) bool {
+	cached := in.withCachedDirs()
+	for _, answer := range answers {
+		if answer.mayUseNetwork() {
+			continue
+		}
+		if cached.currentDigest(ctx, answer.Read) != answer.Digest {
+			return false
+		}
 	}
-	const downloads = 8
-	fetched := slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return a.Op < opChart })
-	return parallel.Limited(ctx, downloads, len(fetched), func(_ context.Context, i int) error {
-		if in.answer(ctx, fetched[i].Read) != fetched[i].Digest {
+
+	return true
+}
+
+func (in Inputs) remoteInputsUnchanged(ctx context.Context, answers []Answer) bool {
+	var downloads []Answer
+	for _, answer := range answers {
+		if answer.mayUseNetwork() {
+			downloads = append(downloads, answer)
+		}
+	}
+
+	err := parallel.Limited(ctx, maxParallelDownloads, len(downloads), func(_ context.Context, i int) error {
+		if in.currentDigest(ctx, downloads[i].Read) != downloads[i].Digest {
 			return errChanged
 		}
 		return nil
-	}) == nil
+	})
+	return err == nil
 }
 
-var errChanged = errors.New("the answer has changed")
-
-func (in Inputs) sameFiles(ctx context.Context, answers []Answer) bool {
-	open := in.Dir
+// withCachedDirs returns a copy of the inputs that opens each directory once. It is not safe for concurrent use.
+func (in Inputs) withCachedDirs() Inputs {
 	opened := map[Read]fs.FS{}
-	in.Dir = func(dir string, confined bool) fs.FS {
+
+	cached := in
+	cached.Dir = func(dir string, confined bool) fs.FS {
 		key := Read{In: dir, Flag: confined}
 		if opened[key] == nil {
-			opened[key] = open(dir, confined)
+			opened[key] = in.Dir(dir, confined)
 		}
 		return opened[key]
 	}
-	return !slices.ContainsFunc(answers, func(a Answer) bool {
-		return a.Op < opChart && in.answer(ctx, a.Read) != a.Digest
-	})
+	return cached
 }
 
-func (in Inputs) answer(ctx context.Context, r Read) string {
-	switch r.Op {
+// currentDigest repeats a read and returns the digest of its result.
+func (in Inputs) currentDigest(ctx context.Context, read Read) string {
+	switch read.Op {
 	case opStat, opOpen:
-		return fileDigest(in.Dir(r.In, r.Flag), r)
+		return fileDigest(in.Dir(read.In, read.Flag), read)
 	case opVariable:
-		value, set := in.Lookup(r.Name)
-		return digest([]byte(value), set)
+		value, isSet := in.Lookup(read.Name)
+		return digest([]byte(value), isSet)
 	case opIgnored:
-		return digest(fmt.Appendf(nil, "%q", in.Ignored(r.In)))
+		return namesDigest(in.Ignored(read.In))
 	case opChart:
-		return chartDigest(in.Puller.Find(ctx, r.Query))
+		return chartDigest(in.Puller.Find(ctx, read.Query))
 	case opFile:
-		return digest(in.Puller.File(ctx, r.In, r.Flag))
+		return digest(in.Puller.File(ctx, read.In, read.Flag))
 	case opClone:
-		_, _, err := in.Git.Clone(r.In, r.Name)
+		_, _, err := in.Git.Clone(read.In, read.Name)
 		return gitDigest(err)
 	case opRevision:
-		_, err := in.Git.Revision(r.In, r.Name)
+		_, err := in.Git.Revision(read.In, read.Name)
 		return gitDigest(err)
-	}
-
-	return unrepeatable
-}
-
-func chartDigest(c *chart.Chart, err error) string {
-	if c == nil {
-		return digest(nil, err)
-	}
-	return digest(nil, c.Ref, c.Digest)
-}
-
-func gitDigest(err error) string {
-	if err == nil {
+	default:
 		return unrepeatable
 	}
-	return digest(nil, err)
-}
-
-// maxSize is that of the largest file that gets a digest.
-const maxSize = 64 << 20
-
-func fileDigest(files fs.FS, r Read) string {
-	target := ""
-	if r.Op == opStat {
-		target, _ = fs.ReadLink(files, r.Name)
-	}
-
-	info, err := fs.Stat(files, r.Name)
-	switch {
-	case err != nil:
-		return digest(nil, target, err)
-	case r.Op == opStat && info.IsDir():
-		return digest(nil, target)
-	case r.Op == opStat:
-		return digest(nil, target, info.Mode().Type(), info.Size())
-	case info.IsDir():
-		return digest(listing(files, r.Name))
-	case !info.Mode().IsRegular() || info.Size() > maxSize:
-		return unrepeatable
-	}
-
-	return digest(fs.ReadFile(files, r.Name))
-}
-
-// listing describes a folder. The size of a file that is never opened matters only to limits, which are whole MiB.
-func listing(files fs.FS, name string) (text []byte, failed bool) {
-	entries, err := fs.ReadDir(files, name)
-	for _, entry := range entries {
-		text = fmt.Appendf(text, "%q %v", entry.Name(), entry.Type())
-		if info, err := entry.Info(); err == nil && info.Size() > 1<<20 {
-			text = fmt.Append(text, info.Size())
-		}
-	}
-	return text, err != nil
 }
