@@ -24,15 +24,12 @@ func checkRollback(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	}
 
 	var faults []finding.Fault
-	code := finding.ChartDowngrade
-
 	deployedVersions, err := s.deployedChartVersions(ctx)
 	if err != nil {
 		// The versions from the status can still be compared.
-		code = finding.NotCompared
 		faults = append(faults, finding.Fault{
 			Severity: finding.Warning,
-			Code:     code,
+			Code:     finding.NotCompared,
 			Field:    "spec.version",
 			Message:  "the live objects could not be read, so the running chart version is not known",
 		})
@@ -42,7 +39,7 @@ func checkRollback(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if newer := findNewerVersion(deployedVersions, target.Version); newer != nil {
 		faults = append(faults, finding.Fault{
 			Severity: finding.Warning,
-			Code:     code,
+			Code:     finding.ChartDowngrade,
 			Field:    "spec.version",
 			Message:  fmt.Sprintf("chart %s is downgraded from %s to %s", target.Name, newer, target.Version),
 			Remedy:   fmt.Sprintf("use %s or later, unless you mean to roll back", newer),
