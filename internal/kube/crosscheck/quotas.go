@@ -147,7 +147,7 @@ func (c *Cluster) quotaUsage(obj *node) resourceList {
 
 	// Other kinds are counted under names such as "secrets" and "count/deployments.apps".
 	if !obj.isKind("Pod") && !obj.isKind("PersistentVolumeClaim") {
-		plural := strings.ToLower(obj.id.Kind) + "s"
+		plural := object.GuessResource(obj.GroupVersionKind()).Resource
 		qualifiedPlural := strings.TrimSuffix(plural+"."+obj.id.Group, ".")
 		usage.add(plural, one, 1)
 		usage.add("count/"+qualifiedPlural, one, 1)

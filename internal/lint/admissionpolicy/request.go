@@ -2,16 +2,15 @@ package admissionpolicy
 
 import (
 	"slices"
-	"strings"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/policy/validating"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -112,14 +111,7 @@ func (s *server) resourceOf(gvk schema.GroupVersionKind) schema.GroupVersionReso
 		return gvk.GroupVersion().WithResource(plural)
 	}
 
-	// UnsafeGuessKindToResource would turn Gateway into "gatewaies".
-	singular := strings.ToLower(gvk.Kind)
-	if strings.HasSuffix(singular, "ay") || strings.HasSuffix(singular, "ey") {
-		return gvk.GroupVersion().WithResource(singular + "s")
-	}
-
-	plural, _ := meta.UnsafeGuessKindToResource(gvk)
-	return plural
+	return object.GuessResource(gvk)
 }
 
 // equivalentVersions returns the API versions through which a policy with matchPolicy Equivalent can match an object.
