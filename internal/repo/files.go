@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 const (
@@ -179,10 +180,12 @@ func (f visibleFS) lookup(name string) (fs.DirEntry, error) {
 }
 
 // checkLinks follows the symbolic links in a path. It fails if the path leads into .git or into a cycle of links.
+// It also fails for a link that Git keeps while it ignores the linked file, because that link is broken in a clone.
 func (f visibleFS) checkLinks(name string) error {
 	resolved := "."
 	remaining := strings.Split(name, "/")
 	linksFollowed := 0
+	reachesHidden := false
 
 	for len(remaining) > 0 {
 		segment := remaining[0]
@@ -191,8 +194,10 @@ func (f visibleFS) checkLinks(name string) error {
 			return fs.ErrNotExist
 		}
 
-		// A missing path is left for the underlying file system to report.
 		next := path.Join(resolved, segment)
+		reachesHidden = reachesHidden || f.hidden[next]
+
+		// A missing path is left for the underlying file system to report.
 		if info, err := fs.Lstat(f.FS, next); err != nil || info.Mode()&fs.ModeSymlink == 0 {
 			resolved = next
 			continue
@@ -211,5 +216,25 @@ func (f visibleFS) checkLinks(name string) error {
 		remaining = append(strings.Split(filepath.ToSlash(target), "/"), remaining...)
 	}
 
+	if reachesHidden && f.isFileLinkKeptByGit(name) {
+		return fs.ErrNotExist
+	}
+
 	return nil
+}
+
+// isFileLinkKeptByGit reports whether a path is a link to a file, and is not ignored itself.
+// An ignored link may be a downloaded chart, and a link to a folder may be a path that the user has named.
+func (f visibleFS) isFileLinkKeptByGit(name string) bool {
+	link, err := fs.Lstat(f.FS, name)
+	if err != nil || link.Mode()&fs.ModeSymlink == 0 {
+		return false
+	}
+
+	target, err := fs.Stat(f.FS, name)
+	if err != nil || target.IsDir() {
+		return false
+	}
+
+	return !remote.IgnoredByGit(f.FS, name)
 }
