@@ -111,7 +111,7 @@ func (s *server) reviewObjects(ctx context.Context) error {
 	var entries []*lint.Entry
 	reviewsByEntry := map[*lint.Entry][]review{}
 	for _, applied := range s.objects {
-		entry := applied.Source.Entry
+		entry := s.reportingEntry(applied)
 		if reviewsByEntry[entry] == nil {
 			entries = append(entries, entry)
 		}
@@ -121,4 +121,19 @@ func (s *server) reviewObjects(ctx context.Context) error {
 	return lint.ForEachEntry(ctx, entries, func(entry *lint.Entry) {
 		reportDenials(ctx, entry, reviewsByEntry[entry])
 	})
+}
+
+// reportingEntry returns the entry that gets the denials of an object. Only one goroutine may add to an entry,
+// so an implied Namespace is reviewed together with the resource that creates it.
+func (s *server) reportingEntry(applied lint.Applied) *lint.Entry {
+	if !applied.Implied {
+		return applied.Source.Entry
+	}
+
+	owner := s.cluster.Owners.Of(applied.Source)
+	if owner == nil || owner.Object.Entry == nil {
+		return applied.Source.Entry
+	}
+
+	return owner.Object.Entry
 }
