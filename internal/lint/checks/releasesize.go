@@ -90,13 +90,13 @@ func valuesAndObjects(release *lint.Release) []any {
 }
 
 // estimateSecretSize estimates the size of a release Secret. Compression is slow, so it tries no compression, a fast
-// level and then the default level, and stops as soon as the result is below releaseSizeWarning.
+// level and then Helm's level, and stops as soon as the result is below releaseSizeWarning.
 func estimateSecretSize(cache *memo.Cache, helmChart *chart.Chart, manifest []byte) int {
 	files, encodedLength := storedChartFiles(helmChart)
 	encodedFiles := sync.OnceValue(func() []byte { return encodeFiles(files, encodedLength) })
 
 	size := base64.StdEncoding.EncodedLen(encodedLength + len(manifest))
-	for _, level := range []int{gzip.BestSpeed, gzip.DefaultCompression} {
+	for _, level := range []int{gzip.BestSpeed, gzip.BestCompression} {
 		if size < releaseSizeWarning {
 			break
 		}
