@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
@@ -151,14 +152,13 @@ func (p backupPod) bypassesS3Config(extraArgs []string) bool {
 }
 
 // endpointHost returns the host that awscli uploads to, or "".
-// The last setting wins, and an argument overrides an environment variable.
+// An argument overrides AWS_ENDPOINT_URL_S3, which overrides AWS_ENDPOINT_URL. If one is repeated, the last wins.
 func (p backupPod) endpointHost(extraArgs []string) string {
-	endpoint := ""
+	variables := map[string]string{}
 	for _, env := range p.main.Env {
-		if env.Name == "AWS_ENDPOINT_URL" || env.Name == "AWS_ENDPOINT_URL_S3" {
-			endpoint = env.Value
-		}
+		variables[env.Name] = env.Value
 	}
+	endpoint := cmp.Or(variables["AWS_ENDPOINT_URL_S3"], variables["AWS_ENDPOINT_URL"])
 
 	args := p.utilityArgs(extraArgs)
 	for i := 1; i < len(args); i++ {

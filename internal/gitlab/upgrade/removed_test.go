@@ -50,6 +50,24 @@ func TestAnEndpointMayNotNameAServerThatTheHopRemoves(t *testing.T) {
 	}
 }
 
+func TestTheS3EndpointOverridesTheGeneralEndpoint(t *testing.T) {
+	const specific = `{name: AWS_ENDPOINT_URL_S3, value: "https://s3.example.com"}`
+	const general = `{name: AWS_ENDPOINT_URL, value: "https://aws.example.com"}`
+
+	for env, want := range map[string]string{
+		specific + ", " + general: "s3.example.com",
+		general + ", " + specific: "s3.example.com",
+		general:                   "aws.example.com",
+	} {
+		toolbox := manifest(t, strings.Replace(toolboxYAML, "name: toolbox,", "name: toolbox, env: ["+env+"],", 1))
+
+		setup := upgrade.BackupSetupOf([]*unstructured.Unstructured{toolbox}, []string{"--s3tool", "awscli"})
+		if setup.Endpoint != want {
+			t.Errorf("%s: got %q, want %q", env, setup.Endpoint, want)
+		}
+	}
+}
+
 // runBackup runs the command of a backup with a backup-utility that does nothing, and returns what the status would say.
 func runBackup(t *testing.T, backup upgrade.Backup, s3cfg string, env ...string) string {
 	t.Helper()
