@@ -31,7 +31,7 @@ type brokenReference struct {
 }
 
 // checkReferences reports the references between objects that the change breaks. A finding is reported at the edit
-// that causes it, which may be far from the reference. All referrers of one target share a finding.
+// that causes it, which may be far from the reference. References that break in the same way share a finding.
 func checkReferences(ctx context.Context, comparison *compare.Comparison) []Finding {
 	var findings []Finding
 	var broken []brokenReference

@@ -18,7 +18,7 @@ import (
 
 // reportMissingTarget warns of a reference that the change points at a missing object. The object may still come
 // from a gap: a part of the cluster that was not built or rendered, such as a remote base. There is no finding if a
-// gap is likely to provide the object. If that is merely possible, the message says so.
+// gap is likely to provide the object. If an unbuilt part merely could provide it, the message says so.
 func (s *serverChange) reportMissingTarget(
 	ctx context.Context,
 	comparison *compare.Comparison,

@@ -78,7 +78,8 @@ func (f *Fleet) finishDocument(ctx context.Context, documentIndex int) error {
 	return f.checkCluster(ctx, cluster)
 }
 
-// checkCluster runs the checks that need all objects of a cluster, and then frees the rendered objects.
+// checkCluster runs the checks that need all objects of a cluster.
+// It then frees the rendered objects, unless Options.Keep is set.
 func (f *Fleet) checkCluster(ctx context.Context, cluster *clusterState) error {
 	cluster.buildChartsTogether()
 	cluster.CollectObjects(f.options.CRDs)

@@ -210,7 +210,7 @@ func generatesFromAny(doc *repo.Document, files []string) bool {
 }
 
 // globMayMatchAny reports whether a glob such as "clusters/**/config.json" may match one of the files.
-// It errs towards a match: every wildcard stands for any text, and an invalid glob matches everything.
+// It errs towards a match: every wildcard stands for any text, including slashes.
 func globMayMatchAny(glob string, files []string) bool {
 	literals := wildcardPattern.Split(path.Clean(glob), -1)
 	for i, literal := range literals {
