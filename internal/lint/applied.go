@@ -31,9 +31,10 @@ type Applied struct {
 	// Implied is true for a Namespace that is in no file or chart, and that the Applier creates on request.
 	Implied bool
 
-	// installedTools and deployObject are needed to compute the added metadata.
+	// installedTools has the cluster's settings of Flux and Argo CD, which decide the added metadata.
 	installedTools tools.Installed
-	deployObject   deploy.Object
+	// deployObject is the object in the form that those tools take.
+	deployObject deploy.Object
 }
 
 // Built is the output of "portcullis build": all objects that the chosen clusters receive.

@@ -58,7 +58,7 @@
 //   - An [Object] is anything that reaches the API server, whether it is written or rendered. There are four:
 //     the three resources and the PVC "data".
 //   - An [Owner] is a resource that applies objects. There are two. The HelmRelease owns the PVC. The Kustomization
-//     owns the three resources, including itself, and is therefore the Parent of the HelmRelease.
+//     owns the three resources, including itself. It is the Parent of the HelmRelease, and has no Parent itself.
 //
 // Package [github.com/portcullis-operator/portcullis/internal/lint/compare] continues the example with a commit
 // that renames the PVC, and explains Side, Node, Step and Edit.

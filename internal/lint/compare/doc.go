@@ -5,8 +5,8 @@
 // # An example
 //
 // The comment of package [lint] shows a repository in which a Flux Kustomization applies the HelmRelease "wiki",
-// whose chart renders the PersistentVolumeClaim (PVC) "data". This commit renames the PVC, and also gives
-// the chart a new version:
+// whose chart renders the PersistentVolumeClaim (PVC) "data". The following commit renames the PVC. It also gives
+// the chart a new version, so that the release has two changed inputs:
 //
 //	# clusters/prod/wiki.yaml
 //	-    claimName: data
@@ -31,6 +31,7 @@
 //
 // A [Change] is an object that differs. There are three: the HelmRelease is updated, "data" is removed, and "pages"
 // is added. Helm deletes an object that its chart no longer renders, so the node of "data" has a [Deletion].
+// "portcullis diff" lists only the two PVCs, because they already show the effect of the HelmRelease's new value.
 //
 // A [Step] is a state that the cluster can pass through between the two sides. Flux delivers the chart and the
 // values separately, so the base node of the HelmRelease has two steps:

@@ -15,7 +15,7 @@ import (
 // Input is one input of a Helm release that differs between the two revisions, and so may cause a change of the
 // rendered objects. It is a value if Path is set, a file of the chart if file is set, and otherwise the whole chart.
 type Input struct {
-	// Path leads to the changed value. A map that both revisions have is split into its keys.
+	// Path leads to the changed value. Each changed key of a map is an Input of its own.
 	Path values.Path
 	// Before is the value in the base revision, with the chart's defaults applied.
 	Before any

@@ -13,8 +13,8 @@ import (
 
 // IsOfUnappliedObject reports whether the files suggest that no cluster has the object that triggers the deletion.
 //
-// Repositories also hold examples, backups and overlays that nothing applies. Removing those loses no data, so it must
-// not block a change.
+// Repositories also hold examples, backups and overlays that nothing applies. Removing those probably loses no data,
+// so it gets at most a warning.
 func (d *Deletion) IsOfUnappliedObject() bool {
 	trigger := d.Trigger
 	if trigger.Entry.LeftOver || trigger.isMovedChart() {

@@ -19,8 +19,8 @@ const trialText = "another0"
 // SourceThatMayPrevent names an unknown source of Helm values that could prevent a predicted change, or returns "".
 // The change is that of the given fields of an object or, without fields, of the object as a whole.
 //
-// A release can take values from a Secret that only the cluster has. Such a source is either a whole values file, which
-// can set any key, or a single value at a known path.
+// A release can take values from a Secret that only the cluster has. Such a source is either a whole values file or
+// a single value at a known path.
 func (u *Upgrade) SourceThatMayPrevent(n *Node, fields []diff.Field) string {
 	for _, source := range slices.Concat(u.After.UnknownSources, u.Before.UnknownSources) {
 		if source.IsFile() && u.fileMayPrevent(source, n, fields) {
