@@ -143,10 +143,14 @@ func isGitalyTLSSwitch(change Change, before, after Set) bool {
 // withPlaintextPort replaces a conventional TLS port in an address with the same server's port without TLS.
 // Like gitalyPlace, it omits Gitaly's default port.
 func withPlaintextPort(address string) string {
-	if host, isPraefect := strings.CutSuffix(address, ":"+praefectTLSPort); isPraefect {
-		return host + ":" + praefectPort
-	}
-	return strings.TrimSuffix(address, ":"+externalGitalyTLSPort)
+	// A port is replaced only at the end of a line, and all line breaks are dropped.
+	const lineEnd = "\n"
+	replacer := strings.NewReplacer(
+		":"+externalGitalyTLSPort+lineEnd, "",
+		":"+praefectTLSPort+lineEnd, ":"+praefectPort,
+		lineEnd, "",
+	)
+	return replacer.Replace(address + lineEnd)
 }
 
 // ReportsRenameOf reports whether a removed object is a Gitaly StatefulSet that Compare already covers, as a storage
