@@ -85,7 +85,8 @@ func (r Revision) AsPrevious() Previous {
 }
 
 // Previous is the release that a change replaces. Its callbacks can render a chart or read the cluster, so a check
-// calls them only when it needs the result. Any callback may be nil.
+// calls them only when it needs the result. Any callback may be nil. If both Edited and Bindings are nil, the
+// locations of the data are not compared, and no finding says so.
 type Previous struct {
 	// Version is the chart version that last ran.
 	Version string

@@ -82,7 +82,7 @@ func runsUpgradeCheck(r *review) bool {
 	})
 }
 
-// RequiredStop returns the oldest chart and GitLab minors from which a chart can be upgraded to, such as "9.11" and
+// RequiredStop returns the oldest chart and GitLab minors from which a chart allows an upgrade, such as "9.11" and
 // "18.11". A result is empty if the chart's upgrade check does not name it.
 func RequiredStop(c *chart.Chart) (chartMinor, gitLabMinor string) {
 	variables := map[string]string{}

@@ -41,7 +41,7 @@ type rule struct {
 }
 
 // classifyChange applies the rule for the kind of a change.
-// A kind without a rule, which a newer operator may have recorded, is harmless.
+// A kind without a rule, such as gitalyEndpoint or a kind that a newer operator has recorded, is harmless.
 func classifyChange(change Change, before, after Set) verdict {
 	rule, hasRule := rules()[change.Kind]
 	if !hasRule {

@@ -25,7 +25,7 @@ type rule struct {
 	path string
 	// violatedBy reports whether a selected value has the mistake.
 	violatedBy func(setting) bool
-	// dependsOnUnset marks a mistake that consists of a missing value. Such a rule also runs on unset values, and is
+	// dependsOnUnset marks a mistake that a missing value can cause. Such a rule also runs on unset values, and is
 	// skipped if some of the release's values could not be read.
 	dependsOnUnset bool
 
