@@ -160,6 +160,7 @@ func (g capabilityGuess) tryOtherVersions(ctx context.Context) (capabilityGuess,
 		trial := g
 		trial.release.Capabilities.KubeVersion = version
 		trial.failure = trial.tryRender(ctx)
+		// A version that Chart.yaml allows is progress, however the trial ends.
 		if trial.failure == nil || rejectedByChartYAML {
 			return trial, true
 		}

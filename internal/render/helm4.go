@@ -16,7 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render/templates"
 )
 
-// executeHelm4 runs the chart's templates as Helm 4 does, which is how Flux, Argo CD and Kustomize render.
+// executeHelm4 runs the chart's templates as Helm 4 does, for a request that sets Helm4.
 // If a template fails, the output still lists the lookups and API versions that the templates asked for.
 func (p *Prepared) executeHelm4(ctx context.Context, req Request) (output, error) {
 	pristine, err := p.helm4()

@@ -172,7 +172,7 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 	}
 
 	isDeclared := hasDefault || parent.schemaKeys().allows(key)
-	// If the schema has a rule for additional keys, they are left to Check.
+	// If the schema has a rule for additional keys, or refers to another file, they are left to Check.
 	mayBeUnknown := !isDeclared && !isAnchorHolder(key) && !parent.schemaKeys().closed
 	if mayBeUnknown {
 		if suspect, isUnknown := s.checkUndeclaredKey(parent, path, value); isUnknown {
