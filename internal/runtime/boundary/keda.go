@@ -14,21 +14,20 @@ import (
 // A ClusterTriggerAuthentication reads credentials from KEDA's own namespace, and KEDA sends them to any server that
 // the trigger names. The author of a release could use that to obtain credentials from outside the release's namespace.
 func checkScaledObject(scaledObject *unstructured.Unstructured) *Refusal {
-	const (
-		forbiddenKind     = "ClusterTriggerAuthentication"
-		problem           = "a " + forbiddenKind + " has credentials from outside the namespace"
-		useNamespacedKind = "use a TriggerAuthentication"
-		askAdministrator  = "have an administrator create the ScaledObject"
-	)
+	const forbiddenKind = "ClusterTriggerAuthentication"
+
+	// Running instances store a digest of this text. To reword the finding, change only Problem and Remedies.
+	const storedText = "a ClusterTriggerAuthentication has credentials from outside the namespace: " +
+		"use a TriggerAuthentication, or have an administrator create the ScaledObject"
 
 	for i, trigger := range values.MapsAt(scaledObject.Object, "spec", "triggers") {
 		if values.StringAt(trigger, "authenticationRef", "kind") == forbiddenKind {
 			return &Refusal{
 				Field:    fmt.Sprintf("spec.triggers[%d].authenticationRef.kind", i),
 				Value:    forbiddenKind,
-				Text:     problem + ": " + useNamespacedKind + ", or " + askAdministrator,
-				Problem:  problem,
-				Remedies: []string{useNamespacedKind, askAdministrator},
+				Text:     storedText,
+				Problem:  "a " + forbiddenKind + " has credentials from outside the namespace",
+				Remedies: []string{"use a TriggerAuthentication", "have an administrator create the ScaledObject"},
 			}
 		}
 	}
