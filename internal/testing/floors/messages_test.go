@@ -84,7 +84,7 @@ func readsText(n ast.Node) bool {
 func isMessage(e ast.Expr) bool {
 	switch e := e.(type) {
 	case *ast.SelectorExpr:
-		return slices.Contains([]string{"Message", "Remedy", "Rule", "Note", "said", "When", "Do", "Copy"}, e.Sel.Name)
+		return slices.Contains([]string{"Message", "Remedy", "Rule", "Note", "baseExplanation", "When", "Do", "Copy"}, e.Sel.Name)
 	case *ast.BinaryExpr:
 		return isMessage(e.X) || isMessage(e.Y)
 	case *ast.CallExpr:
