@@ -95,7 +95,8 @@ func renderedObjectID(
 	return id
 }
 
-// ownerConflictProblem describes an object that two releases render. It is an error only if the harm is certain.
+// ownerConflictProblem describes an object that two releases render. If both certainly apply the object, it is an
+// error when either refuses to share it, or when both use Flux and Helm would not keep it on an uninstall.
 func ownerConflictProblem(obj *unstructured.Unstructured, first, second *lint.Entry) objectcheck.Problem {
 	problem := objectcheck.Problem{
 		Severity: finding.Warning,

@@ -114,15 +114,15 @@ func (f *requirementFinder) addStageRequirements(chain *ownerSteps, stageIndex i
 		f.requireCRD(current, obj)
 	}
 
-	// A refused object usually blocks only the next step. In an atomic stage it also blocks the rest of its own.
-	blockedByRefusal := next
+	// A missing Namespace usually blocks only the next step. In an atomic stage it blocks the whole stage.
+	blockedByNamespace := next
 	if stage.Atomic {
-		blockedByRefusal = current
+		blockedByNamespace = current
 	}
 
 	for _, obj := range stage.Objects {
 		f.requireCRD(next, obj)
-		f.requireNamespace(blockedByRefusal, obj)
+		f.requireNamespace(blockedByNamespace, obj)
 		if stage.Awaits != nil && stage.Awaits(obj.Unstructured) {
 			f.requireHealthy(next, obj)
 		}

@@ -44,7 +44,7 @@ func checkUnstableOutput(ctx context.Context, cluster *lint.Cluster) error {
 }
 
 // checkRandomOutput renders a release again, and returns a fault for the first object that differs.
-// Secrets come first in the output, so a random Secret is reported instead of the workloads that hash it.
+// Secrets precede workloads in the output, so a random Secret is reported instead of a workload that hashes it.
 func checkRandomOutput(ctx context.Context, entry *lint.Entry) ([]finding.Fault, error) {
 	release := entry.Release
 
