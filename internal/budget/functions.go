@@ -52,7 +52,7 @@ func Bound(functions template.FuncMap, reserve func(size float64) error) {
 			if functions[name] == nil {
 				continue
 			}
-			functions[name] = Preceded(functions[name], func(args []reflect.Value) {
+			functions[name] = WithBeforeCall(functions[name], func(args []reflect.Value) {
 				if err := reserve(estimate(args)); err != nil {
 					panic(err) // text/template recovers and reports it as the error of the call.
 				}
@@ -61,9 +61,9 @@ func Bound(functions template.FuncMap, reserve func(size float64) error) {
 	}
 }
 
-// Preceded wraps a function of any type. The wrapper has the same type, and passes its arguments to before and
+// WithBeforeCall wraps a function of any type. The wrapper has the same type, and passes its arguments to before and
 // then to the original function.
-func Preceded(function any, before func(args []reflect.Value)) any {
+func WithBeforeCall(function any, before func(args []reflect.Value)) any {
 	original := reflect.ValueOf(function)
 	wrapper := reflect.MakeFunc(original.Type(), func(args []reflect.Value) []reflect.Value {
 		before(args)

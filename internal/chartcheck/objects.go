@@ -37,7 +37,7 @@ func (r Release) CheckObjects(
 	check ObjectCheck,
 ) []finding.Fault {
 	var problems []objectProblem
-	for _, obj := range r.Applied(rendered) {
+	for _, obj := range r.AppliedObjects(rendered) {
 		for _, p := range check(obj) {
 			problems = append(problems, newObjectProblem(obj, p, rendered))
 		}
@@ -76,8 +76,9 @@ func (r Release) ObjectTarget() objectcheck.Target {
 	return target
 }
 
-// Applied returns the rendered objects and hooks that the release's applier, such as Flux, sends to the API server.
-func (r Release) Applied(rendered render.Result) []*unstructured.Unstructured {
+// AppliedObjects returns the rendered objects and hooks that the release's applier, such as Flux, sends to the API
+// server.
+func (r Release) AppliedObjects(rendered render.Result) []*unstructured.Unstructured {
 	objects := slices.Clone(rendered.Objects)
 	for _, hook := range rendered.Hooks {
 		if r.runsHook(hook) {
@@ -96,7 +97,7 @@ func (r Release) Applied(rendered render.Result) []*unstructured.Unstructured {
 }
 
 func (r Release) runsHook(hook render.Hook) bool {
-	events := r.Events(hook)
+	events := r.HookEvents(hook)
 	if r.Applier == Operator {
 		return slices.Contains(events, "pre-install")
 	}
@@ -294,7 +295,7 @@ func (r Release) reasonToOnlyWarn(p objectProblem, rendered render.Result, isCop
 // isHookOutsideDeployment reports whether an object is a hook that runs neither on install nor on upgrade.
 func (r Release) isHookOutsideDeployment(obj *unstructured.Unstructured, rendered render.Result) bool {
 	return slices.ContainsFunc(rendered.Hooks, func(hook render.Hook) bool {
-		return hook.Object == obj && !slices.ContainsFunc(r.Events(hook), isInstallOrUpgrade)
+		return hook.Object == obj && !slices.ContainsFunc(r.HookEvents(hook), isInstallOrUpgrade)
 	})
 }
 

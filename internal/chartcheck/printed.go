@@ -33,7 +33,7 @@ type renderedString struct {
 // checkPrintedCollections warns about a map or list that the user wrote where a template expects a string.
 // Such a template does not fail, but prints the value in Go's notation, as map[a:b] or [a b].
 func (r Release) checkPrintedCollections(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
-	stringsWithBrackets := collectBracketedStrings(r.Applied(rendered))
+	stringsWithBrackets := collectBracketedStrings(r.AppliedObjects(rendered))
 	stringsWithMaps := slices.DeleteFunc(slices.Clone(stringsWithBrackets), func(field renderedString) bool {
 		return !strings.Contains(field.text, "map[")
 	})

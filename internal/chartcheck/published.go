@@ -67,7 +67,7 @@ func (r Release) isPublishersUnknownField(p objectProblem) bool {
 func isUnrequestedMonitorOrPort(p tracedProblem, template string) bool {
 	kind := p.Object.GetKind()
 	isMonitor := kind == "ServiceMonitor" || kind == "PodMonitor"
-	isUnusedPort := kind == "Service" && p.Code == finding.ReferenceMissing && !p.Used
+	isUnusedPort := kind == "Service" && p.Code == finding.ReferenceMissing && !p.IsPortUsed
 
 	// The object comes with the chart or subchart itself.
 	chartEnabledPath := render.InSubchart(template, values.Path{"enabled"})

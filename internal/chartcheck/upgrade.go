@@ -49,16 +49,16 @@ func (m Moment) withReused(newValues map[string]any) map[string]any {
 	return values.Merge(reusedLayer, newLayer).Values()
 }
 
-// Events returns the events, such as pre-upgrade, at which a hook runs. It leaves out the release's SkippedHooks.
-func (r Release) Events(hook render.Hook) []string {
+// HookEvents returns the events, such as pre-upgrade, at which a hook runs. It leaves out the release's SkippedHooks.
+func (r Release) HookEvents(hook render.Hook) []string {
 	return slices.DeleteFunc(slices.Clone(hook.Events), func(event string) bool {
 		return slices.Contains(r.SkippedHooks, event)
 	})
 }
 
-// Failure converts the error of a failed render into findings.
+// RenderFailureFaults converts the error of a failed render into findings.
 // Unlike Render, it does not search for the values that cause the error, so it renders nothing.
-func (r Release) Failure(tools Tools, renderErr error) []finding.Fault {
+func (r Release) RenderFailureFaults(tools Tools, renderErr error) []finding.Fault {
 	problems := r.problems(tools, renderErr)
 
 	faults := make([]finding.Fault, len(problems))

@@ -76,7 +76,7 @@ func (r Release) findConvertedStrings(tools Tools) []values.Leaf {
 
 // reportFirstZero returns a warning about the first applied object that has 0 where the marked render has the marker.
 func (r Release) reportFirstZero(rendered, marked render.Result) (finding.Fault, bool) {
-	for _, obj := range r.Applied(rendered) {
+	for _, obj := range r.AppliedObjects(rendered) {
 		field := findZeroedField(obj, marked)
 		if field == nil {
 			continue

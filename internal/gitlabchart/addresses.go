@@ -88,7 +88,7 @@ func checkComponentRoutes(r *review) []finding.Fault {
 	var faults []finding.Fault
 	for _, component := range publicComponents() {
 		// The chart routes all components alike, unless one of these values makes an exception.
-		origin, hasException := r.userValues().At(
+		origin, hasException := r.userValues().FirstSet(
 			component.valuesPath+".ingress.enabled",
 			component.valuesPath+".gatewayRoute.enabled",
 			"gitlab.webservice.ingress.enabled",

@@ -132,7 +132,7 @@ func sharedCertificateFault(r *review, cert certificateRef) finding.Fault {
 		secretPaths += ", gitlab.gitlab-pages.ingress.tls.secretName"
 	}
 
-	origin, isNamed := r.userValues().Naming(cert.secretName)
+	origin, isNamed := r.userValues().FindMention(cert.secretName)
 	if !isNamed {
 		origin = ingressOrigin(r)
 	}

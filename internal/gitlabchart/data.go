@@ -40,7 +40,7 @@ func checkDataLocations(r *review) []finding.Fault {
 		baseline := dataBaseline{revision: previous, hasRecord: hasRecord}
 		return slices.Concat(
 			baseline.reportChanges(r, changes),
-			binding.NotRead(before, desired, r.Fields.Spec),
+			binding.UnparsedFileFaults(before, desired, r.Fields.Spec),
 			checkPreviousChartLayout(r, previous),
 		)
 	}
@@ -50,9 +50,9 @@ func checkDataLocations(r *review) []finding.Fault {
 	}
 
 	// The values behind the record are unknown, so treat them as hidden from a caller of the webhook.
-	baseline := dataBaseline{revision: Revision{Hidden: r.Audience == AnyCaller}, hasRecord: true}
+	baseline := dataBaseline{revision: Revision{HasHiddenValues: r.Audience == AnyCaller}, hasRecord: true}
 	faults := baseline.reportChanges(r, changesFromRecord)
-	return append(faults, binding.NotRead(recorded, desired, r.Fields.Spec)...)
+	return append(faults, binding.UnparsedFileFaults(recorded, desired, r.Fields.Spec)...)
 }
 
 // dataBaseline describes where the old bindings of a comparison come from.
@@ -65,7 +65,7 @@ type dataBaseline struct {
 
 // reportChanges turns changed bindings into findings that reveal no hidden values.
 func (b dataBaseline) reportChanges(r *review, changes []binding.Change) []finding.Fault {
-	hasHiddenValues := r.Hidden || b.revision.Hidden
+	hasHiddenValues := r.HasHiddenValues || b.revision.HasHiddenValues
 	return binding.Faults(changes, binding.Context{
 		Before:     b.revision.Effective,
 		After:      r.Effective,
@@ -116,7 +116,7 @@ func (b dataBaseline) preventingValues(revision Revision, move dataMove) []value
 	}
 
 	kind := move.changes[0].Kind
-	paths := revision.resolvePaths(kind.ValuesBeside(move.edited))
+	paths := revision.resolvePaths(kind.OverridingValues(move.edited))
 	if move.edited.Path != nil {
 		paths = append(paths, move.edited.Path)
 	}

@@ -31,7 +31,7 @@ func checkDefaultGateway(r *review) []finding.Fault {
 			continue
 		}
 
-		origin, hasComponentSwitch := r.userValues().At(
+		origin, hasComponentSwitch := r.userValues().FirstSet(
 			"gitlab.gitlab-shell.gatewayRoute.enabled",
 			"gitlab.kas.gatewayRoute.enabled",
 			"registry.gatewayRoute.enabled",

@@ -83,7 +83,7 @@ func findPinningValue(r *review, container gitLabContainer, imageVersion *semver
 			matchingPaths = append(matchingPaths, path)
 		}
 	}
-	return r.userValues().At(matchingPaths...)
+	return r.userValues().FirstSet(matchingPaths...)
 }
 
 // checkUnversionedImage warns if the user has set an image tag that is not a version, such as a branch or a digest.
@@ -91,7 +91,7 @@ func findPinningValue(r *review, container gitLabContainer, imageVersion *semver
 func checkUnversionedImage(r *review, container gitLabContainer) (finding.Fault, bool) {
 	image := container.imageIn(r.Rendered.Objects)
 	for _, path := range []string{container.tagPath, "global.gitlabVersion"} {
-		origin, isSet := r.userValues().At(path)
+		origin, isSet := r.userValues().FirstSet(path)
 		tag, _ := r.Settings.Written(path)
 		if !isSet || !strings.Contains(image, fmt.Sprint(tag)) {
 			continue

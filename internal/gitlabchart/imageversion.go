@@ -14,9 +14,9 @@ import (
 // taken for the version of a custom image.
 const firstMajorWithChart = 11
 
-// Migrates returns the GitLab version whose database migrations the revision runs, or nil if the image tag is not a
-// version. It also reports whether the values pin that version, instead of leaving it to the chart.
-func (r Revision) Migrates() (version *semver.Version, pinned bool) {
+// MigrationsVersion returns the GitLab version whose database migrations the revision runs, or nil if the image tag
+// is not a version. It also reports whether the values pin that version, instead of leaving it to the chart.
+func (r Revision) MigrationsVersion() (version *semver.Version, pinned bool) {
 	image := resolveImage(&review{Revision: r}, "migrations", r.Step)
 	return image.version, image.pinned
 }

@@ -64,15 +64,16 @@ type Revision struct {
 	// The default reason names the source.
 	Doubt finding.Doubt
 
-	// Hidden is true if some values come from a Secret, or if the readers of the findings may have no access to them.
-	Hidden bool
+	// HasHiddenValues is true if some values come from a Secret, or if the readers of the findings may have no
+	// access to them.
+	HasHiddenValues bool
 	// VersionRefused is true if the GitLab version that the values select already has an error.
 	VersionRefused bool
 }
 
 // AsPrevious describes the revision as the running release that a change replaces. The revision must be rendered.
 func (r Revision) AsPrevious() Previous {
-	migrated, _ := r.Migrates()
+	migrated, _ := r.MigrationsVersion()
 	return Previous{
 		Version:    r.Version,
 		Migrated:   migrated,

@@ -27,7 +27,7 @@ const envoyGatewaySecret = "envoy-gateway"
 // named is reported only if the cluster says that the Secret or its key is missing.
 func checkMountedSecrets(r *review) []finding.Fault {
 	// Anyone may call the webhook, and could use a template to put a hidden value into the name of a Secret.
-	if r.Audience == AnyCaller && r.Hidden {
+	if r.Audience == AnyCaller && r.HasHiddenValues {
 		return nil
 	}
 
@@ -91,7 +91,7 @@ func lookUpSecret(r *review, mount binding.Mount) (presence Presence, missingKey
 }
 
 func missingSecretFault(r *review, mount binding.Mount) finding.Fault {
-	origin, _ := r.userValues().Naming(mount.Secret)
+	origin, _ := r.userValues().FindMention(mount.Secret)
 	return finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.ReferenceMissing,
@@ -109,7 +109,7 @@ func missingKeyFault(r *review, mount binding.Mount, key string) finding.Fault {
 		value, _ := r.Effective.Lookup(keyPath)
 		return value == key
 	}
-	origin, _ := r.userValues().Naming(mount.Secret)
+	origin, _ := r.userValues().FindMention(mount.Secret)
 	if path := findSecretReference(r, mount.Secret, namesKey); path != nil {
 		origin = r.Effective.Origin(path)
 	}
@@ -220,7 +220,7 @@ func findSecretReference(r *review, secretName string, filter func(values.Path) 
 
 // describeSecret names a Secret for a message, unless its name could reveal a hidden value.
 func describeSecret(r *review, name string) string {
-	origin, isNamed := r.userValues().Naming(name)
+	origin, isNamed := r.userValues().FindMention(name)
 	isInVisibleValues := isNamed && !origin.Sensitive
 	if r.canShowNames() || isInVisibleValues {
 		return fmt.Sprintf("Secret %q", name)

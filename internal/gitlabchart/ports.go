@@ -102,7 +102,7 @@ func (b backend) findContainerPort(r *review) (namedPort, bool) {
 	for _, port := range ports {
 		name := values.StringAt(port, "name")
 		if name == b.portName || len(ports) == 1 {
-			return namedPort{number: references.Text(port["containerPort"]), name: name}, true
+			return namedPort{number: references.ScalarText(port["containerPort"]), name: name}, true
 		}
 	}
 	return namedPort{}, false
@@ -134,7 +134,7 @@ func mayReachPort(r *review, route *unstructured.Unstructured, services []string
 		validPorts = []namedPort{containerPort}
 	case "Route":
 		// OpenShift takes the number of the container's port, or the name of the Service's port.
-		targets = []string{references.Text(values.At(route.Object, "spec", "port", "targetPort"))}
+		targets = []string{references.ScalarText(values.At(route.Object, "spec", "port", "targetPort"))}
 		validPorts = append(findServicePorts(r, services, containerPort), containerPort)
 	default:
 		targets = findRoutedPorts(route, services)
@@ -160,7 +160,7 @@ func findServicePorts(r *review, services []string, containerPort namedPort) []n
 
 		for _, port := range values.MapsAt(obj.Object, "spec", "ports") {
 			if containerPort.matches(targetPortOf(port)) {
-				number := references.Text(port["port"])
+				number := references.ScalarText(port["port"])
 				ports = append(ports, namedPort{number: number, name: values.StringAt(port, "name")})
 			}
 		}
@@ -170,7 +170,7 @@ func findServicePorts(r *review, services []string, containerPort namedPort) []n
 
 // targetPortOf returns the targetPort of a Service's port, which defaults to the port itself.
 func targetPortOf(servicePort map[string]any) string {
-	return cmp.Or(references.Text(servicePort["targetPort"]), references.Text(servicePort["port"]))
+	return cmp.Or(references.ScalarText(servicePort["targetPort"]), references.ScalarText(servicePort["port"]))
 }
 
 // findRoutedPorts returns the port numbers or names to which a route sends the traffic for the Services. Every kind
@@ -183,8 +183,8 @@ func findRoutedPorts(route *unstructured.Unstructured, services []string) []stri
 		}
 
 		// An HTTPRoute has "port: 8181". An Ingress has "port: {number: 8181}" or "port: {name: http-workhorse}".
-		scalar := references.Text(ref["port"])
-		number := references.Text(values.At(ref["port"], "number"))
+		scalar := references.ScalarText(ref["port"])
+		number := references.ScalarText(values.At(ref["port"], "number"))
 		name := values.StringAt(ref["port"], "name")
 		ports = append(ports, cmp.Or(scalar, number, name))
 	}

@@ -29,7 +29,7 @@ func checkRequiredStop(r *review) []finding.Fault {
 
 	oldChart := r.Previous.Version
 	oldGitLab := r.Previous.Migrated
-	newGitLab, _ := r.Migrates()
+	newGitLab, _ := r.MigrationsVersion()
 	hasGitLabVersions := oldGitLab != nil && newGitLab != nil
 
 	chartStop, gitLabStopMinor := RequiredStop(r.Chart)

@@ -57,13 +57,13 @@ func (r *review) originOf(path string) values.Origin {
 // firstUserOrigin returns the origin of the first of the chart values that the user has set, so that a finding can
 // point to it. It returns the zero Origin if the user has set none of them.
 func (r *review) firstUserOrigin(paths ...string) values.Origin {
-	origin, _ := r.userValues().At(paths...)
+	origin, _ := r.userValues().FirstSet(paths...)
 	return origin
 }
 
 // isSetByUser reports whether the user has set a chart value.
 func (r *review) isSetByUser(path string) bool {
-	_, isSet := r.userValues().At(path)
+	_, isSet := r.userValues().FirstSet(path)
 	return isSet
 }
 
@@ -76,14 +76,14 @@ func (r *review) isDisabledByUser(path string) bool {
 // isNamedByUser reports whether the user's values contain the name of an object. If they do not, the chart has made
 // up the name.
 func (r *review) isNamedByUser(name string) bool {
-	_, isNamed := r.userValues().Naming(name)
+	_, isNamed := r.userValues().FindMention(name)
 	return isNamed
 }
 
 // canShowNames reports whether a message may name rendered objects. A chart can build a name from any value, so the
 // name could reveal a value to a reader who has no access to it.
 func (r *review) canShowNames() bool {
-	return r.Audience == FileOwner || !r.Hidden
+	return r.Audience == FileOwner || !r.HasHiddenValues
 }
 
 // describeObject returns `Gateway "shared"` for a message, or "a Gateway" if the name must not be shown.

@@ -37,7 +37,7 @@ func checkRemovedServers(r *review) []finding.Fault {
 		}
 
 		dataMoves := binding.Compare(previousBindings, r.readBindings(r.Revision))
-		removals = append(removals, binding.LeftTooLate(servers, dataMoves)...)
+		removals = append(removals, binding.RemovedWithData(servers, dataMoves)...)
 	}
 
 	var faults []finding.Fault

@@ -57,7 +57,7 @@ func sshRouteFixes(r *review, code finding.Code) []finding.Fix {
 
 // checkSSHListenerPort warns if all routes for SSH use Gateway listeners on another port than the clone addresses.
 func checkSSHListenerPort(r *review) []finding.Fault {
-	clonePort := cmp.Or(references.Text(r.Settings.Value("global.shell.port")), defaultSSHPort)
+	clonePort := cmp.Or(references.ScalarText(r.Settings.Value("global.shell.port")), defaultSSHPort)
 	mayWork := func(route *unstructured.Unstructured) bool { return mayListenOnPort(r, route, clonePort) }
 
 	renderedRoutes := renderedRoutesTo(r, serviceNames(r.Rendered.Objects, "gitlab-shell"))
@@ -102,7 +102,7 @@ func mayListenOnPort(r *review, route *unstructured.Unstructured, port string) b
 		for _, listener := range values.MapsAt(gateway.Object, "spec", "listeners") {
 			isSelected := sectionName == "" || listener["name"] == sectionName
 			if isSelected && listener["protocol"] == "TCP" {
-				listenerPorts = append(listenerPorts, references.Text(listener["port"]))
+				listenerPorts = append(listenerPorts, references.ScalarText(listener["port"]))
 			}
 		}
 	}

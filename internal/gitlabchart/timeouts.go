@@ -37,7 +37,7 @@ func shortTimeoutFault(r *review, rules []map[string]any) finding.Fault {
 		affected = "transfers of LFS objects and artifacts"
 	}
 
-	origin, hasCustomRules := r.userValues().At("gitlab.webservice.deployments.default.gatewayRoute.rules")
+	origin, hasCustomRules := r.userValues().FirstSet("gitlab.webservice.deployments.default.gatewayRoute.rules")
 	if !hasCustomRules {
 		origin = gatewayOrigin(r)
 	}

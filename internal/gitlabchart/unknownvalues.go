@@ -20,7 +20,7 @@ func (r Revision) MayHaveUnknown(dottedPaths []string) bool {
 
 // lowerIfUnknown turns an error into a warning if an unknown source of this revision can set any of the paths.
 func (r Revision) lowerIfUnknown(fault finding.Fault, paths ...values.Path) finding.Fault {
-	source, found := r.Unknown.Setting(paths...)
+	source, found := r.Unknown.FirstThatCanSet(paths...)
 	if !found || fault.Severity != finding.Error {
 		return fault
 	}

@@ -37,12 +37,12 @@ func (r Release) GitLabInput(
 		return leaf.Origin.Sensitive
 	})
 	current := gitlabchart.Revision{
-		Step:      gitlabchart.Step{Version: release.Chart.Ref.Version, AppVersion: release.Chart.AppVersion},
-		Key:       release.Key,
-		Chart:     release.Chart,
-		Effective: release.Effective,
-		Settings:  gitLabSettings,
-		Hidden:    hasSecretValues,
+		Step:            gitlabchart.Step{Version: release.Chart.Ref.Version, AppVersion: release.Chart.AppVersion},
+		Key:             release.Key,
+		Chart:           release.Chart,
+		Effective:       release.Effective,
+		Settings:        gitLabSettings,
+		HasHiddenValues: hasSecretValues,
 	}
 
 	// In a wrapper chart, GitLab's values are nested under the name or alias of the dependency.

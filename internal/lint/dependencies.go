@@ -22,7 +22,7 @@ type DependencyName struct {
 // It is false for a resource from outside the repository, whose dependencies may be outside too.
 func (c *Cluster) IsDependencyUndefined(owner *Owner, dependency Dependency) bool {
 	name := DependencyName{Cluster: c.Name, Kind: dependency.Kind, Name: dependency.Name}
-	if !c.Layout.Undefined[name] {
+	if !c.Layout.UndefinedDependencies[name] {
 		return false
 	}
 

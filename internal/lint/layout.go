@@ -18,20 +18,22 @@ type Layout struct {
 	Managed bool
 	// ByFlux is true if a Flux Kustomization applies at least one document.
 	ByFlux bool
-	// Terraformed are the objects that the repository's Terraform files create. They are only read if Managed is set.
-	Terraformed repo.TerraformObjects
-	// Links are the symbolic links that make Argo CD refuse the repository. The list is empty unless Argo CD reads it.
-	Links []repo.Position
-	// Releases is the set of folders that contain a chart or a resource of Flux or Argo CD.
-	Releases map[string]bool
-	// ReleasesOfItsOwn is true if such a chart or resource lies outside the folders of examples and tests.
-	ReleasesOfItsOwn bool
-	// Unlisted is the set of unreadable files that the applied kustomization of their folder does not list.
-	Unlisted map[string]bool
-	// Undefined is the set of dependsOn items that no document defines.
-	Undefined map[DependencyName]bool
-	// Overlaid holds, by cluster, the files of unapplied Kustomize bases that other builds read too.
-	Overlaid map[string]map[string]bool
+	// TerraformObjects are the objects that the repository's Terraform files create. They are only read if Managed
+	// is set.
+	TerraformObjects repo.TerraformObjects
+	// RefusedSymlinks are the symbolic links that make Argo CD refuse the repository. The list is empty unless Argo
+	// CD reads it.
+	RefusedSymlinks []repo.Position
+	// ReleaseFolders is the set of folders that contain a chart or a resource of Flux or Argo CD.
+	ReleaseFolders map[string]bool
+	// HasNonSampleReleases is true if such a chart or resource lies outside the folders of examples and tests.
+	HasNonSampleReleases bool
+	// UnlistedFiles is the set of unreadable files that the applied kustomization of their folder does not list.
+	UnlistedFiles map[string]bool
+	// UndefinedDependencies is the set of dependsOn items that no document defines.
+	UndefinedDependencies map[DependencyName]bool
+	// OverlaidFiles holds, by cluster, the files of unapplied Kustomize bases that other builds read too.
+	OverlaidFiles map[string]map[string]bool
 	// Leftovers is the set of overlays and Flux Kustomizations that are applied to no cluster.
 	// The keys are the cluster names that they are checked under.
 	Leftovers map[string]bool
@@ -77,7 +79,7 @@ func (l Layout) IsUnappliedRelease(entry *Entry) bool {
 // IsOutsideReleaseFolders reports whether the repository has charts or GitOps resources, but none in the folder
 // of the document's file.
 func (l Layout) IsOutsideReleaseFolders(doc *repo.Document) bool {
-	return doc.File != "" && len(l.Releases) > 0 && !l.Releases[path.Dir(doc.File)]
+	return doc.File != "" && len(l.ReleaseFolders) > 0 && !l.ReleaseFolders[path.Dir(doc.File)]
 }
 
 // IsSample reports whether a file lies below a folder such as examples, docs or testdata.

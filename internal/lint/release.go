@@ -69,8 +69,8 @@ const (
 	Unrendered
 )
 
-// RenderSkipped runs the Deferred render. It returns nil if no render was deferred, or if the render fails.
-func (r *Release) RenderSkipped(ctx context.Context) *render.Result {
+// RenderDeferred runs the Deferred render. It returns nil if no render was deferred, or if the render fails.
+func (r *Release) RenderDeferred(ctx context.Context) *render.Result {
 	if r.Deferred == nil {
 		return nil
 	}
@@ -122,7 +122,7 @@ func (r *Release) objectsToApply(
 		crds = rendered.Definitions
 	}
 
-	return crds, r.Check.Applied(*rendered)
+	return crds, r.Check.AppliedObjects(*rendered)
 }
 
 // appliesCRDs reports whether an install applies the chart's crds folders. With includeUpgrade, an upgrade counts too.

@@ -36,8 +36,8 @@ type Rebuilt struct {
 	Object map[string]any
 	// From is the text that contained the original object.
 	From Printed
-	// Was identifies the original object, whose name or namespace may differ.
-	Was object.Ref
+	// Original identifies the original object, whose name or namespace may differ.
+	Original object.Ref
 }
 
 // Rename records that a transformation changed the name or namespace of an object.
@@ -136,8 +136,8 @@ func findRenames(objects []Rebuilt) []Rename {
 	var renames []Rename
 	for _, rebuilt := range objects {
 		ref := object.RefOf(&unstructured.Unstructured{Object: rebuilt.Object})
-		if ref != rebuilt.Was {
-			renames = append(renames, Rename{From: rebuilt.Was, To: ref})
+		if ref != rebuilt.Original {
+			renames = append(renames, Rename{From: rebuilt.Original, To: ref})
 		}
 	}
 	return renames
@@ -147,7 +147,7 @@ func findRenames(objects []Rebuilt) []Rename {
 func dropObsoleteWarnings(warnings []Warning, remaining []Rebuilt) []Warning {
 	stillExists := map[object.Ref]bool{}
 	for _, rebuilt := range remaining {
-		stillExists[rebuilt.Was] = true
+		stillExists[rebuilt.Original] = true
 	}
 
 	return slices.DeleteFunc(slices.Clone(warnings), func(warning Warning) bool {

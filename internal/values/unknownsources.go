@@ -52,8 +52,8 @@ func (s UnknownSource) isOverriddenAt(path Path) bool {
 // UnknownSources are all unknown sources of a release.
 type UnknownSources []UnknownSource
 
-// Setting returns the first source that can set any of the paths.
-func (sources UnknownSources) Setting(paths ...Path) (UnknownSource, bool) {
+// FirstThatCanSet returns the first source that can set any of the paths.
+func (sources UnknownSources) FirstThatCanSet(paths ...Path) (UnknownSource, bool) {
 	for _, source := range sources {
 		if slices.ContainsFunc(paths, source.CanSet) {
 			return source, true
@@ -64,6 +64,6 @@ func (sources UnknownSources) Setting(paths ...Path) (UnknownSource, bool) {
 
 // CanSet reports whether any source can set any of the paths.
 func (sources UnknownSources) CanSet(paths ...Path) bool {
-	_, found := sources.Setting(paths...)
+	_, found := sources.FirstThatCanSet(paths...)
 	return found
 }

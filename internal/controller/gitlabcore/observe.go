@@ -89,13 +89,13 @@ func (ob observer) observe(ctx context.Context, stored release.Instance) observa
 // state converts the observation into the input of decision.Run.
 func (o observation) state() decision.State {
 	state := decision.State{
-		Core:        o.inst.Core,
-		Recovered:   o.inst.Recovered,
-		Unresolved:  o.unresolved,
-		Data:        o.data.Verdict(),
-		Asked:       o.target.requestedVersion(),
-		Upgradeable: o.target.upgradeable,
-		Path:        o.target.path,
+		Core:             o.inst.Core,
+		Recovered:        o.inst.Recovered,
+		Unresolved:       o.unresolved,
+		Data:             o.data.Verdict(),
+		RequestedVersion: o.target.requestedVersion(),
+		Upgradeable:      o.target.upgradeable,
+		Path:             o.target.path,
 	}
 	if o.unresolved.Stops() {
 		return state

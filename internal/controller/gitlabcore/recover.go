@@ -151,7 +151,7 @@ func (ob observer) checkRecoveredFallback(ctx context.Context, inst instance, go
 
 	// An older version in the spec may belong to a database that the user has restored on purpose.
 	requested := version.Record{Attempted: goal.requestedVersion()}
-	if !requested.Ahead(version.RecordOf(&inst.Core.Status)) {
+	if !requested.IsAheadOf(version.RecordOf(&inst.Core.Status)) {
 		return decision.Planning.End(goal.upgradeable)
 	}
 

@@ -58,7 +58,7 @@ func (b storedBaseline) Applied(ctx context.Context, next *plan.Plan) (plan.Appl
 
 // Bindings returns the data locations in the version record, unless another GitLabCore wrote that record.
 func (b storedBaseline) Bindings(_ context.Context, next *plan.Plan, record plan.History) (binding.Set, error) {
-	if record.Of != next.Release.Name {
+	if record.Owner != next.Release.Name {
 		return binding.Set{}, nil
 	}
 	return record.Bindings, nil

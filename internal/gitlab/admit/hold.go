@@ -41,9 +41,9 @@ func (r Review) Hold(ctx context.Context, last LastCheck) outcome.Outcome {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
 
-	blocking = append(blocking, tolerance.New(r.errors[unlessTolerated])...)
+	blocking = append(blocking, tolerance.NewErrors(r.errors[unlessTolerated])...)
 	if tolerance.Known {
-		blocking = append(blocking, tolerance.New(r.errors[whenNew])...)
+		blocking = append(blocking, tolerance.NewErrors(r.errors[whenNew])...)
 	}
 	return Refusal(blocking)
 }

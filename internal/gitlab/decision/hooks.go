@@ -39,9 +39,10 @@ func AdoptHookRun(status *v2alpha1.ReleaseStatus) {
 	}
 }
 
-// HooksAgain reports whether the hooks have to run again, given the outcome that the Initialized condition reports.
+// ShouldRerunHooks reports whether the hooks have to run again, given the outcome that the Initialized condition
+// reports.
 // A wait or a failed read never repeats the hooks.
-func HooksAgain(initialized outcome.Outcome) bool {
+func ShouldRerunHooks(initialized outcome.Outcome) bool {
 	switch result := initialized.(type) {
 	case outcome.Refuse:
 		// The spec yields no release. AdmissionRefused is exempt: it only reports a check that the webhook missed.

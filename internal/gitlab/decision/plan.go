@@ -15,8 +15,8 @@ type State struct {
 	Recovered bool
 	// Unresolved stops the reconcile if the resource is suspended or there is no version to deploy.
 	Unresolved Ending
-	// Asked is the chart version that the spec selects.
-	Asked string
+	// RequestedVersion is the chart version that the spec selects.
+	RequestedVersion string
 	// Upgradeable is a stopping outcome if the instance cannot go to the selected version.
 	Upgradeable outcome.Outcome
 	// Path lists the chart versions that an upgrade still has to apply. It is empty if there is no upgrade.
@@ -100,7 +100,12 @@ func (s State) postponeValues() (progressing *metav1.Condition, end Ending) {
 		return nil, Ending{}
 	}
 
-	refused := refusedVersion{core: s.Core, version: s.Asked, cause: s.Upgradeable, valuesChanged: s.ValuesChanged}
+	refused := refusedVersion{
+		core:          s.Core,
+		version:       s.RequestedVersion,
+		cause:         s.Upgradeable,
+		valuesChanged: s.ValuesChanged,
+	}
 	progressing, result := refused.postponeValues()
 	if !result.Stops() {
 		return nil, Ending{}

@@ -33,8 +33,8 @@ func TestValuesWaitForTheRefusedVersionThatTheyCameWith(t *testing.T) {
 		if c.refusedBefore != "" {
 			state.Core.Status.Conditions = []metav1.Condition{*condition.False(v2alpha1.ConditionUpgradeable, v2alpha1.ReasonChartUnavailable, "no chart "+c.refusedBefore)}
 		}
-		state.Asked = c.spec.Version
-		state.Upgradeable = outcome.Refuse{Reason: v2alpha1.ReasonChartUnavailable, Message: "no chart " + state.Asked}
+		state.RequestedVersion = c.spec.Version
+		state.Upgradeable = outcome.Refuse{Reason: v2alpha1.ReasonChartUnavailable, Message: "no chart " + state.RequestedVersion}
 		state.ValuesChanged = !c.sameValues
 		got := decision.Choose(state)
 		if (got.HeldValues != nil) != c.held || (got.Task == decision.Stop) != c.held {

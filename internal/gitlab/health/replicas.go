@@ -53,7 +53,7 @@ func (o Object) isWaitingForAddedPods(now time.Time) bool {
 		return false
 	}
 
-	for _, pod := range readiness.Current(o.Pods) {
+	for _, pod := range readiness.WithoutEndedPods(o.Pods) {
 		if isFailingToStart(pod, now) {
 			return false
 		}

@@ -31,16 +31,16 @@ func (p *Plan) Revision() gitlabchart.Revision {
 	}
 
 	return gitlabchart.Revision{
-		Step:       p.upgradeStep(Hop{Version: p.Target, Chart: p.Chart}),
-		Key:        p.Release,
-		Chart:      p.Chart,
-		Effective:  p.Effective,
-		Settings:   *chartSettings,
-		Rendered:   p.Rendered,
-		Unknown:    p.unknownSources(),
-		Incomplete: p.Incomplete(),
-		Doubt:      p.provisional(),
-		Hidden:     p.hasHiddenValues(),
+		Step:            p.upgradeStep(Hop{Version: p.Target, Chart: p.Chart}),
+		Key:             p.Release,
+		Chart:           p.Chart,
+		Effective:       p.Effective,
+		Settings:        *chartSettings,
+		Rendered:        p.Rendered,
+		Unknown:         p.unknownSources(),
+		Incomplete:      p.Incomplete(),
+		Doubt:           p.provisional(),
+		HasHiddenValues: p.hasHiddenValues(),
 	}
 }
 

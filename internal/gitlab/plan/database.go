@@ -25,9 +25,9 @@ type RecordLister interface {
 type History struct {
 	Database
 
-	// Of names the GitLabCore that wrote the record. That is another resource if its database is being taken over.
+	// Owner names the GitLabCore that wrote the record. That is another resource if its database is being taken over.
 	// The name is empty if there is no record.
-	Of string
+	Owner string
 }
 
 // ReadHistory reads the version record of a GitLabCore. A missing or invalid record gives an empty History.
@@ -39,8 +39,8 @@ func ReadHistory(ctx context.Context, objects Objects, core *v2alpha1.GitLabCore
 
 	var history History
 	if record, err := version.ParseRecord(content.Data); err == nil {
-		history = History{Database: ParseDatabase(content.Data), Of: owner}
-		if version.RecordOf(&core.Status).Ahead(record) {
+		history = History{Database: ParseDatabase(content.Data), Owner: owner}
+		if version.RecordOf(&core.Status).IsAheadOf(record) {
 			history.Migrated = "" // The status is newer, so the recorded version is out of date.
 		}
 	}
@@ -143,11 +143,11 @@ func (p *Plan) DatabaseFaults(ctx context.Context, facts Facts, history History)
 // alreadyUsesDatabase reports whether the GitLabCore has run on the database before.
 // Earlier operator versions recorded no database, so an instance that they installed is assumed to have used it.
 func alreadyUsesDatabase(core *v2alpha1.GitLabCore, history History, databaseID string) bool {
-	installedWithoutRecord := history.Of == "" && core.Status.HooksVersion != "" && core.Status.Version != ""
+	installedWithoutRecord := history.Owner == "" && core.Status.HooksVersion != "" && core.Status.Version != ""
 	if installedWithoutRecord {
 		return true
 	}
-	if history.Of != core.Name {
+	if history.Owner != core.Name {
 		return false
 	}
 
@@ -167,7 +167,7 @@ func findDatabaseOwner(records map[string]map[string]string, databaseID, preferr
 		if err != nil || ParseDatabase(records[name]).ID != databaseID {
 			continue
 		}
-		if owner == "" || record.Ahead(latest) {
+		if owner == "" || record.IsAheadOf(latest) {
 			owner = name
 			latest = record
 		}

@@ -18,7 +18,7 @@ func (p *Plan) Migrates() string {
 	revision := p.Revision()
 	revision.Rendered = nil
 
-	gitlabVersion, _ := revision.Migrates()
+	gitlabVersion, _ := revision.MigrationsVersion()
 	if gitlabVersion == nil {
 		return ""
 	}
@@ -27,7 +27,7 @@ func (p *Plan) Migrates() string {
 
 // PinsGitLab reports whether the values select the GitLab version, instead of leaving it to the chart.
 func (p *Plan) PinsGitLab() bool {
-	_, pinned := p.Revision().Migrates()
+	_, pinned := p.Revision().MigrationsVersion()
 	return pinned
 }
 

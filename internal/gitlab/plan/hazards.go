@@ -104,7 +104,7 @@ func (p *Plan) checkUpdate(
 	}
 
 	var untraced []untracedFault
-	for _, refusal := range hazard.Refusals(ctx, live, asApplied, plainServerSideApply) {
+	for _, refusal := range hazard.UpdateRefusals(ctx, live, asApplied, plainServerSideApply) {
 		editedFields := applied.editedFields(desired, refusal)
 		causedByEdit := len(editedFields) > 0
 		if causedByEdit {
@@ -156,7 +156,7 @@ func replacementFix(obj *unstructured.Unstructured, refusal hazard.Refusal) find
 		Do: "replace it by hand",
 		Steps: slices.Concat(
 			[]finding.Step{{Do: "set spec.suspend: true"}},
-			hazard.Procedure(obj, refusal),
+			hazard.ReplacementSteps(obj, refusal),
 			[]finding.Step{{Do: "apply the change, and set spec.suspend: false"}},
 		),
 	}
@@ -172,7 +172,8 @@ func (p *Plan) checkStatefulSetRename(removed *unstructured.Unstructured, applie
 	}
 
 	// The check of GitLab's data locations reports a renamed Gitaly. The user should have to accept that only once.
-	if hazard.HasVolumes(removed) && p.Resource.running().Version != "" && p.Bindings().ReportsRenameOf(removed) {
+	mayHoldData := hazard.HasClaimTemplates(removed) && p.Resource.running().Version != ""
+	if mayHoldData && p.Bindings().ReportsRenameOf(removed) {
 		return nil
 	}
 
@@ -219,13 +220,15 @@ func (p *Plan) findEmptyReplacement(
 	existing []*unstructured.Unstructured,
 ) *unstructured.Unstructured {
 	for _, candidate := range p.Rendered.Objects {
-		usesOtherClaims := hazard.EmptyVolumes(removed, candidate) != ""
+		usesOtherClaims := hazard.DescribeAbandonedVolumes(removed, candidate) != ""
 		if !usesOtherClaims || !hazard.SameApplication(removed, candidate) {
 			continue
 		}
 
 		isNew := findSameObject(existing, candidate) == nil
-		isCandidateClaim := func(claim *unstructured.Unstructured) bool { return hazard.Uses(candidate, claim) }
+		isCandidateClaim := func(claim *unstructured.Unstructured) bool {
+			return hazard.FirstPodMountsClaim(candidate, claim)
+		}
 		if isNew && !slices.ContainsFunc(existing, isCandidateClaim) {
 			return candidate
 		}
@@ -240,7 +243,7 @@ func (a Applied) editedFields(desired *unstructured.Unstructured, refusal hazard
 		return refusal.Changed
 	}
 
-	edits := hazard.Changed(stored, desired, refusal.Field)
+	edits := hazard.ChangesAfterDefaulting(stored, desired, refusal.Field)
 	isUnedited := func(field diff.Field) bool { return !diff.Touches(edits, field.Name) }
 	return slices.DeleteFunc(slices.Clone(refusal.Changed), isUnedited)
 }
@@ -258,10 +261,10 @@ func (a Applied) findStored(obj *unstructured.Unstructured) *unstructured.Unstru
 	return findSameObject(storedRender.Objects, obj)
 }
 
-// OrLive returns the last applied objects, plus the plan's other objects that already exist in the cluster.
+// AppliedOrLive returns the last applied objects, plus the plan's other objects that already exist in the cluster.
 // The added objects thus count as unchanged. Admission may have altered a live object, so a difference from the live
 // object alone must not refuse the plan.
-func (p *Plan) OrLive(lastApplied, live []*unstructured.Unstructured) *render.Result {
+func (p *Plan) AppliedOrLive(lastApplied, live []*unstructured.Unstructured) *render.Result {
 	objects := slices.Clone(lastApplied)
 	for _, desired := range p.Rendered.Objects {
 		if findSameObject(lastApplied, desired) == nil && findSameObject(live, desired) != nil {

@@ -70,7 +70,7 @@ func (p *Plan) isAccountNamedInValues(account string, userValues settings.Choice
 		return true
 	}
 
-	_, hasGlobalAccount := userValues.At("global.serviceAccount.name")
+	_, hasGlobalAccount := userValues.FirstSet("global.serviceAccount.name")
 	return hasGlobalAccount && account != defaultServiceAccount
 }
 

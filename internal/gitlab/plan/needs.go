@@ -35,7 +35,7 @@ func prerequisiteFaults(p *Plan) []finding.Fault {
 // certManagerFaults warns when the release uses the chart's own Issuer in a cluster without cert-manager.
 // The general check for unserved kinds misses this case, because the Issuer is created by a Job and is not rendered.
 func certManagerFaults(p *Plan, userValues settings.Choices) []finding.Fault {
-	emailOrigin, configuresIssuer := userValues.At("certmanager-issuer.email")
+	emailOrigin, configuresIssuer := userValues.FirstSet("certmanager-issuer.email")
 	issuerKind := schema.FromAPIVersionAndKind(versionCertManager, "Issuer")
 	if !configuresIssuer || !isKnownUnserved(p.Capabilities, issuerKind) {
 		return nil

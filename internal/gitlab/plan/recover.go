@@ -62,7 +62,7 @@ func (r *Recovery) updateFrom(name string, content Content, parse func(map[strin
 		return
 	}
 
-	if record.Ahead(r.Record) {
+	if record.IsAheadOf(r.Record) {
 		r.Record = record
 		r.Source = name
 	}

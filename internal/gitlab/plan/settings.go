@@ -29,7 +29,7 @@ func settingFaults(p *Plan, chartDefaults map[string]any) []finding.Fault {
 
 	// The last layer holds the operator's overrides, which would hide values that the user wrote.
 	userValues := values.Merge(layers[:len(layers)-1]...).Written()
-	return append(faults, p.settings.TurnedOff(chartDefaults, userValues)...)
+	return append(faults, p.settings.CheckDisabledComponents(chartDefaults, userValues)...)
 }
 
 // secretFaults warns of Secret keys that a GitLabCore's values reference and whose content has the wrong format.

@@ -44,9 +44,9 @@ func (c Checked) Tolerance(next *Plan) Tolerance {
 	}
 }
 
-// New returns the errors that the change introduces.
+// NewErrors returns the errors that the change introduces.
 // Each recorded error excuses only one error, so a second occurrence of the same mistake is new.
-func (t Tolerance) New(faults []finding.Fault) []finding.Fault {
+func (t Tolerance) NewErrors(faults []finding.Fault) []finding.Fault {
 	if t.Unchanged {
 		return nil
 	}

@@ -25,7 +25,7 @@ func TestOnlyAnErrorThatIsNotOnRecordIsNew(t *testing.T) {
 		"a second one like it":     {next: faults{at("servers[0].filter", "("), at("servers[1].filter", "(")}, want: faults{at("servers[1].filter", "(")}},
 		"a new rule and no change": {unchanged: true, next: faults{at("time_zone", "Mars")}},
 	} {
-		got := plan.Tolerance{Known: true, Unchanged: c.unchanged, Errors: recorded}.New(c.next)
+		got := plan.Tolerance{Known: true, Unchanged: c.unchanged, Errors: recorded}.NewErrors(c.next)
 		if diff := cmp.Diff(c.want, got); diff != "" {
 			t.Errorf("%s: -want +got:\n%s", name, diff)
 		}

@@ -49,7 +49,7 @@ func (b *Baseline) Applied(ctx context.Context, next *plan.Plan) (plan.Applied, 
 		// The error is ignored. Without the copy, the checks still block a change that loses data, and
 		// the API server itself refuses an invalid update.
 		stored, _ := b.loadStored(ctx)
-		return next.OrLive(stored.Objects, live)
+		return next.AppliedOrLive(stored.Objects, live)
 	})
 
 	return plan.Applied{Objects: live, Stored: storedObjects}, err
@@ -59,7 +59,7 @@ func (b *Baseline) Applied(ctx context.Context, next *plan.Plan) (plan.Applied, 
 // version record normally lists them. Helm and older operators did not record them, so for their
 // releases the bindings are read from the live objects.
 func (b *Baseline) Bindings(ctx context.Context, next *plan.Plan, record plan.History) (binding.Set, error) {
-	if record.Of == next.Release.Name && len(record.Bindings.Places) > 0 {
+	if record.Owner == next.Release.Name && len(record.Bindings.Places) > 0 {
 		return record.Bindings, nil
 	}
 

@@ -104,7 +104,7 @@ func completedJobEntry(live *unstructured.Unstructured) v2alpha1.CompletedJob {
 
 	// One Job of an upgrade does the work of the chart's migrations Job, and is recorded under that name.
 	if upgrade.VersionOf(live) != "" {
-		return v2alpha1.CompletedJob{Name: upgrade.ReplacedBy(live)}
+		return v2alpha1.CompletedJob{Name: upgrade.ReplacedJobName(live)}
 	}
 
 	return v2alpha1.CompletedJob{Name: live.GetName(), Digest: live.GetAnnotations()[apply.AnnotationJobDigest]}

@@ -56,7 +56,7 @@ func (r Reader) JobActivity(ctx context.Context, job *unstructured.Unstructured)
 	}
 
 	cause := Cause(ctx, r.Live, job)
-	working, started := readiness.Activity(job, pods)
+	working, started := readiness.MainContainerActivity(job, pods)
 	triedToStart := len(pods) > 0 || cause != ""
 
 	return JobActivity{

@@ -166,7 +166,7 @@ func (req DriftRequest) blocksPendingChange(ctx context.Context, stored *unstruc
 	const serverSide = false
 	for _, pending := range req.Pending {
 		if object.RefOf(pending) == object.RefOf(stored) {
-			return len(hazard.Refusals(ctx, stored, pending, serverSide)) > 0
+			return len(hazard.UpdateRefusals(ctx, stored, pending, serverSide)) > 0
 		}
 	}
 

@@ -38,7 +38,7 @@ func Status(inst Instance, evidence Evidence, report Report) v2alpha1.ReleaseSta
 	status := evidence.Result.Progress(inst)
 	status.TargetVersion = evidence.TargetVersion
 	status.CompletedJobs = evidence.Inspection.completedJobs
-	if decision.HooksAgain(evidence.Result.Initialized()) {
+	if decision.ShouldRerunHooks(evidence.Result.Initialized()) {
 		status.HooksGeneration = 0 // This matches no generation, so the hooks run again.
 	}
 

@@ -109,7 +109,7 @@ func (r *reader) inspectCommand(row health.Row) string {
 	}
 
 	// The diagnosis names no pod, so fall back to the first one that is unready or terminating.
-	for _, pod := range readiness.Current(row.Pods) {
+	for _, pod := range readiness.WithoutEndedPods(row.Pods) {
 		if !readiness.PodReady(&pod) || pod.DeletionTimestamp != nil {
 			return r.kubectl("describe", "pod", "-n", namespace, pod.Name)
 		}

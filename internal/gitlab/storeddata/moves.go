@@ -96,7 +96,7 @@ func (o Observer) findMoves(
 	planned keyNames,
 	history plan.History,
 ) ([]KeyMove, error) {
-	usesOtherInstancesDatabase := history.Of != "" && history.Of != inst.Core.Name
+	usesOtherInstancesDatabase := history.Owner != "" && history.Owner != inst.Core.Name
 	if usesOtherInstancesDatabase && observed.hasAcceptedLoss() {
 		return nil, nil // The user has already accepted the loss, under the Secret names of this instance.
 	}

@@ -168,14 +168,14 @@ func (g Guard) CheckPlan(
 	}}
 
 	// This GitLabCore has never run, but a version record shows that its database has been used.
-	inheritsDatabase := history.Of != "" && inst.OldStatus.RanVersion() == ""
+	inheritsDatabase := history.Owner != "" && inst.OldStatus.RanVersion() == ""
 	if inheritsDatabase {
 		missing, err := g.findMissingSecrets(ctx, inst.Core, usage.database.Secrets, history)
 		if err != nil {
 			return usage, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 		}
 		if len(missing) > 0 && !observed.hasAcceptedLoss() {
-			return usage, waitForRestore(inst.Core, missing, history.Of)
+			return usage, waitForRestore(inst.Core, missing, history.Owner)
 		}
 	}
 
@@ -211,7 +211,7 @@ func (o Observer) findMissingSecrets(
 	for i, name := range planned {
 		// The Rails Secret is needed under any name. The others may be recorded under the former instance's name.
 		isNeededRailsSecret := i == 0 && mayHaveHadKeys
-		formerName := strings.Replace(name, core.Name, history.Of, 1)
+		formerName := strings.Replace(name, core.Name, history.Owner, 1)
 		recorded := slices.Contains(history.Secrets, name) || slices.Contains(history.Secrets, formerName)
 		if !isNeededRailsSecret && !recorded {
 			continue

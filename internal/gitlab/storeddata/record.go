@@ -119,7 +119,7 @@ func (g Guard) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore, plann
 	}
 
 	stored, _ := version.ParseRecord(live.Data) // A missing or invalid record is overwritten.
-	if stored.Ahead(record) {
+	if stored.IsAheadOf(record) {
 		return nil
 	}
 	keepLatestBackup(&record, stored)
@@ -165,7 +165,7 @@ func (o Observer) mergeDatabase(
 	merged := plan.Database{
 		ID:       planned.ID,
 		Migrated: highestGitLabVersion(stored.Migrated, planned.Migrated),
-		Bindings: planned.Bindings.Over(stored.Bindings),
+		Bindings: planned.Bindings.MergeOver(stored.Bindings),
 		Secrets:  []string{}, // Nil would mean that the Secrets are not known.
 	}
 

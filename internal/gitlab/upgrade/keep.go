@@ -73,11 +73,11 @@ func Replaces(live, migrations *unstructured.Unstructured) bool {
 	if state != readiness.Complete || live.GetDeletionTimestamp() != nil {
 		return false
 	}
-	return ReplacedBy(live) == migrations.GetName()
+	return ReplacedJobName(live) == migrations.GetName()
 }
 
-// ReplacedBy returns the name of the chart's Job that an upgrade Job replaces. It returns "" for any other Job.
-func ReplacedBy(live *unstructured.Unstructured) string {
+// ReplacedJobName returns the name of the chart's Job that an upgrade Job replaces. It returns "" for any other Job.
+func ReplacedJobName(live *unstructured.Unstructured) string {
 	return live.GetAnnotations()[annotationReplaces]
 }
 

@@ -83,9 +83,9 @@ func (r Record) Floor() string {
 	return r.Attempted
 }
 
-// Ahead reports whether r has a higher Floor than other. Progress within one version is not compared, because using the
-// older record can at worst repeat an upgrade step, which is safe.
-func (r Record) Ahead(other Record) bool { return isLater(r.Floor(), other.Floor()) }
+// IsAheadOf reports whether r has a higher Floor than other. Progress within one version is not compared, because
+// using the older record can at worst repeat an upgrade step, which is safe.
+func (r Record) IsAheadOf(other Record) bool { return isLater(r.Floor(), other.Floor()) }
 
 // isLater reports whether version a is later than b. An empty or invalid version counts as the lowest version.
 func isLater(a, b string) bool {

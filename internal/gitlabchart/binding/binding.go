@@ -136,9 +136,9 @@ func (s Set) Restores(change Change) bool {
 	return s.coarse && !place.IsZero() && place == change.coarseTo
 }
 
-// Over merges s over the recorded set, and returns the set to record next. The bindings of a component that is
+// MergeOver merges s over the recorded set, and returns the set to record next. The bindings of a component that is
 // switched off are kept, so that a move is still detected when the component is switched on again.
-func (s Set) Over(recorded Set) Set {
+func (s Set) MergeOver(recorded Set) Set {
 	merged := Set{Places: map[ID]Place{}, coarse: recorded.coarse && len(s.Places) == 0}
 	for id, place := range recorded.Places {
 		if !s.isDroppedIfMissing(id) {

@@ -49,7 +49,7 @@ func TestCompare(t *testing.T) {
 }
 
 func TestAComponentThatIsSwitchedOffStaysOnRecord(t *testing.T) {
-	got := parseDescriptions(map[string]string{"gitaly-storage/a": "x"}).Over(parseDescriptions(map[string]string{"gitaly-storage/b": "y", "registry-storage": "z"}))
+	got := parseDescriptions(map[string]string{"gitaly-storage/a": "x"}).MergeOver(parseDescriptions(map[string]string{"gitaly-storage/b": "y", "registry-storage": "z"}))
 	if diff := cmp.Diff(parseDescriptions(map[string]string{"gitaly-storage/a": "x", "registry-storage": "z"}).Places, got.Places); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
@@ -71,7 +71,7 @@ func TestPlacesHoldNoCredential(t *testing.T) {
 }
 
 func TestAFileThatDoesNotParseIsNamed(t *testing.T) {
-	found := NotRead(Set{}, Of(settings("gitlab.yml.erb", "production: [\n"), "prod"), "spec")
+	found := UnparsedFileFaults(Set{}, Of(settings("gitlab.yml.erb", "production: [\n"), "prod"), "spec")
 	if len(found) != 1 || found[0].Code != finding.NotCompared || !strings.Contains(found[0].Message, "gitlab.yml.erb") {
 		t.Errorf("got %v", found)
 	}

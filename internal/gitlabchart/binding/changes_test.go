@@ -155,7 +155,7 @@ func TestARecordOfTheFirstFormatIsComparedInItsOwnTerms(t *testing.T) {
 		if changes := Compare(parseDescriptions(c.record), now); (len(changes) > 0) != c.changed {
 			t.Errorf("%s: %v", name, changes)
 		}
-		if changes := Compare(now.Over(parseDescriptions(c.record)), now); len(changes) > 0 {
+		if changes := Compare(now.MergeOver(parseDescriptions(c.record)), now); len(changes) > 0 {
 			t.Errorf("%s, once the record is written again: %v", name, changes)
 		}
 	}

@@ -58,7 +58,7 @@ func (r *reader) findClients() []client {
 
 // isStopped reports whether a workload is scaled to zero or suspended.
 func isStopped(workload *unstructured.Unstructured) bool {
-	replicas := references.Text(values.At(workload.Object, "spec", "replicas"))
+	replicas := references.ScalarText(values.At(workload.Object, "spec", "replicas"))
 	return replicas == "0" || values.At(workload.Object, "spec", "suspend") == true
 }
 

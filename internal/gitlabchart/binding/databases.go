@@ -64,7 +64,7 @@ func (r *reader) readClickHouse(app string) {
 		r.addByID(databaseID(clickHouse, name), Place{
 			Type:     typeServer,
 			Host:     r.normalizeHost(address.Hostname()),
-			Database: references.Text(values.At(server, "database")),
+			Database: references.ScalarText(values.At(server, "database")),
 		})
 	}
 }
@@ -78,10 +78,18 @@ func (r *reader) databaseFromEnv(app, name string, config any) Place {
 	}
 
 	if ref := mapAt(variable, "valueFrom", "secretKeyRef"); ref != nil {
-		return Place{Type: typeURLInSecret, Name: references.Text(ref["name"]), Key: references.Text(ref["key"])}
+		return Place{
+			Type: typeURLInSecret,
+			Name: references.ScalarText(ref["name"]),
+			Key:  references.ScalarText(ref["key"]),
+		}
 	}
 	if ref := mapAt(variable, "valueFrom", "configMapKeyRef"); ref != nil {
-		return Place{Type: typeURLInConfigMap, Name: references.Text(ref["name"]), Key: references.Text(ref["key"])}
+		return Place{
+			Type: typeURLInConfigMap,
+			Name: references.ScalarText(ref["name"]),
+			Key:  references.ScalarText(ref["key"]),
+		}
 	}
 
 	rawURL := values.StringAt(variable, "value")
@@ -95,23 +103,23 @@ func (r *reader) databaseFromEnv(app, name string, config any) Place {
 		return Place{Type: typeURLInVariable, Name: values.StringAt(variable, "name")}
 	}
 
-	port := cmp.Or(address.Port(), references.Text(values.At(config, "port")))
-	database := cmp.Or(strings.Trim(address.Path, "/"), references.Text(values.At(config, "database")))
+	port := cmp.Or(address.Port(), references.ScalarText(values.At(config, "port")))
+	database := cmp.Or(strings.Trim(address.Path, "/"), references.ScalarText(values.At(config, "database")))
 	return r.databasePlace(address.Hostname(), port, database)
 }
 
 // databasePlace returns the location of a PostgreSQL database, or the zero Place if the host is empty.
 // Each argument may be a string or a number, as decoded from YAML.
 func (r *reader) databasePlace(host, port, name any) Place {
-	if references.Text(host) == "" {
+	if references.ScalarText(host) == "" {
 		return Place{}
 	}
 
 	return Place{
 		Type:     typeServer,
-		Host:     r.normalizeHost(references.Text(host)),
-		Port:     cmp.Or(references.Text(port), defaultPostgreSQLPort),
-		Database: references.Text(name),
+		Host:     r.normalizeHost(references.ScalarText(host)),
+		Port:     cmp.Or(references.ScalarText(port), defaultPostgreSQLPort),
+		Database: references.ScalarText(name),
 	}
 }
 

@@ -18,9 +18,9 @@ func (k Kind) Values() []string {
 	return rules()[k].valuePaths
 }
 
-// ValuesBeside returns the paths from Values that can cancel the effect of an edited value.
+// OverridingValues returns the paths from Values that can cancel the effect of an edited value.
 // It returns all paths if the edited value is unknown or matches none of them.
-func (k Kind) ValuesBeside(edited values.Leaf) []string {
+func (k Kind) OverridingValues(edited values.Leaf) []string {
 	patterns := k.Values()
 	rank := indexOfPattern(patterns, edited.Path)
 	if edited.Path == nil || rank < 0 {

@@ -78,8 +78,9 @@ func Faults(changes []Change, c Context) []finding.Fault {
 	return faults
 }
 
-// NotRead warns about the configuration files of either set that could not be parsed, and so were not compared.
-func NotRead(before, after Set, field string) []finding.Fault {
+// UnparsedFileFaults warns about the configuration files of either set that could not be parsed, and so were not
+// compared.
+func UnparsedFileFaults(before, after Set, field string) []finding.Fault {
 	files := slices.Concat(before.Unread, after.Unread)
 	if len(files) == 0 {
 		return nil

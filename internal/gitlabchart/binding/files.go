@@ -57,7 +57,7 @@ func (f *Files) filesOf(configMap *unstructured.Unstructured) []*configFile {
 	data := mapAt(configMap.Object, "data")
 	files := make([]*configFile, 0, len(data))
 	for _, name := range slices.Sorted(maps.Keys(data)) {
-		text := references.Text(data[name])
+		text := references.ScalarText(data[name])
 		file := f.files.Get(fileKey{name: name, text: text}, func() *configFile {
 			return f.parseFile(name, text)
 		})

@@ -51,7 +51,7 @@ func (g gap) missingServiceAdvice(releaseName string, choices Choices) gapAdvice
 	}
 
 	// Each Rails component also has its own switch, which can only turn the registry on.
-	_, hasGlobalCause := choices.At(advice.causes...)
+	_, hasGlobalCause := choices.FirstSet(advice.causes...)
 	if g.name == releaseName+"-registry" && !hasGlobalCause {
 		advice.causes = []string{"gitlab." + g.client + ".registry.enabled"}
 		advice.remedies = []string{"remove this value", "set registry.enabled: true", otherRegistryRemedy}

@@ -18,10 +18,10 @@ const maxGaps = 20
 // Choices distinguishes the values that the user has written from the chart's defaults.
 // It is implemented by settings.Choices.
 type Choices interface {
-	// At returns the origin of the first of the dotted paths that the user has set.
-	At(paths ...string) (values.Origin, bool)
-	// Naming returns the origin of a written value that contains a name, host or path as a whole word.
-	Naming(word string) (values.Origin, bool)
+	// FirstSet returns the origin of the first of the dotted paths that the user has set.
+	FirstSet(paths ...string) (values.Origin, bool)
+	// FindMention returns the origin of a written value that contains a name, host or path as a whole word.
+	FindMention(word string) (values.Origin, bool)
 }
 
 // NotProvided reports the gaps of a release: Services, files and stores that its pods use by default, but that
@@ -46,7 +46,7 @@ func (f *Files) NotProvided(
 		}
 
 		advice := g.adviceFor(release.Name, choices)
-		origin, hasCause := choices.At(advice.causes...)
+		origin, hasCause := choices.FirstSet(advice.causes...)
 		if !hasCause && g.needsWrittenCause(advice, isKnownChart) {
 			continue
 		}
@@ -111,7 +111,7 @@ func (g gap) needsWrittenCause(advice gapAdvice, isKnownChart bool) bool {
 // isProvidedByUser reports whether the user's values name the missing dependency.
 // The user is then assumed to provide it outside the release.
 func (g gap) isProvidedByUser(releaseName string, choices Choices) bool {
-	if _, isNamed := choices.Naming(g.reference); isNamed {
+	if _, isNamed := choices.FindMention(g.reference); isNamed {
 		return true
 	}
 
@@ -131,7 +131,7 @@ func (g gap) isProvidedByUser(releaseName string, choices Choices) bool {
 		return false
 	}
 
-	_, isSet := choices.At(paths...)
+	_, isSet := choices.FirstSet(paths...)
 	return isSet
 }
 
@@ -144,6 +144,6 @@ func isUserService(service, releaseName string, choices Choices) bool {
 	}
 
 	_, isBundled := bundledServiceAdvice()[shortName]
-	_, isNamed := choices.Naming(shortName)
+	_, isNamed := choices.FindMention(shortName)
 	return isNamed && !isBundled
 }

@@ -66,7 +66,7 @@ func (r *reader) checkComponent(c component, isExpected func(fact) bool) NotUnde
 			continue
 		}
 		if slices.Contains(r.set.Unread, detail.name) {
-			continue // NotRead reports a file that exists but cannot be parsed.
+			continue // UnparsedFileFaults reports a file that exists but cannot be parsed.
 		}
 
 		report.Missing = append(report.Missing, detail.name)

@@ -59,7 +59,7 @@ func (r *reader) readBackupDestination() {
 		for _, container := range values.MapsAt(podSpecOf(toolbox), "containers") {
 			for _, variable := range values.MapsAt(container, "env") {
 				if variable["name"] == layout.BackupBucketVariable {
-					r.add(Bucket, backups, namedPlace(references.Text(variable["value"])))
+					r.add(Bucket, backups, namedPlace(references.ScalarText(variable["value"])))
 				}
 			}
 		}

@@ -58,11 +58,11 @@ func (r *reader) readObjectStores(settings map[string]any) {
 		consolidatedBucket := values.At(consolidated, "objects", name, "bucket")
 		switch {
 		case ownStore["connection"] != nil && ownStore["enabled"] != false:
-			r.add(Bucket, name, namedPlace(references.Text(ownStore["remote_directory"])))
+			r.add(Bucket, name, namedPlace(references.ScalarText(ownStore["remote_directory"])))
 			r.add(ObjectStore, name, r.objectStorePlace(ownStore["connection"]))
 
 		case consolidatedBucket != nil && consolidated["enabled"] == true:
-			r.add(Bucket, name, namedPlace(references.Text(consolidatedBucket)))
+			r.add(Bucket, name, namedPlace(references.ScalarText(consolidatedBucket)))
 			r.add(ObjectStore, name, r.objectStorePlace(consolidated["connection"]))
 
 		case values.At(section, "local_store", "enabled") == true:
@@ -84,7 +84,7 @@ func (r *reader) objectStorePlace(connection any) Place {
 		return Place{Type: typeMinIO}
 	}
 
-	filePath, isLoadedFromFile := strings.CutPrefix(references.Text(connection), loadedFilePrefix)
+	filePath, isLoadedFromFile := strings.CutPrefix(references.ScalarText(connection), loadedFilePrefix)
 	if !isLoadedFromFile {
 		return Place{}
 	}
@@ -99,7 +99,7 @@ func (r *reader) readLDAP(settings map[string]any) {
 	}
 
 	for key, server := range mapAt(settings, "ldap", "servers") {
-		host := r.normalizeHost(references.Text(values.At(server, "host")))
+		host := r.normalizeHost(references.ScalarText(values.At(server, "host")))
 		if host != "" {
 			r.add(LDAPServer, key, namedPlace(host))
 		} else {

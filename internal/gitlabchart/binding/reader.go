@@ -98,7 +98,7 @@ func (r *reader) chartValue(path string) any {
 
 // isSet reports whether the chart value at a dotted path is a number or a non-empty string.
 func (r *reader) isSet(path string) bool {
-	return references.Text(r.chartValue(path)) != ""
+	return references.ScalarText(r.chartValue(path)) != ""
 }
 
 // isTrue reports whether the chart value at a dotted path is the boolean true.

@@ -125,13 +125,17 @@ func (r *reader) redisPlace(server map[string]any) Place {
 	}
 
 	address := parseURLWithCredentials(values.StringAt(server, "url"))
-	configuredHost := cmp.Or(references.Text(server["name"]), references.Text(server["host"]), address.Hostname())
+	configuredHost := cmp.Or(
+		references.ScalarText(server["name"]),
+		references.ScalarText(server["host"]),
+		address.Hostname(),
+	)
 	host := r.normalizeHost(configuredHost)
 	if host == "" {
 		return Place{}
 	}
 
-	database := cmp.Or(references.Text(server["db"]), strings.Trim(address.Path, "/"), defaultRedisDatabase)
+	database := cmp.Or(references.ScalarText(server["db"]), strings.Trim(address.Path, "/"), defaultRedisDatabase)
 
 	// With Sentinels, the host is only the name of a master, such as "mymaster", which many setups have in common.
 	if sentinels := r.joinRedisHosts(server["sentinels"]); sentinels != "" {
@@ -141,7 +145,7 @@ func (r *reader) redisPlace(server map[string]any) Place {
 	return Place{
 		Type:     typeServer,
 		Host:     host,
-		Port:     cmp.Or(references.Text(server["port"]), address.Port(), defaultRedisPort),
+		Port:     cmp.Or(references.ScalarText(server["port"]), address.Port(), defaultRedisPort),
 		Database: database,
 		TLS:      address.Scheme == "rediss" || server["ssl"] == true,
 	}
@@ -154,7 +158,7 @@ func (r *reader) joinRedisHosts(list any) string {
 
 	var hosts []string
 	for _, node := range nodes {
-		host := references.Text(values.At(node, "host"))
+		host := references.ScalarText(values.At(node, "host"))
 		if rawURL, isURL := node.(string); isURL {
 			address := parseURLWithCredentials(rawURL)
 			host = address.Hostname()

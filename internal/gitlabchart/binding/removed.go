@@ -66,9 +66,9 @@ func StillUsed(servers []removal.Server, newObjects []*unstructured.Unstructured
 	return removals
 }
 
-// LeftTooLate returns the servers that hold a database or objects until the same update that removes them.
+// RemovedWithData returns the servers that hold a database or objects until the same update that removes them.
 // If the update is an upgrade to a chart without these servers, they cannot be brought back to copy the data.
-func LeftTooLate(servers []removal.Server, changes []Change) []Removal {
+func RemovedWithData(servers []removal.Server, changes []Change) []Removal {
 	var removals []Removal
 	for _, server := range servers {
 		if data := describeDataOn(server, changes); data != "" {

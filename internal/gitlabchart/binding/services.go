@@ -72,7 +72,7 @@ func (r *reader) registryStoragePlace(workload *unstructured.Unstructured, stora
 
 	switch {
 	case storage["s3"] != nil:
-		return Place{Type: typeMinIO, Name: references.Text(values.At(storage, "s3", "bucket"))}
+		return Place{Type: typeMinIO, Name: references.ScalarText(values.At(storage, "s3", "bucket"))}
 	case storage["filesystem"] != nil:
 		return volumeAt(workload, values.StringAt(storage, "filesystem", "rootdirectory"))
 	case len(storage) > 0 && !hasOtherDriver:

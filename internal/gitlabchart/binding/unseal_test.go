@@ -49,13 +49,13 @@ func TestAnUnsealKeyIsKnownByItsSecretAndField(t *testing.T) {
 		"a rotation":                   {first, rotating, nil},
 		"one from the wrong field":     {first, sealedWith(t, "s", two, swapped), []Kind{UnsealField}},
 		"its end":                      {rotating, rotated, nil},
-		"a retired ID is used again":   {rotated.Over(rotating), sealedWith(t, "s", unsealKey{"one", "third"}, two), nil},
+		"a retired ID is used again":   {rotated.MergeOver(rotating), sealedWith(t, "s", unsealKey{"one", "third"}, two), nil},
 		"another Secret is said once":  {first, sealedWith(t, "other", one), []Kind{UnsealKey}},
 		"also with another field":      {first, sealedWith(t, "other", swapped), []Kind{UnsealKey}},
 		"another ID is said once":      {first, rotated, []Kind{Seal}},
 		"an earlier record":            {released, first, nil},
 		"an earlier record, a new key": {released, rotated, []Kind{Seal}},
-		"after a render without it":    {Set{}.Over(first), sealedWith(t, "s", swapped), []Kind{UnsealField}},
+		"after a render without it":    {Set{}.MergeOver(first), sealedWith(t, "s", swapped), []Kind{UnsealField}},
 	} {
 		var got []Kind
 		for _, change := range Compare(c.before, c.after) {

@@ -54,8 +54,9 @@ func (c Choices) index(text string, origin values.Origin) {
 	}
 }
 
-// At returns the origin of the first of the dotted paths that the user has set to something other than null or "".
-func (c Choices) At(paths ...string) (values.Origin, bool) {
+// FirstSet returns the origin of the first of the dotted paths that the user has set to something other than null
+// or "".
+func (c Choices) FirstSet(paths ...string) (values.Origin, bool) {
 	for _, path := range paths {
 		candidate := c.release.root().get(path)
 		if candidate.isExplicit() && candidate.value != "" && candidate.hasUserField() {
@@ -65,9 +66,9 @@ func (c Choices) At(paths ...string) (values.Origin, bool) {
 	return values.Origin{}, false
 }
 
-// Naming returns the origin of a user's value that contains a name, host or file path as a whole word.
+// FindMention returns the origin of a user's value that contains a name, host or file path as a whole word.
 // It also tries each suffix that starts with a dash, so that "gitlab-extra" is found in "{{ .Release.Name }}-extra".
-func (c Choices) Naming(word string) (values.Origin, bool) {
+func (c Choices) FindMention(word string) (values.Origin, bool) {
 	for i, char := range word {
 		if i > 0 && char != '-' {
 			continue

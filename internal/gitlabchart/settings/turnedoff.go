@@ -8,11 +8,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// TurnedOff warns about settings for a component that Helm installs by default but the operator does not. Values that
-// were written for Helm rely on that default: they set registry.storage, for example, but not registry.enabled.
+// CheckDisabledComponents warns about settings for a component that Helm installs by default but the operator does
+// not. Values that were written for Helm rely on that default: they set registry.storage, for example, but not
+// registry.enabled.
 //
 // userValues are the chart values as the user wrote them, before the operator overrides any.
-func (r Release) TurnedOff(chartDefaults, userValues map[string]any) []finding.Fault {
+func (r Release) CheckDisabledComponents(chartDefaults, userValues map[string]any) []finding.Fault {
 	var faults []finding.Fault
 	for _, component := range optionalComponents() {
 		configuredPath, isConfigured := component.findConfiguration(userValues)

@@ -38,7 +38,7 @@ func TestTurnedOff(t *testing.T) {
 		written := treeOf(t, text)
 		e := values.Merge(operator.Layer(), values.Tree(values.FreeForm, "values", written), overrides.Layer())
 		var got []string
-		for _, f := range settings.New(e, defaults).TurnedOff(defaults, written) {
+		for _, f := range settings.New(e, defaults).CheckDisabledComponents(defaults, written) {
 			got = append(got, f.Field)
 		}
 		if strings.Join(got, " ") != want {
@@ -51,7 +51,7 @@ func TestChoicesKnowTheNamesThatTheUserWrote(t *testing.T) {
 	written := treeOf(t, `{url: "redis://cache.prod.svc:6379", volumes: "secretName: {{ .Release.Name }}-extra", file: /etc/gitlab/key, list: [{secret: ca}]}`)
 	chosen := settings.New(values.Merge(values.Tree(values.FreeForm, "values", written)), nil).Choices()
 	for word, want := range map[string]bool{"cache.prod.svc": true, "gitlab-extra": true, "/etc/gitlab/key": true, "ca": true, "cache": false, "gitlab-ca": false, "": false} {
-		if _, got := chosen.Naming(word); got != want {
+		if _, got := chosen.FindMention(word); got != want {
 			t.Errorf("%q: got %t", word, got)
 		}
 	}

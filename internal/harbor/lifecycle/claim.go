@@ -178,11 +178,11 @@ func (r *Reconciler[P, R]) saveOwnership(ctx context.Context, p *pass[P, R]) {
 // store gives access to the ownership Secret for the resource's kind and namespace on one Harbor.
 func (r *Reconciler[P, R]) store(resource P, harbor connection.Connection) ownership.Store {
 	return ownership.Store{
-		Client:    r.Client,
-		Home:      harbor.Home,
-		Harbor:    connection.Normal(harbor.BaseURL),
-		Kind:      r.Kind.Name,
-		Namespace: resource.GetNamespace(),
+		Client:          r.Client,
+		SecretNamespace: harbor.Home,
+		Harbor:          connection.Normal(harbor.BaseURL),
+		Kind:            r.Kind.Name,
+		Namespace:       resource.GetNamespace(),
 	}
 }
 

@@ -101,7 +101,7 @@ func (r *Reconciler[P, R]) checkLabelFilters(ctx context.Context, resource clien
 		return nil // The Ready condition reports a source that cannot be read.
 	}
 
-	return rules.LabelFilters(policy.Spec, string(source.Spec.Type))
+	return rules.CheckLabelFilters(policy.Spec, string(source.Spec.Type))
 }
 
 // refuseMisread keeps a rule that the webhook would have rejected from reaching Harbor for the first time.

@@ -41,8 +41,8 @@ type Record struct {
 type Store struct {
 	// Client must read from the API server, and not from a cache.
 	Client client.Client
-	// Home is the namespace of the Secret.
-	Home string
+	// SecretNamespace is the namespace of the Secret.
+	SecretNamespace string
 	// Harbor is the normalized URL of the Harbor.
 	Harbor string
 	// Kind is the kind of the resources.
@@ -55,7 +55,7 @@ type Store struct {
 func (s Store) Key() client.ObjectKey {
 	digest := sha256.Sum256([]byte(s.Namespace + "/" + s.Harbor))
 	return client.ObjectKey{
-		Namespace: s.Home,
+		Namespace: s.SecretNamespace,
 		Name:      fmt.Sprintf("harbor-ownership-%s-%x", strings.ToLower(s.Kind), digest[:nameDigestBytes]),
 	}
 }
@@ -138,7 +138,7 @@ func (s Store) newSecret() *corev1.Secret {
 	return &corev1.Secret{
 		Type: v1alpha1.SecretTypeOwnership,
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: s.Home,
+			Namespace: s.SecretNamespace,
 			Name:      s.Key().Name,
 			Labels:    map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
 			Annotations: map[string]string{

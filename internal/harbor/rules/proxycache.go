@@ -27,7 +27,7 @@ func WithReferences(resource *unstructured.Unstructured, findings []finding.Faul
 		var spec v1alpha1.ReplicationPolicySpec
 		if decodeSpec(resource, &spec) {
 			sourceRegistry := lookup.resolve(resource, "Registry", "sourceRegistryRef")
-			findings = append(findings, LabelFilters(spec, specString(sourceRegistry, "type"))...)
+			findings = append(findings, CheckLabelFilters(spec, specString(sourceRegistry, "type"))...)
 		}
 		return append(findings, checkReplicationIntoProxyCache(resource, lookup)...)
 

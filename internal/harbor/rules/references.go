@@ -59,7 +59,7 @@ func Meant(name string, specNames map[string]string) string {
 	}
 
 	for _, candidate := range candidates {
-		if references.NewName(name).Misspells(references.NewName(candidate), maxTypos) {
+		if references.NewName(name).IsMisspellingOf(references.NewName(candidate), maxTypos) {
 			return candidate
 		}
 	}

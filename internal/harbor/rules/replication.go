@@ -146,9 +146,9 @@ func checkRepeatedFilters(filters []v1alpha1.ReplicationFilter, filterType strin
 	})
 }
 
-// LabelFilters warns about label filters when the source registry is not a Harbor, and therefore has no labels.
+// CheckLabelFilters warns about label filters when the source registry is not a Harbor, and therefore has no labels.
 // sourceType is the type of the source Registry. It is empty if the policy has none, or if the type is unknown.
-func LabelFilters(spec v1alpha1.ReplicationPolicySpec, sourceType string) []finding.Fault {
+func CheckLabelFilters(spec v1alpha1.ReplicationPolicySpec, sourceType string) []finding.Fault {
 	if sourceType == "" || sourceType == "harbor" {
 		return nil
 	}

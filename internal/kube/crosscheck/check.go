@@ -56,8 +56,8 @@ type Problem struct {
 	Gap *references.Gap
 	// IsUnusedSidePort is true for an auxiliary Service port, such as a metrics port, that has no known user.
 	IsUnusedSidePort bool
-	// Used is true for a Service port that another object routes to or scrapes.
-	Used bool
+	// IsPortUsed is true for a Service port that another object routes to or scrapes.
+	IsPortUsed bool
 }
 
 // RemedyText returns the Remedy and the Fixes on one line.

@@ -24,12 +24,13 @@ type Object struct {
 	Namespaced bool
 	// NamespaceAssumed is true if neither the manifest nor a resource that applies it sets the Namespace.
 	NamespaceAssumed bool
-	// Group is an opaque key that is equal for objects that are written or applied together. It is not an API group.
-	Group string
+	// ApplyGroup is an opaque key that is equal for objects that are written or applied together. It is not an API
+	// group.
+	ApplyGroup string
 	// Scope is an opaque key that is equal for objects that certainly go to the same cluster.
 	Scope string
-	// Creates is the namespace that the object's release or Application creates, if any.
-	Creates string
+	// CreatedNamespace is the namespace that the object's release or Application creates, if any.
+	CreatedNamespace string
 }
 
 // Input describes everything that is applied to one API server.
@@ -50,8 +51,8 @@ type Input struct {
 	MadeElsewhere func(kind, name string) bool
 	// Complete is true if the Objects and Gaps cover all files, rather than a single release.
 	Complete bool
-	// Whole is true if, in addition, the files describe an entire cluster.
-	Whole bool
+	// IsWholeCluster is true if, in addition, the files describe an entire cluster.
+	IsWholeCluster bool
 }
 
 // Cluster indexes an Input so that each object can be checked against the others. It is safe for concurrent use.
@@ -227,7 +228,7 @@ func (c *Cluster) WithReplacedObjects(
 		objects = append(objects, newNode(c.input.Table, Object{
 			Unstructured: manifest,
 			Namespace:    references.IDOf(manifest, releaseNamespace).Namespace,
-			Group:        releaseMember.Group,
+			ApplyGroup:   releaseMember.ApplyGroup,
 			Scope:        releaseMember.Scope,
 		}))
 	}

@@ -50,7 +50,7 @@ func limits(item string) string {
 
 func input(t *testing.T, manifests []string) crosscheck.Input {
 	t.Helper()
-	in := crosscheck.Input{Table: references.NewTable(), Complete: true, Whole: true}
+	in := crosscheck.Input{Table: references.NewTable(), Complete: true, IsWholeCluster: true}
 	for _, manifest := range manifests {
 		if name, found := strings.CutPrefix(manifest, "unrendered "); found {
 			in.Gaps = append(in.Gaps, references.ReleaseGap(name, "shop", []string{name}, nil))

@@ -69,7 +69,7 @@ func (c *Cluster) monitoredNamespaces(obj *node) []string {
 
 	namespaces := make([]string, len(matchNames))
 	for i, name := range matchNames {
-		namespaces[i] = references.Text(name)
+		namespaces[i] = references.ScalarText(name)
 	}
 	return slices.Compact(namespaces)
 }

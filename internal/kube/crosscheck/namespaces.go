@@ -39,7 +39,7 @@ type namespaceUsage struct {
 // findNamespaceProblems returns the problems about missing namespaces, keyed by the object to report them at.
 func (c *Cluster) findNamespaceProblems() map[*node]Problem {
 	usage := c.collectNamespaceUsage()
-	expectAllCreated := c.input.Whole && c.createsMostNamespaces(len(usage.missing))
+	expectAllCreated := c.input.IsWholeCluster && c.createsMostNamespaces(len(usage.missing))
 
 	problems := map[*node]Problem{}
 	for _, obj := range usage.affected {
@@ -57,7 +57,7 @@ func (c *Cluster) collectNamespaceUsage() namespaceUsage {
 	usage := namespaceUsage{used: map[string]bool{}, missing: map[string]bool{}}
 	for _, obj := range c.objects {
 		name := obj.id.Namespace
-		key := groupInNamespace{group: obj.Group, namespace: name}
+		key := groupInNamespace{group: obj.ApplyGroup, namespace: name}
 		if !obj.Namespaced || name == "" || seen[key] || hasPlaceholder(name) {
 			continue
 		}
@@ -122,14 +122,14 @@ func (c *Cluster) explainMissingNamespace(obj *node, usage namespaceUsage, expec
 	problem.Gap = c.input.Gaps.FindPossibleProvider(id, 0)
 
 	// A release that creates a namespace and leaves it empty probably has one of the two names wrong.
-	created := obj.Creates
+	created := obj.CreatedNamespace
 	if created != "" && !usage.used[created] && !hasPlaceholder(created) {
 		problem.Remedy = fmt.Sprintf("check the name: the release or Application creates Namespace %q instead", created)
 		return problem, true
 	}
 
 	// Manifests that were not built may create the other missing namespaces too, so the count proves nothing.
-	hasUnbuiltManifests := c.input.Whole && problem.Gap != nil && !problem.Gap.IsRelease()
+	hasUnbuiltManifests := c.input.IsWholeCluster && problem.Gap != nil && !problem.Gap.IsRelease()
 	if !expectAllCreated && !hasUnbuiltManifests {
 		return Problem{}, false
 	}

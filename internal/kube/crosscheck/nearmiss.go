@@ -124,7 +124,7 @@ func (m nearMiss) isObviousTypo() bool {
 // in either its value or its key.
 func (m nearMiss) hasMisspelledLabel() bool {
 	isTypo := func(text, correct string) bool {
-		return references.NewName(text).Misspells(references.NewName(correct), 1)
+		return references.NewName(text).IsMisspellingOf(references.NewName(correct), 1)
 	}
 
 	wantedKey := m.mismatchedKeys[0]

@@ -56,7 +56,7 @@ func (n *node) isAutoscaler() bool {
 }
 
 // isAppliedWith reports whether two objects are written or applied together, for example in one Helm release.
-func (n *node) isAppliedWith(other *node) bool { return n.Group == other.Group }
+func (n *node) isAppliedWith(other *node) bool { return n.ApplyGroup == other.ApplyGroup }
 
 // sharesClusterWith reports whether two objects certainly go to the same cluster.
 func (n *node) sharesClusterWith(other *node) bool { return n.Scope == other.Scope }
@@ -65,7 +65,7 @@ func (n *node) sharesClusterWith(other *node) bool { return n.Scope == other.Sco
 func (n *node) valueAt(path ...string) any { return values.At(n.Unstructured.Object, path...) }
 
 // textAt returns the string or number at a path of the manifest, or "".
-func (n *node) textAt(path ...string) string { return references.Text(n.valueAt(path...)) }
+func (n *node) textAt(path ...string) string { return references.ScalarText(n.valueAt(path...)) }
 
 // itemsAt returns the items of the list at a path of the manifest. It skips items that are not maps.
 func (n *node) itemsAt(path ...string) []listItem {
@@ -87,7 +87,9 @@ type listItem struct {
 }
 
 // textAt returns the string or number at a path below the item, or "".
-func (i listItem) textAt(path ...string) string { return references.Text(values.At(i.fields, path...)) }
+func (i listItem) textAt(path ...string) string {
+	return references.ScalarText(values.At(i.fields, path...))
+}
 
 // pathTo returns the path from the root of the manifest to a field of the item.
 func (i listItem) pathTo(field ...string) values.Path { return joinPath(i.path, field...) }

@@ -26,7 +26,7 @@ func parseResourceList(decoded any) resourceList {
 	list := make(resourceList, len(entries))
 	for name, value := range entries {
 		// Comparing 1e999999999 with another quantity would take minutes.
-		text := references.Text(value)
+		text := references.ScalarText(value)
 		if len(text) > maxQuantityLength || hugeExponent.MatchString(text) {
 			continue
 		}

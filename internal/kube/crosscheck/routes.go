@@ -204,7 +204,7 @@ func sharesHostname(listener listItem, route *node) bool {
 	}
 
 	return slices.ContainsFunc(routeHosts, func(value any) bool {
-		routeHost := references.Text(value)
+		routeHost := references.ScalarText(value)
 		return coversHostname(listenerHost, routeHost) || coversHostname(routeHost, listenerHost)
 	})
 }

@@ -84,7 +84,7 @@ func (c *Cluster) explainUnknownPortName(port servicePort, declaredNames []strin
 
 	switch {
 	case c.isPortUsed(port):
-		problem.Used = true
+		problem.IsPortUsed = true
 	case port.isOfLeftoverMetricsService():
 		problem.IsUnusedSidePort = true
 		problem.Unproven = true
@@ -225,7 +225,7 @@ func containsNumber(root any, number string) bool {
 	isNotDigit := func(r rune) bool { return r < '0' || r > '9' }
 
 	return values.Any(root, nil, func(_ values.Path, value any) bool {
-		text := references.Text(value)
+		text := references.ScalarText(value)
 		return strings.Contains(text, number) && slices.Contains(strings.FieldsFunc(text, isNotDigit), number)
 	})
 }

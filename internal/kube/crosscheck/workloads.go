@@ -203,7 +203,7 @@ func (c *Cluster) minReplicas(workload *node) (replicas int, known bool) {
 	}
 
 	const defaultReplicas = "1"
-	replicas, err := strconv.Atoi(cmp.Or(references.Text(setting), defaultReplicas))
+	replicas, err := strconv.Atoi(cmp.Or(references.ScalarText(setting), defaultReplicas))
 	return replicas, err == nil
 }
 

@@ -78,9 +78,10 @@ func integerOrDefault(value any, defaultValue int64) (int64, bool) {
 	return number, ok
 }
 
-// EmptyVolumes returns the message for a StatefulSet that is renamed or moved to another namespace, and therefore
-// gets new, empty claims. It returns "" if the claims keep their names, or if either StatefulSet has no claims.
-func EmptyVolumes(removed, added *unstructured.Unstructured) string {
+// DescribeAbandonedVolumes returns the message for a StatefulSet that is renamed or moved to another namespace, and
+// therefore gets new, empty claims. It returns "" if the claims keep their names, or if either StatefulSet has no
+// claims.
+func DescribeAbandonedVolumes(removed, added *unstructured.Unstructured) string {
 	oldTemplates := claimTemplateNames(removed)
 	newTemplates := claimTemplateNames(added)
 	if len(oldTemplates) == 0 || len(newTemplates) == 0 {
@@ -141,20 +142,22 @@ func imageBaseName(image string) string {
 	return name
 }
 
-// HasVolumes reports whether an object is a StatefulSet with volume claim templates.
-func HasVolumes(obj *unstructured.Unstructured) bool {
+// HasClaimTemplates reports whether an object is a StatefulSet with volume claim templates.
+func HasClaimTemplates(obj *unstructured.Unstructured) bool {
 	return len(claimTemplateNames(obj)) > 0
 }
 
-// Uses reports whether a claim has the name under which pod 0 of a StatefulSet mounts it, such as "data-db-0".
-func Uses(statefulSet, claim *unstructured.Unstructured) bool {
+// FirstPodMountsClaim reports whether a claim has the name under which pod 0 of a StatefulSet mounts it, such as
+// "data-db-0".
+func FirstPodMountsClaim(statefulSet, claim *unstructured.Unstructured) bool {
 	template, hasPodSuffix := strings.CutSuffix(claim.GetName(), "-"+statefulSet.GetName()+"-0")
 	return hasPodSuffix && isKind(claim, kindClaim) && slices.Contains(claimTemplateNames(statefulSet), template)
 }
 
 // deletesClaims reports whether a StatefulSet deletes its claims on an event, which is "whenDeleted" or "whenScaled".
 func deletesClaims(obj *unstructured.Unstructured, event string) bool {
-	return HasVolumes(obj) && values.At(obj.Object, "spec", "persistentVolumeClaimRetentionPolicy", event) == "Delete"
+	return HasClaimTemplates(obj) &&
+		values.At(obj.Object, "spec", "persistentVolumeClaimRetentionPolicy", event) == "Delete"
 }
 
 // claimTemplateNames returns the names of a StatefulSet's volume claim templates, or nil for other kinds.

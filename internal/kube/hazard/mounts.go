@@ -77,7 +77,7 @@ func WritesTo(workload *unstructured.Unstructured, claim string) bool {
 // SameDirectories reports whether two workloads mount writable claims at the same directories, and either both or
 // neither of them have volume claim templates.
 func SameDirectories(a, b *unstructured.Unstructured) bool {
-	return HasVolumes(a) == HasVolumes(b) && slices.Equal(writableClaimDirs(a), writableClaimDirs(b))
+	return HasClaimTemplates(a) == HasClaimTemplates(b) && slices.Equal(writableClaimDirs(a), writableClaimDirs(b))
 }
 
 func writableClaimDirs(workload *unstructured.Unstructured) []string {

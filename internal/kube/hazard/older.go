@@ -28,7 +28,7 @@ func OlderRefusals(before, after *unstructured.Unstructured, kubeVersion string)
 			Field:   fieldErr.Field,
 			Detail:  fieldErr.Detail,
 			Unless:  jobExpiredCondition(before),
-			Changed: Changed(before, after, fieldErr.Field),
+			Changed: ChangesAfterDefaulting(before, after, fieldErr.Field),
 		}
 	}
 	return refusals

@@ -48,7 +48,7 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 	}
 
 	// With another selector, the new StatefulSet neither adopts the old pods nor can create pods with their names.
-	canAdoptPods := len(Changed(before, after, "spec.selector")) == 0
+	canAdoptPods := len(ChangesAfterDefaulting(before, after, "spec.selector")) == 0
 	lostData := DescribeData(before)
 
 	var replacement Replacement
@@ -60,11 +60,11 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 	default:
 		replacement = Replacement{Command: deleteCommand(after), Effect: "its pods stop in between"}
 	}
-	if !HasVolumes(before) {
+	if !HasClaimTemplates(before) {
 		return replacement
 	}
 
-	templateChanges := Changed(before, after, "spec.volumeClaimTemplates")
+	templateChanges := ChangesAfterDefaulting(before, after, "spec.volumeClaimTemplates")
 	if changesStorageSize(templateChanges) {
 		replacement.Effect += ", and its existing claims keep their size"
 		replacement.ResizesClaims = true

@@ -28,7 +28,7 @@ func RequestsMoreStorage(before, after *unstructured.Unstructured) bool {
 // if its StorageClass allows volume expansion. A class that is not among the given classes is assumed to allow it.
 func ResizeRefusal(before, after *unstructured.Unstructured, classes []*unstructured.Unstructured) (Refusal, bool) {
 	const sizeField = "spec.resources.requests.storage"
-	refusal := Refusal{Field: sizeField, Changed: Changed(before, after, sizeField), Forbidden: true}
+	refusal := Refusal{Field: sizeField, Changed: ChangesAfterDefaulting(before, after, sizeField), Forbidden: true}
 
 	// An empty name means no class at all, while an absent name means the default class.
 	className, hasClassName := values.At(after.Object, "spec", "storageClassName").(string)

@@ -59,9 +59,9 @@ func (r Refusal) Message(objectName string) string {
 	return prefix + changedField + " changes (" + r.Field + ": " + r.Detail + ")"
 }
 
-// Refusals returns the reasons why the API server refuses to update a built-in object. The old state is either the
-// previous manifest or the live object. Set serverSide if the update may be a server-side apply.
-func Refusals(ctx context.Context, before, after *unstructured.Unstructured, serverSide bool) []Refusal {
+// UpdateRefusals returns the reasons why the API server refuses to update a built-in object. The old state is
+// either the previous manifest or the live object. Set serverSide if the update may be a server-side apply.
+func UpdateRefusals(ctx context.Context, before, after *unstructured.Unstructured, serverSide bool) []Refusal {
 	if before.GetAPIVersion() != after.GetAPIVersion() {
 		return nil
 	}
@@ -85,7 +85,7 @@ func Refusals(ctx context.Context, before, after *unstructured.Unstructured, ser
 		if isCRD && strings.HasPrefix(refusals[i].Field, "status.storedVersions") {
 			refusals[i] = storedVersionRefusal(before)
 		}
-		refusals[i].Changed = Changed(before, after, refusals[i].Field)
+		refusals[i].Changed = ChangesAfterDefaulting(before, after, refusals[i].Field)
 	}
 	return refusals
 }
@@ -135,8 +135,8 @@ func storedVersionRefusal(oldCRD *unstructured.Unstructured) Refusal {
 	}
 }
 
-// Changed returns the differences in a field that remain after the API server's defaulting.
-func Changed(before, after *unstructured.Unstructured, field string) []diff.Field {
+// ChangesAfterDefaulting returns the differences in a field that remain after the API server's defaulting.
+func ChangesAfterDefaulting(before, after *unstructured.Unstructured, field string) []diff.Field {
 	oldState, oldDefaulted := apiserver.Default(before)
 	newState, newDefaulted := apiserver.Default(after)
 	if oldDefaulted != newDefaulted {
@@ -243,9 +243,9 @@ func rollingUpdateRefusal(workload *unstructured.Unstructured, strategyField, ne
 	}
 }
 
-// Procedure returns the manual steps that replace an object whose update is refused.
+// ReplacementSteps returns the manual steps that replace an object whose update is refused.
 // The steps assume that the controller which applies the object is suspended.
-func Procedure(obj *unstructured.Unstructured, refusal Refusal) []finding.Step {
+func ReplacementSteps(obj *unstructured.Unstructured, refusal Refusal) []finding.Step {
 	switch {
 	case isKind(obj, kindStatefulSet):
 		return statefulSetReplacementSteps(obj, refusal)

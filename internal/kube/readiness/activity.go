@@ -7,9 +7,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Activity reports whether the main container of a Job is running in one of its pods, and whether it has ever
-// started. Sidecars are ignored, since a proxy can run while the container that does the work cannot start.
-func Activity(job *unstructured.Unstructured, pods []corev1.Pod) (running, started bool) {
+// MainContainerActivity reports whether the main container of a Job is running in one of its pods, and whether it
+// has ever started. Sidecars are ignored, since a proxy can run while the container that does the work cannot
+// start.
+func MainContainerActivity(job *unstructured.Unstructured, pods []corev1.Pod) (running, started bool) {
 	mainNames := mainContainerNames(job)
 
 	for _, pod := range pods {

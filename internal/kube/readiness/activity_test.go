@@ -23,7 +23,7 @@ func TestASidecarIsNoActivity(t *testing.T) {
 		"ended":    {main: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}, started: true},
 	} {
 		pod := corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "proxy", State: runs}, {Name: "migrations", State: tc.main}}}}
-		if working, started := readiness.Activity(job, []corev1.Pod{pod}); working != tc.working || started != tc.started {
+		if working, started := readiness.MainContainerActivity(job, []corev1.Pod{pod}); working != tc.working || started != tc.started {
 			t.Errorf("%s: working is %t and started %t", name, working, started)
 		}
 	}

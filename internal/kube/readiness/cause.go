@@ -60,7 +60,7 @@ func (f PodFacts) Diagnose(workload *unstructured.Unstructured) Diagnosis {
 		return diagnosis
 	}
 
-	if !TooFewPods(workload, len(Current(f.Pods))) {
+	if !TooFewPods(workload, len(WithoutEndedPods(f.Pods))) {
 		return Diagnosis{}
 	}
 

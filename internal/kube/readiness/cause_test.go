@@ -119,7 +119,7 @@ func TestEndedPodsAndPodsOfJobsDoNotCountForADeployment(t *testing.T) {
 	backup.Spec.RestartPolicy = corev1.RestartPolicyNever
 	selected := []corev1.Pod{backup, podWithStatus(t, "phase: Succeeded"), running, podWithStatus(t, "phase: Failed")}
 
-	if diff := cmp.Diff([]corev1.Pod{running}, readiness.Current(readiness.OwnPods(deployment, selected))); diff != "" {
+	if diff := cmp.Diff([]corev1.Pod{running}, readiness.WithoutEndedPods(readiness.OwnPods(deployment, selected))); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }

@@ -18,9 +18,9 @@ func OwnPods(workload *unstructured.Unstructured, selected []corev1.Pod) []corev
 	return slices.DeleteFunc(slices.Clone(selected), func(pod corev1.Pod) bool { return runsToCompletion(&pod) })
 }
 
-// Current removes the ended pods of a Deployment or a StatefulSet, since an evicted pod remains long after it has
-// been replaced. It keeps the ended pods of a Job, which show why the Job is being retried.
-func Current(pods []corev1.Pod) []corev1.Pod {
+// WithoutEndedPods removes the ended pods of a Deployment or a StatefulSet, since an evicted pod remains long after
+// it has been replaced. It keeps the ended pods of a Job, which show why the Job is being retried.
+func WithoutEndedPods(pods []corev1.Pod) []corev1.Pod {
 	return slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
 		return hasEnded(&pod) && !runsToCompletion(&pod)
 	})

@@ -83,7 +83,7 @@ func findScalars(root any, rootPath values.Path, alternatives string) []Field {
 		}
 
 		visitField(root, rootPath, fieldPath, func(path values.Path, value any) {
-			if text := Text(value); text != "" {
+			if text := ScalarText(value); text != "" {
 				scalars = append(scalars, Field{Value: text, Path: path})
 			}
 		})
@@ -99,8 +99,8 @@ func firstScalar(root any, rootPath values.Path, alternatives string) Field {
 	return Field{}
 }
 
-// Text formats a string or a number. It returns "" for any other value.
-func Text(value any) string {
+// ScalarText formats a string or a number. It returns "" for any other value.
+func ScalarText(value any) string {
 	switch v := value.(type) {
 	case string:
 		return v

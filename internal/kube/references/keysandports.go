@@ -58,8 +58,8 @@ func ProvidedPorts(providers []Provided) (names, numbers []string) {
 		}
 
 		for _, port := range values.MapsAt(provider.By.Object, "spec", "ports") {
-			name := Text(port["name"])
-			number := Text(port["port"])
+			name := ScalarText(port["name"])
+			number := ScalarText(port["port"])
 			if HasPlaceholder(name + number) {
 				return nil, nil
 			}

@@ -152,9 +152,9 @@ func (c *candidate) evidenceFor(missing object.ID, missingName Name) Evidence {
 		return 0
 	case c.generatorName != "" && c.generatorName == trimHashSuffix(missing.Name):
 		return Hash
-	case missingName.Misspells(c.parsedName, 1):
+	case missingName.IsMisspellingOf(c.parsedName, 1):
 		return OneLetter
-	case missingName.Misspells(c.parsedName, MaxEdits):
+	case missingName.IsMisspellingOf(c.parsedName, MaxEdits):
 		return TwoLetters
 	case missingName.Resembles(c.parsedName):
 		return Similar

@@ -43,9 +43,9 @@ func NewName(text string) Name {
 	return name
 }
 
-// Misspells reports whether n is a typo of the correct name with at most maxEdits edits, as "db-lgoin" is of
+// IsMisspellingOf reports whether n is a typo of the correct name with at most maxEdits edits, as "db-lgoin" is of
 // "db-login". Names in a series, such as "login-1" and "login-2", are not typos of each other.
-func (n Name) Misspells(correct Name, maxEdits int) bool {
+func (n Name) IsMisspellingOf(correct Name, maxEdits int) bool {
 	if n.isTooShortForTypo(correct, maxEdits) || n.isClearlyDifferent(correct, maxEdits) {
 		return false
 	}

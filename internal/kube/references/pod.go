@@ -94,7 +94,7 @@ func Labels(decoded any) map[string]string {
 		if flag, ok := value.(bool); ok {
 			labels[key] = strconv.FormatBool(flag)
 		} else {
-			labels[key] = Text(value)
+			labels[key] = ScalarText(value)
 		}
 	}
 	return labels

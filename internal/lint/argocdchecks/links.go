@@ -12,7 +12,7 @@ import (
 // Links warns of each symbolic link that is absolute or points outside the repository.
 // By default, one such link makes Argo CD refuse the whole repository, even if no Application uses the link.
 func Links(_ context.Context, cluster *lint.Cluster) error {
-	outOfBoundsLinks := cluster.Layout.Links
+	outOfBoundsLinks := cluster.Layout.RefusedSymlinks
 	if len(outOfBoundsLinks) == 0 {
 		return nil
 	}

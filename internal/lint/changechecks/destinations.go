@@ -74,7 +74,7 @@ func abandonedDataNames(owner *compare.Node, reported map[*compare.Node]bool) []
 
 // hasOwnData reports whether an object has data that the new cluster would miss.
 func hasOwnData(node *compare.Node) bool {
-	if !node.HoldsData() && !hazard.HasVolumes(node.Unstructured) {
+	if !node.HoldsData() && !hazard.HasClaimTemplates(node.Unstructured) {
 		return false
 	}
 	if node.Kind == kindClaim {

@@ -15,7 +15,7 @@ func checkRenamedStatefulSets(ctx context.Context, comparison *compare.Compariso
 	for _, change := range continuedWorkloads(comparison) {
 		workload := change.After
 		isNew := workload.InOtherRevision == nil
-		message := hazard.EmptyVolumes(change.Before.Unstructured, workload.Unstructured)
+		message := hazard.DescribeAbandonedVolumes(change.Before.Unstructured, workload.Unstructured)
 		if !isNew || message == "" {
 			continue
 		}

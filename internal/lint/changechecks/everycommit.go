@@ -75,7 +75,7 @@ func checkUpgradeByCommit(ctx context.Context, release *compare.ReleaseNode) []F
 	}
 
 	running := cmp.Or(release.InOtherRevision, release)
-	faults := release.Check.Failure(release.Tools, err)
+	faults := release.Check.RenderFailureFaults(release.Tools, err)
 	faults = asUpgradeFailures(release, faults, unansweredLookupCondition(release, running))
 
 	findings := make([]Finding, len(faults))
@@ -127,7 +127,7 @@ func checkVersionInObject(
 	}
 
 	const serverSide = false
-	refusals := hazard.Refusals(ctx, node.Unstructured, next.Unstructured, serverSide)
+	refusals := hazard.UpdateRefusals(ctx, node.Unstructured, next.Unstructured, serverSide)
 	if len(refusals) == 0 {
 		return nil
 	}

@@ -69,7 +69,7 @@ func gitLabUpgradeFaults(upgrade *compare.Upgrade) []finding.Fault {
 // lowerGuessedFaults turns errors into warnings for a release whose values are only guessed.
 // Errors that follow from the written versions stay errors.
 func lowerGuessedFaults(faults []finding.Fault, before, after gitlabchart.Revision) []finding.Fault {
-	_, isVersionPinned := after.Migrates()
+	_, isVersionPinned := after.MigrationsVersion()
 	isDowngradeCertain := isVersionPinned || versioning.Older(after.Version, before.Version)
 
 	dependsOnValues := func(fault finding.Fault) bool {

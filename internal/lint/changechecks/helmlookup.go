@@ -19,7 +19,7 @@ func isLookupFailure(err error) bool {
 // templates only look up the release's own Secrets, because the render of the base revision has those.
 // Otherwise the upgrade is reported as not checked.
 func reportLookupFailure(release *compare.ReleaseNode) []Finding {
-	faults := release.Check.Failure(release.Tools, release.Upgrade.Err)
+	faults := release.Check.RenderFailureFaults(release.Tools, release.Upgrade.Err)
 
 	failure, _ := errors.AsType[*render.Error](release.Upgrade.Err) // isLookupFailure has checked the type.
 	needsCluster := slices.ContainsFunc(failure.Lookups, func(key render.LookupKey) bool {

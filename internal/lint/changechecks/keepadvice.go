@@ -97,7 +97,8 @@ func (a keepAdvisor) workloadStartingWithout(node *compare.Node) *compare.Node {
 		if node.Kind == kindClaim {
 			return hazard.WritesTo(change.Before.Unstructured, name) && findClaim(change.Before, name) == node
 		}
-		return change.Before == node && hazard.EmptyVolumes(node.Unstructured, change.After.Unstructured) != ""
+		return change.Before == node &&
+			hazard.DescribeAbandonedVolumes(node.Unstructured, change.After.Unstructured) != ""
 	})
 	if i < 0 {
 		return nil

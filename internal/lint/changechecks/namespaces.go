@@ -26,7 +26,7 @@ func correctedNamespaceCondition(deleted *compare.Node) string {
 	// Both limits on wrong letters are tried, because the higher limit only applies to longer names.
 	newName := references.NewName(replacement.ID.Name)
 	oldName := references.NewName(deleted.ID.Name)
-	isTypo := newName.Misspells(oldName, 1) || newName.Misspells(oldName, references.MaxEdits)
+	isTypo := newName.IsMisspellingOf(oldName, 1) || newName.IsMisspellingOf(oldName, references.MaxEdits)
 	if !isTypo {
 		return "" // Another repository may fill a Namespace that has an unrelated name.
 	}

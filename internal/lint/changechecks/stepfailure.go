@@ -58,7 +58,7 @@ func refusedField(ctx context.Context, live *compare.Node) string {
 		return ""
 	}
 
-	for _, refusal := range hazard.Refusals(ctx, live.Unstructured, desired.Unstructured, apply.KeepsDefaults()) {
+	for _, refusal := range hazard.UpdateRefusals(ctx, live.Unstructured, desired.Unstructured, apply.KeepsDefaults()) {
 		if refusal.Unless == "" {
 			return refusal.Field
 		}

@@ -64,7 +64,7 @@ func findRefusalAfterStep(ctx context.Context, step *compare.Step, desired *comp
 		return nil // The real values are not known.
 	}
 
-	refusals := hazard.Refusals(ctx, intermediate.Unstructured, desired.Unstructured, apply.KeepsDefaults())
+	refusals := hazard.UpdateRefusals(ctx, intermediate.Unstructured, desired.Unstructured, apply.KeepsDefaults())
 	for _, refusal := range refusals {
 		// If the update in the step is refused too, the object never gets the wrong value.
 		if refusal.Unless == "" && !isRefusedFromBase(ctx, intermediate) {

@@ -126,7 +126,12 @@ func checkObjectTakeovers(ctx context.Context, comparison *compare.Comparison) [
 			continue
 		}
 
-		refusals := hazard.Refusals(ctx, change.Before.Unstructured, change.After.Unstructured, apply.KeepsDefaults())
+		refusals := hazard.UpdateRefusals(
+			ctx,
+			change.Before.Unstructured,
+			change.After.Unstructured,
+			apply.KeepsDefaults(),
+		)
 		if len(refusals) > 0 {
 			findings = append(findings, reportRefusedTakeover(ctx, comparison, change, refusals[0]))
 		}

@@ -190,7 +190,7 @@ func (v updateValidator) refusalsBetween(
 	ctx context.Context,
 	before, after *unstructured.Unstructured,
 ) []hazard.Refusal {
-	refusals := hazard.Refusals(ctx, before, after, v.apply.KeepsDefaults())
+	refusals := hazard.UpdateRefusals(ctx, before, after, v.apply.KeepsDefaults())
 
 	isStricterInOldVersions := v.node.Kind == "StatefulSet.apps" || v.node.Kind == kindJob
 	if len(refusals) == 0 && isStricterInOldVersions {
@@ -202,7 +202,7 @@ func (v updateValidator) refusalsBetween(
 		refusals = append(refusals, hazard.Refusal{
 			Field:   violation.Field,
 			Detail:  violation.Statement(),
-			Changed: hazard.Changed(before, after, violation.Field),
+			Changed: hazard.ChangesAfterDefaulting(before, after, violation.Field),
 		})
 	}
 

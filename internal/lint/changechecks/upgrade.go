@@ -44,7 +44,7 @@ func checkUpgradeRender(ctx context.Context, release *compare.ReleaseNode) []Fin
 	case upgrade.Installed == nil:
 		return nil // The install fails too, and that failure is reported.
 	case !isLookupFailure(upgrade.Err):
-		faults := release.Check.Failure(release.Tools, upgrade.Err)
+		faults := release.Check.RenderFailureFaults(release.Tools, upgrade.Err)
 		return upgradeFindings(release, faults, unansweredLookupCondition(release, release.InOtherRevision))
 	case isUpgradedByHelmCommand(release):
 		return reportLookupFailure(release)

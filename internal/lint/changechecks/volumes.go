@@ -53,7 +53,7 @@ func isReportedByOtherCheck(change *compare.Change, claimName string) bool {
 
 	if after.InOtherRevision == nil {
 		isDeletedWithClaims := before.HoldsData() && before.Deletion() != nil
-		return isDeletedWithClaims || hazard.EmptyVolumes(before.Unstructured, after.Unstructured) != ""
+		return isDeletedWithClaims || hazard.DescribeAbandonedVolumes(before.Unstructured, after.Unstructured) != ""
 	}
 
 	return diff.Touches(change.Fields, "spec.volumeClaimTemplates") && !after.ApplyRule().RecreatesRefused
@@ -153,7 +153,7 @@ func (s claimSwitch) isHarmless(change *compare.Change) bool {
 		return haveSameVolume(s.oldClaim, s.newClaim)
 	default:
 		// The old name matched no claim and no claim template, and is corrected to the name of an existing claim.
-		return !hazard.HasVolumes(change.Before.Unstructured) && liveObjectInBase(s.newClaim) != nil
+		return !hazard.HasClaimTemplates(change.Before.Unstructured) && liveObjectInBase(s.newClaim) != nil
 	}
 }
 

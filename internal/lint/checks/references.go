@@ -129,12 +129,12 @@ func newCrosscheckInput(cluster *lint.Cluster, server *lint.APIServer) crosschec
 	})
 
 	input := crosscheck.Input{
-		Table:         index.Table,
-		Index:         index.Index,
-		Gaps:          index.Gaps,
-		Complete:      true,
-		Whole:         isWholeCluster,
-		MadeElsewhere: cluster.Layout.Terraformed.Has,
+		Table:          index.Table,
+		Index:          index.Index,
+		Gaps:           index.Gaps,
+		Complete:       true,
+		IsWholeCluster: isWholeCluster,
+		MadeElsewhere:  cluster.Layout.TerraformObjects.Has,
 		OnHiddenByGap: func(problem crosscheck.Problem) {
 			if !problem.Unproven {
 				cluster.RecordGapAssumption(problem.Gap, problem.Needed())
@@ -156,13 +156,13 @@ func newCrosscheckObject(cluster *lint.Cluster, server *lint.APIServer, obj lint
 	converted := crosscheck.Object{
 		Unstructured:     obj.Unstructured,
 		Namespace:        obj.AppliedNamespace(),
-		Group:            crosscheckGroup(obj.Entry),
+		ApplyGroup:       crosscheckGroup(obj.Entry),
 		Scope:            crosscheckScope(obj.Entry),
 		Namespaced:       hasKnownOwner && isCertainlyNamespaced,
 		NamespaceAssumed: isNamespaceAssumed(obj),
 	}
 	if createdNamespace := tools.ForOwner(obj.Owner).Destination().Created; createdNamespace != nil {
-		converted.Creates = createdNamespace.GetName()
+		converted.CreatedNamespace = createdNamespace.GetName()
 	}
 
 	return converted

@@ -65,7 +65,7 @@ func versionSuffixFaults(ctx context.Context, release *lint.Release, appendsComm
 		return nil, err
 	}
 
-	for _, obj := range release.Check.Applied(*rendered) {
+	for _, obj := range release.Check.AppliedObjects(*rendered) {
 		problem, found := findProblemWithSuffix(ctx, obj, release.Check.ObjectTarget())
 		if !found {
 			continue

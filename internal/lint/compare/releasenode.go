@@ -157,7 +157,7 @@ func (r *ReleaseNode) SkippedNodes(ctx context.Context) []*Node {
 		return nil
 	}
 
-	rendered := r.RenderSkipped(ctx)
+	rendered := r.RenderDeferred(ctx)
 	if rendered == nil {
 		return nil
 	}

@@ -76,7 +76,7 @@ func (c *Comparison) NamespaceGaps() []Gap {
 
 // holdsOrMountsData reports whether the object stores data, has volumes of its own, or keeps data in a mounted PVC.
 func (n *Node) holdsOrMountsData() bool {
-	if n.HoldsData() || hazard.HasVolumes(n.Unstructured) || hazard.HasOperatorVolumes(n.Unstructured) {
+	if n.HoldsData() || hazard.HasClaimTemplates(n.Unstructured) || hazard.HasOperatorVolumes(n.Unstructured) {
 		return true
 	}
 

@@ -86,7 +86,11 @@ func restartsPods(change *Change, fields []diff.Field) bool {
 		return false
 	}
 
-	templateChanges := hazard.Changed(change.Before.Unstructured, change.After.Unstructured, "spec.template")
+	templateChanges := hazard.ChangesAfterDefaulting(
+		change.Before.Unstructured,
+		change.After.Unstructured,
+		"spec.template",
+	)
 
 	return slices.ContainsFunc(fields, func(f diff.Field) bool { return diff.Touches(templateChanges, f.Name) })
 }

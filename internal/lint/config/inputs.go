@@ -89,7 +89,7 @@ func (s *inputSelection) add(argument string) {
 		s.checksEverything = true
 	case info.IsDir():
 		s.folders = append(s.folders, name)
-	case s.isExcluded(name) || fleet.OfChart(s.files, name):
+	case s.isExcluded(name) || fleet.IsChartFile(s.files, name):
 		// Excluded files and chart files are checked only through the resources that use them.
 		s.needsRepository = true
 		s.focus = append(s.focus, name)

@@ -44,7 +44,7 @@ func (c *clusterState) relaxBaseFindings(entry *lint.Entry) {
 // that overlay is checked too. Findings in files that only the base reads are kept.
 func (c *clusterState) hideFindingsCoveredByOverlay(entry *lint.Entry) {
 	doc := entry.Document
-	usedByOverlay := c.Layout.Overlaid[c.Name]
+	usedByOverlay := c.Layout.OverlaidFiles[c.Name]
 
 	resourceFile, _ := c.Snapshot.Inside(doc.Position("").File)
 	if !usedByOverlay[resourceFile] {

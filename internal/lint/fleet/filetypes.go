@@ -52,8 +52,8 @@ func MayBeUsed(files fs.FS, name string, isGitCheckout bool) bool {
 	return convention.IsPatch(name) || crossFilePattern.Match(text)
 }
 
-// OfChart reports whether a file belongs to a Helm chart. Such a file is not a manifest, even if it looks like one.
-func OfChart(files fs.FS, name string) bool {
+// IsChartFile reports whether a file belongs to a Helm chart. Such a file is not a manifest, even if it looks like one.
+func IsChartFile(files fs.FS, name string) bool {
 	chartFolder := lint.FindParentFolderWith(files, name, "Chart.yaml")
 
 	// A chart at the root of the repository shares its folder with unrelated files.

@@ -43,7 +43,7 @@ func NewFocus(snapshot *repo.Snapshot, paths []string) *Focus {
 			focus.dataPaths = append(focus.dataPaths, name)
 			focus.manifestsOnly = false
 		}
-		if focus.manifestsOnly && OfChart(snapshot.Files, name) {
+		if focus.manifestsOnly && IsChartFile(snapshot.Files, name) {
 			focus.manifestsOnly = false
 		}
 

@@ -17,11 +17,11 @@ import (
 // mainly to tell deployed files from examples and leftovers.
 func detectLayout(snapshot *repo.Snapshot) lint.Layout {
 	layout := lint.Layout{
-		Releases:  map[string]bool{},
-		Undefined: findUndefinedDependencies(snapshot.Documents),
-		Overlaid:  findOverlaidFiles(snapshot.Documents),
-		Leftovers: map[string]bool{},
-		Links:     findLinksRefusedByArgoCD(snapshot),
+		ReleaseFolders:        map[string]bool{},
+		UndefinedDependencies: findUndefinedDependencies(snapshot.Documents),
+		OverlaidFiles:         findOverlaidFiles(snapshot.Documents),
+		Leftovers:             map[string]bool{},
+		RefusedSymlinks:       findLinksRefusedByArgoCD(snapshot),
 	}
 	addToSet(layout.Leftovers, snapshot.UnappliedBuildNames())
 
@@ -32,14 +32,14 @@ func detectLayout(snapshot *repo.Snapshot) lint.Layout {
 		}
 
 		if doc.ChartFolder != "" || tools.IsGitOpsResource(&doc.Unstructured) {
-			layout.Releases[path.Dir(doc.File)] = true
-			layout.ReleasesOfItsOwn = layout.ReleasesOfItsOwn || !lint.IsSample(sourceFile(snapshot, doc))
+			layout.ReleaseFolders[path.Dir(doc.File)] = true
+			layout.HasNonSampleReleases = layout.HasNonSampleReleases || !lint.IsSample(sourceFile(snapshot, doc))
 		}
 	}
 
 	if layout.Managed {
-		layout.Terraformed = snapshot.TerraformObjects()
-		layout.Unlisted = findUnlistedFiles(snapshot)
+		layout.TerraformObjects = snapshot.TerraformObjects()
+		layout.UnlistedFiles = findUnlistedFiles(snapshot)
 	}
 
 	return layout
@@ -52,18 +52,18 @@ func layoutForCluster(whole lint.Layout, cluster string) lint.Layout {
 
 	// These facts only concern the files that belong to no cluster.
 	if cluster != "" {
-		layout.Releases = nil
-		layout.ReleasesOfItsOwn = false
-		layout.Unlisted = nil
+		layout.ReleaseFolders = nil
+		layout.HasNonSampleReleases = false
+		layout.UnlistedFiles = nil
 	}
 
-	layout.Overlaid = map[string]map[string]bool{cluster: whole.Overlaid[cluster]}
+	layout.OverlaidFiles = map[string]map[string]bool{cluster: whole.OverlaidFiles[cluster]}
 	layout.Leftovers = map[string]bool{cluster: whole.Leftovers[cluster]}
 
-	layout.Undefined = map[lint.DependencyName]bool{}
-	for dependency := range whole.Undefined {
+	layout.UndefinedDependencies = map[lint.DependencyName]bool{}
+	for dependency := range whole.UndefinedDependencies {
 		if dependency.Cluster == cluster {
-			layout.Undefined[dependency] = true
+			layout.UndefinedDependencies[dependency] = true
 		}
 	}
 

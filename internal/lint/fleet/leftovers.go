@@ -125,11 +125,11 @@ func (c *clusterState) findUnusedPath(entry *lint.Entry, overview bool) string {
 	switch {
 	case entry.Applier() != nil:
 		return ""
-	case overview && c.Layout.Unlisted[file]:
+	case overview && c.Layout.UnlistedFiles[file]:
 		return file
 	case c.Layout.Managed:
 		return findFolderWithMeaning(convention.Samples, file)
-	case overview && c.Layout.ReleasesOfItsOwn && entry.Document.Built == nil:
+	case overview && c.Layout.HasNonSampleReleases && entry.Document.Built == nil:
 		// The folder's name is the only evidence here, so only unambiguous names such as testdata count.
 		return findFolderWithMeaning(convention.Fixtures, file)
 	default:

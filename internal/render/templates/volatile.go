@@ -14,7 +14,7 @@ import (
 func (r *run) recordVolatileCalls(functions template.FuncMap) {
 	markVolatile := func([]reflect.Value) { r.output.Volatile = true }
 	for name := range strings.FieldsSeq(budget.Volatile) {
-		functions[name] = budget.Preceded(functions[name], markVolatile)
+		functions[name] = budget.WithBeforeCall(functions[name], markVolatile)
 	}
 }
 

@@ -23,8 +23,9 @@ func (w Wildcard) Bind(application map[string]any, name string) map[string]any {
 	return w.bind(application, name, nameFields)
 }
 
-// BindApart is like Bind, but also qualifies the destination, so that each result deploys to a cluster of its own.
-func (w Wildcard) BindApart(application map[string]any, name string) map[string]any {
+// BindToOwnCluster is like Bind, but also qualifies the destination, so that each result deploys to a cluster of
+// its own.
+func (w Wildcard) BindToOwnCluster(application map[string]any, name string) map[string]any {
 	return w.bind(application, name, nameAndDestinationFields)
 }
 

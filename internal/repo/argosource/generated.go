@@ -125,7 +125,7 @@ func (g Generated) inferFromSource(
 			}
 
 			// A value that leads another source to a missing folder is a wrong guess.
-			object := wildcard.BindApart(g.Object, candidate)
+			object := wildcard.BindToOwnCluster(g.Object, candidate)
 			if object == nil || slices.ContainsFunc(Of(object, open), Source.isFolderMissing) {
 				continue
 			}

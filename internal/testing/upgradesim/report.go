@@ -80,7 +80,7 @@ func (p *pass) reportInitialized(initialized outcome.Outcome) string {
 	case outcome.Fail:
 		reason, message = string(o.Reason), o.Err.Error()
 	}
-	if decision.HooksAgain(initialized) {
+	if decision.ShouldRerunHooks(initialized) {
 		p.status.HooksGeneration = 0
 	}
 	if p.blocked = ""; message != p.message {

@@ -84,7 +84,7 @@ func (p *pass) reject() decision.State {
 
 func (p *pass) refuse(asked string, why outcome.Refuse) decision.State {
 	p.reason, p.message = string(why.Reason), why.Message
-	s := decision.State{Asked: asked, Upgradeable: why}
+	s := decision.State{RequestedVersion: asked, Upgradeable: why}
 	follows := p.core.Spec.Version.Type != v2alpha1.VersionStatic
 	keepsRecorded := why.Reason == v2alpha1.ReasonPreflightRejected && (follows || p.workload("webservice").gone)
 	if p.recovered && !keepsRecorded {

@@ -31,7 +31,7 @@ var _ = Describe("The lifecycle", func() {
 		s.establish(ctx, project)
 		vanish(ctx, project)
 		for _, namespace := range []string{owner, other} {
-			copied := ownership.Store{Client: w.Live, Home: other, Harbor: connection.Normal(s.harbor.URL), Kind: "Project", Namespace: namespace}
+			copied := ownership.Store{Client: w.Live, SecretNamespace: other, Harbor: connection.Normal(s.harbor.URL), Kind: "Project", Namespace: namespace}
 			Expect(copied.Save(ctx, "alpha", ownership.Record{Ownership: *project.GetHarborStatus().Ownership, ID: project.GetRemoteID()})).To(Succeed())
 		}
 		Expect(s.attempt(ctx, through(ref, other, s.project().object))).To(Equal(v1alpha1.ReasonConflict))

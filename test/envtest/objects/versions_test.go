@@ -85,7 +85,7 @@ func compareUpdates(t *testing.T, server client.Client, version string) {
 			t.Fatal(err)
 		}
 		answer := server.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(after.DeepCopy()), client.FieldOwner("test"))
-		refusals := slices.Concat(hazard.Refusals(t.Context(), before, after, true), hazard.OlderRefusals(before, after, version))
+		refusals := slices.Concat(hazard.UpdateRefusals(t.Context(), before, after, true), hazard.OlderRefusals(before, after, version))
 		if (answer != nil) != (len(refusals) > 0) {
 			t.Errorf("%s: the server says %v, and we %v", before.GetKind(), answer, refusals)
 		}
