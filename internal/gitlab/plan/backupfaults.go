@@ -51,8 +51,10 @@ func isBackupEnabled(spec *v2alpha1.Upgrade) bool {
 
 // backupArgumentFaults refuses the extra arguments that would make the backup unusable.
 func backupArgumentFaults(extraArgs []string) []finding.Fault {
-	var faults []finding.Fault
-	for _, problem := range upgrade.CheckBackupArgs(extraArgs) {
+	problems := upgrade.CheckBackupArgs(extraArgs)
+
+	faults := make([]finding.Fault, 0, len(problems))
+	for _, problem := range problems {
 		faults = append(faults, finding.Fault{
 			Code:    finding.BackupUnusable,
 			Field:   fmt.Sprintf("spec.upgrade.backup.extraArgs[%d]", problem.Index),

@@ -89,7 +89,7 @@ func groupByCause(broken []brokenReference) [][]brokenReference {
 
 // findBrokenReferences returns the references on one API server that break because of a change of their target.
 func (s *serverChange) findBrokenReferences(comparison *compare.Comparison) []brokenReference {
-	var broken []brokenReference
+	var broken []brokenReference //nolint:prealloc // Most changes break no reference.
 	for _, referrer := range s.headNodes {
 		broken = append(broken, s.findNewProblems(referrer)...)
 		broken = append(broken, s.findLostExtraTargets(referrer)...)

@@ -136,7 +136,7 @@ func (c *Comparison) buildGaps() []Gap {
 
 // releaseGaps returns a gap for each affected base release whose real chart was not rendered.
 func (c *Comparison) releaseGaps() []Gap {
-	var gaps []Gap
+	var gaps []Gap //nolint:prealloc // Most releases have no gap.
 	for _, release := range c.Base.Releases {
 		gap := Gap{Entry: release.Entry, Release: release}
 

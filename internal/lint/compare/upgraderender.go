@@ -20,8 +20,8 @@ const firstUpgradeRevision = 2
 type Stage int
 
 const (
-	// everyRender is the stage of an object that both an install and an upgrade render.
-	everyRender Stage = iota
+	// EveryRender is the stage of an object that both an install and an upgrade render.
+	EveryRender Stage = iota
 	// InstallOnly is the stage of an object that an upgrade does not render.
 	InstallOnly
 	// upgradeOnly is the stage of an object that an install does not render.
