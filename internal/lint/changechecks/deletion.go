@@ -100,8 +100,9 @@ func reportDeletion(
 		fault = dataLossFault(node, "it becomes a hook, which Helm deletes in every upgrade").Advise(adviceRevert)
 	}
 
-	if unless := neverAppliedCondition(comparison, node, deletion); unless != "" {
-		warning := objectFinding(node, edit, fault, compare.CertainUnless(unless))
+	wasApplied := compare.CertainUnless(neverAppliedCondition(comparison, node, deletion))
+	if !wasApplied.IsCertain() {
+		warning := objectFinding(node, edit, fault, wasApplied)
 		warning.StaysWarning = true
 		return warning
 	}

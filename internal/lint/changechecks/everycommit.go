@@ -76,7 +76,7 @@ func checkUpgradeByCommit(ctx context.Context, release *compare.ReleaseNode) []F
 
 	running := cmp.Or(release.InOtherRevision, release)
 	faults := release.Check.RenderFailureFaults(release.Tools, err)
-	faults = asUpgradeFailures(release, faults, unansweredLookupCondition(release, running))
+	faults = asUpgradeFailures(release, faults, compare.CertainUnless(unansweredLookupCondition(release, running)))
 
 	findings := make([]Finding, len(faults))
 	for i, fault := range faults {

@@ -39,7 +39,8 @@ func checkForcedInvalidObject(comparison *compare.Comparison, change *compare.Ch
 
 		fault := finding.Fault{Message: node.String() + " is invalid", Remedy: "correct its other error"}
 		locateEdit := func() compare.Edit { return editInHead(found.Position) }
-		return reportForcedLosses(change, fault, "the API server cannot even decode it", locateEdit)
+		certainty := compare.CertainUnless("the API server cannot even decode it")
+		return reportForcedLosses(change, fault, certainty, locateEdit)
 	}
 
 	return nil
@@ -102,7 +103,7 @@ func firstSpecChange(change *compare.Change) (diff.Field, bool) {
 func reportForcedLosses(
 	change *compare.Change,
 	refusal finding.Fault,
-	unless string,
+	refusalCertainty compare.Certainty,
 	locateEdit func() compare.Edit,
 ) []Finding {
 	lostObjects := dataDeletedWith(change.Before)
@@ -119,7 +120,7 @@ func reportForcedLosses(
 		fault := refusal
 		fault.Code = finding.DataLoss
 		fault.Message += "; the force setting then deletes " + name + " with " + hazard.DescribeData(lost.Unstructured)
-		certainty := compare.CertainUnless(unless, hazard.DataSurvivalCondition(lost.Unstructured))
+		certainty := refusalCertainty.Merge(compare.CertainUnless(hazard.DataSurvivalCondition(lost.Unstructured)))
 		findings[i] = objectFinding(subject, locateEdit(), fault, certainty)
 	}
 

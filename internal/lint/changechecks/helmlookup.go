@@ -29,7 +29,7 @@ func reportLookupFailure(release *compare.ReleaseNode) []Finding {
 		faults = release.Check.AfterLookup(faults, failure)
 	}
 
-	return upgradeFindings(release, faults, "")
+	return upgradeFindings(release, faults, compare.Certainty{})
 }
 
 // isOwnSecret reports whether a lookup asks for a Secret whose data the chart itself writes.

@@ -27,8 +27,8 @@ type portConflict struct {
 	// reason is a clause about the holder, such as "which keeps it".
 	reason string
 	remedy string
-	// unless is a fact outside the files that would resolve the conflict, or "".
-	unless string
+	// certainty names a fact outside the files that would resolve the conflict, if there is one.
+	certainty compare.Certainty
 }
 
 // checkNodePorts reports Services that request a node port which another Service does not give up in time.
@@ -76,8 +76,8 @@ func findPortConflict(service *compare.Node, port nodePort, candidates []*compar
 			continue
 		}
 
-		if conflict.unless == "" && outermostOwner(holder).ID != outermostOwner(service).ID {
-			conflict.unless = "the two go to different clusters"
+		if conflict.certainty.IsCertain() && outermostOwner(holder).ID != outermostOwner(service).ID {
+			conflict.certainty = compare.CertainUnless("the two go to different clusters")
 		}
 		return conflict
 	}
@@ -114,7 +114,7 @@ func conflictWithHolder(service, holder *compare.Node, port nodePort) *portConfl
 		conflict.reason = "which is not updated while this one is refused"
 	case needsManualPrune || isOrphaned:
 		conflict.reason = "which is not pruned"
-		conflict.unless = "that is deleted by hand first"
+		conflict.certainty = compare.CertainUnless("that is deleted by hand first")
 	default:
 		return nil
 	}
@@ -148,7 +148,7 @@ func (c *portConflict) report(
 		Remedy:  c.remedy,
 	}
 	edit := editCausingPaths(ctx, comparison, change, port.path)
-	certainty := compare.CertainUnless(c.unless, unknownInputCondition(comparison, service, change.Fields))
+	certainty := c.certainty.Merge(compare.CertainUnless(unknownInputCondition(comparison, service, change.Fields)))
 	return objectFinding(service, edit, fault, certainty)
 }
 

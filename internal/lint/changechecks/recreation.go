@@ -13,8 +13,8 @@ import (
 type recreation struct {
 	// reason is the explanation for the message.
 	reason string
-	// unless is a fact outside the files that would prevent the recreation, or "".
-	unless string
+	// certainty names a fact outside the files that would prevent the recreation, if there is one.
+	certainty compare.Certainty
 	// fixSteps tell the user how to stop the recreation.
 	fixSteps []finding.Step
 	// annotation is the key of the annotation that causes the recreation, or "".
@@ -95,7 +95,7 @@ func recreationByUpgrade(live, desired *compare.Node) (recreation, bool) {
 
 	// A hook that the install did not run only exists after an earlier upgrade.
 	if oldHook := live.Hook(); oldHook.Annotation != "" && !oldHook.OnInstall {
-		cause.unless = firstUpgradeCondition
+		cause.certainty = compare.CertainUnless(firstUpgradeCondition)
 	}
 
 	return cause, true
@@ -125,7 +125,7 @@ func reportHelmRecreation(
 		fault := dataLossFault(lost, reason).WithFix(fixWithSteps("", cause.fixSteps...))
 		edit := editStartingHelm(release)
 		certainty := compare.CertainUnless(
-			cause.unless,
+			cause.certainty.Unless,
 			dataRetainedCondition(lost),
 			unknownInputCondition(comparison, desired, nil),
 		)

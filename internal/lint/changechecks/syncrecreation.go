@@ -42,7 +42,7 @@ func checkSyncRecreations(ctx context.Context, comparison *compare.Comparison) [
 		switch {
 		case reach.includesApplication(recreated.application):
 			findings = append(findings, recreated.report(ctx, comparison, trigger)...)
-		case !recreated.isCertain() || !reach.includesClusterOf(recreated.subject):
+		case !recreated.certainty.IsCertain() || !reach.includesClusterOf(recreated.subject):
 			continue
 		case usesRevision(recreated.application):
 			recreated.reason += ", because the Application uses $ARGOCD_APP_REVISION"
@@ -96,7 +96,7 @@ func recreationByEitherSpec(live, subject *compare.Node) (recreated syncRecreati
 	if subject != live && subject.SyncedByArgo() {
 		recreated, found = recreationBySync(subject.Owner, live, subject)
 	}
-	if found && recreated.isCertain() {
+	if found && recreated.certainty.IsCertain() {
 		return recreated, true
 	}
 
@@ -104,7 +104,7 @@ func recreationByEitherSpec(live, subject *compare.Node) (recreated syncRecreati
 	// Turning off automated sync therefore only protects later commits.
 	if manifest := manifestUnderOldSpec(live, subject); manifest != nil {
 		byOldSpec, ok := recreationBySync(live.Owner, live, manifest)
-		if ok && byOldSpec.isCertain() {
+		if ok && byOldSpec.certainty.IsCertain() {
 			return byOldSpec, true
 		}
 	}
@@ -147,14 +147,14 @@ func recreationBySync(application, live, manifest *compare.Node) (syncRecreation
 	if manifest.HasVolatileName() {
 		rule := live.DeleteRuleOf(application)
 		recreated.reason = "its name differs in every render"
-		recreated.unless = rule.PruneUnless
+		recreated.certainty = compare.CertainUnless(rule.PruneUnless)
 		recreated.fixSteps = []finding.Step{{Do: adviceUseLiveName}}
 		return recreated, hook.Annotation == "" && rule.Prunes
 	}
 
-	recreated.unless = noAutoSyncCondition(application)
+	recreated.certainty = compare.CertainUnless(noAutoSyncCondition(application))
 	frequency := " in every sync"
-	if recreated.isCertain() {
+	if recreated.certainty.IsCertain() {
 		frequency += ", and any commit can start one"
 	}
 
@@ -188,10 +188,6 @@ func isForceReplaced(application, live, manifest *compare.Node) bool {
 	return apply.Recreates && isSentOnSync(manifest, apply)
 }
 
-func (r syncRecreation) isCertain() bool {
-	return r.unless == ""
-}
-
 // report returns the findings for a change that touches the Application.
 // The trigger is the change that puts the Application out of sync, or nil.
 func (r syncRecreation) report(ctx context.Context, comparison *compare.Comparison, trigger *compare.Change) []Finding {
@@ -212,7 +208,7 @@ func (r syncRecreation) report(ctx context.Context, comparison *compare.Comparis
 	// No webhook can prevent the deletion of one of the operator's resources.
 	if repo.IsOperatorResource(r.subject.Unstructured) {
 		fix := r.fixWithIgnore(finding.RecreatedOnSync, r.subject)
-		findings = append(findings, r.reportRecreation(edit, fix, r.unless))
+		findings = append(findings, r.reportRecreation(edit, fix, r.certainty))
 	}
 
 	return findings
@@ -231,7 +227,7 @@ func (r syncRecreation) reportLoss(
 
 	fault := dataLossFault(lost, reason).WithFix(r.fixWithIgnore(finding.DataLoss, reportedOn))
 	certainty := compare.CertainUnless(
-		r.unless,
+		r.certainty.Unless,
 		dataRetainedCondition(lost),
 		unknownInputCondition(comparison, r.subject, nil),
 	)
@@ -268,16 +264,17 @@ func (r syncRecreation) reportPossibleSync(ctx context.Context, comparison *comp
 		fix = r.fixWithIgnore(finding.DataLoss, r.subject)
 	}
 
-	return r.reportRecreation(r.locateEdit(ctx, comparison, nil), fix, "its Application stays in sync")
+	certainty := compare.CertainUnless("its Application stays in sync")
+	return r.reportRecreation(r.locateEdit(ctx, comparison, nil), fix, certainty)
 }
 
-func (r syncRecreation) reportRecreation(edit compare.Edit, fix finding.Fix, unless string) Finding {
+func (r syncRecreation) reportRecreation(edit compare.Edit, fix finding.Fix, certainty compare.Certainty) Finding {
 	fault := finding.Fault{
 		Code:    finding.RecreatedOnSync,
 		Message: r.subject.String() + " is deleted and created again: " + r.reason,
 		Fixes:   []finding.Fix{fix},
 	}
-	return objectFinding(r.subject, edit, fault, compare.CertainUnless(unless)).covering(r.subject)
+	return objectFinding(r.subject, edit, fault, certainty).covering(r.subject)
 }
 
 // fixWithIgnore returns the fix, preceded by the ignore that its own commits may need to pass this check.

@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -257,16 +256,20 @@ func reportRefusedUpdate(
 		refusal.Unless = ""
 	}
 
-	unless := cmp.Or(refusal.Unless, noUpdateCondition(node), unknownInputCondition(comparison, node, fields))
+	certainty := compare.CertainUnless(
+		refusal.Unless,
+		noUpdateCondition(node),
+		unknownInputCondition(comparison, node, fields),
+	)
 	locateEdit := func() compare.Edit { return comparison.CausingEdits(ctx, change, &fields[0])[0] }
 
 	if apply.RecreatesRefused && !refusal.Forbidden {
 		// The force setting deletes the object before the user could run any command.
 		fault := updateRefusedFault(node, refusal).WithoutFixes().Advise(adviceRevert)
-		return reportForcedLosses(change, fault, unless, locateEdit)
+		return reportForcedLosses(change, fault, certainty, locateEdit)
 	}
 
-	return []Finding{reportFailingUpdate(change, refusal, locateEdit(), unless)}
+	return []Finding{reportFailingUpdate(change, refusal, locateEdit(), certainty)}
 }
 
 // fieldsCausingRefusal returns the changed fields that a refusal is about, or all of them if it names none.
@@ -282,12 +285,17 @@ func fieldsCausingRefusal(change *compare.Change, refusal hazard.Refusal) []diff
 }
 
 // reportFailingUpdate returns the finding for a refusal that no force setting resolves, with the manual fixes.
-func reportFailingUpdate(change *compare.Change, refusal hazard.Refusal, edit compare.Edit, unless string) Finding {
+func reportFailingUpdate(
+	change *compare.Change,
+	refusal hazard.Refusal,
+	edit compare.Edit,
+	certainty compare.Certainty,
+) Finding {
 	node := change.After
 
 	// A command in the cluster does not change the files, so an error also needs an ignore.
 	var preparation []finding.Step
-	if unless == "" {
+	if certainty.IsCertain() {
 		ignore := ignoreFindingStep(finding.UpdateRefused, node, edit)
 		ignore.Do = "to let this check pass, " + ignore.Do
 		preparation = append(preparation, ignore)
@@ -299,7 +307,7 @@ func reportFailingUpdate(change *compare.Change, refusal hazard.Refusal, edit co
 		fault = fault.WithFix(finding.Fix{Do: "add this annotation on " + node.String() + ":", Copy: forceAnnotation})
 	}
 
-	return objectFinding(node, edit, fault, compare.CertainUnless(unless))
+	return objectFinding(node, edit, fault, certainty)
 }
 
 // noUpdateCondition returns an "unless" clause if the tool that applies an object may not send an update, or "".

@@ -40,12 +40,13 @@ func checkUpgradeRender(ctx context.Context, release *compare.ReleaseNode) []Fin
 	upgrade := release.Upgrade
 	switch {
 	case upgrade.Err == nil:
-		return upgradeFindings(release, validateUpgradeObjects(ctx, release), "")
+		return upgradeFindings(release, validateUpgradeObjects(ctx, release), compare.Certainty{})
 	case upgrade.Installed == nil:
 		return nil // The install fails too, and that failure is reported.
 	case !isLookupFailure(upgrade.Err):
 		faults := release.Check.RenderFailureFaults(release.Tools, upgrade.Err)
-		return upgradeFindings(release, faults, unansweredLookupCondition(release, release.InOtherRevision))
+		certainty := compare.CertainUnless(unansweredLookupCondition(release, release.InOtherRevision))
+		return upgradeFindings(release, faults, certainty)
 	case isUpgradedByHelmCommand(release):
 		return reportLookupFailure(release)
 	default:
@@ -138,13 +139,13 @@ func objectsDifferingFromInstall(release *compare.ReleaseNode, install render.Re
 }
 
 // upgradeFindings reports faults that only an upgrade has, at the edit that starts the upgrade.
-func upgradeFindings(release *compare.ReleaseNode, faults []finding.Fault, unless string) []Finding {
+func upgradeFindings(release *compare.ReleaseNode, faults []finding.Fault, certainty compare.Certainty) []Finding {
 	if len(faults) == 0 {
 		return nil
 	}
 
 	edit := editStartingUpgrade(release)
-	failures := asUpgradeFailures(release, faults, unless)
+	failures := asUpgradeFailures(release, faults, certainty)
 
 	findings := make([]Finding, len(failures))
 	for i, failure := range failures {
@@ -160,12 +161,16 @@ func editStartingUpgrade(release *compare.ReleaseNode) compare.Edit {
 }
 
 // asUpgradeFailures masks the secrets in some faults, and rewords the errors to say that only an upgrade has them.
-// The errors become warnings if the release has unknown values, or if the caller passes an "unless" clause.
-func asUpgradeFailures(release *compare.ReleaseNode, faults []finding.Fault, unless string) []finding.Fault {
+// The errors become warnings if the release has unknown values, or if the certainty depends on the cluster.
+func asUpgradeFailures(
+	release *compare.ReleaseNode,
+	faults []finding.Fault,
+	certainty compare.Certainty,
+) []finding.Fault {
 	if len(release.DecisiveSources) > 0 {
-		unless = unknownSourceCondition(release.DecisiveSources[0])
+		certainty = compare.CertainUnless(unknownSourceCondition(release.DecisiveSources[0]))
 	} else if hasPlaceholderValue(release) {
-		unless = unknownValueCondition
+		certainty = compare.CertainUnless(unknownValueCondition)
 	}
 
 	key := release.Key
@@ -175,8 +180,8 @@ func asUpgradeFailures(release *compare.ReleaseNode, faults []finding.Fault, unl
 	for i, fault := range masked {
 		if fault.Severity == finding.Error {
 			fault.Message = "the upgrade fails, although an install would not: " + fault.Message
-			if unless != "" {
-				fault = fault.Lower(finding.Unless(unless))
+			if certainty.DependsOnCluster() {
+				fault = fault.Lower(finding.Unless(certainty.Unless))
 			}
 		}
 		failures[i] = fault
