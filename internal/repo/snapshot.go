@@ -139,7 +139,7 @@ func Read(paths []string, options Options) ([]*Document, error) {
 		return nil, err
 	}
 
-	var docs []*Document //nolint:prealloc // A file may have any number of documents.
+	var docs []*Document
 	for _, file := range files {
 		docs = append(docs, snapshot.parseFile(file)...)
 	}

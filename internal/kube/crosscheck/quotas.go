@@ -16,7 +16,7 @@ import (
 // checkQuotas reports an object that violates a ResourceQuota by itself, whatever else is in the namespace.
 // For example, four replicas that each request 600m of CPU never fit into "requests.cpu: 2".
 func (c *Cluster) checkQuotas(obj *node) []Problem {
-	var problems []Problem
+	var problems []Problem //nolint:prealloc // Most quotas are not exceeded.
 	for _, quota := range c.policiesFor(obj, "ResourceQuota") {
 		problems = append(problems, c.checkQuota(obj, quota)...)
 	}
@@ -28,7 +28,7 @@ func (c *Cluster) checkQuota(obj, quota *node) []Problem {
 	containers := c.containerResources(obj)
 	usage := c.quotaUsage(obj)
 
-	var problems []Problem
+	var problems []Problem //nolint:prealloc // Most limits are not exceeded.
 	for _, name := range hard.sortedNames() {
 		key := parseQuotaKey(name)
 		problem := Problem{Code: finding.QuotaViolated, Subject: quota.id.Name, Other: quota.Unstructured}

@@ -37,7 +37,7 @@ func (c *Cluster) checkParentRef(route *node, need references.Need) []Problem {
 
 	// If several manifests declare the Gateway, a listener in any of them is enough.
 	gateways := c.findManifests(need.ID)
-	var listeners []listItem
+	var listeners []listItem //nolint:prealloc // A Gateway may have any number of listeners.
 	for _, gateway := range gateways {
 		listeners = append(listeners, gateway.itemsAt("spec", "listeners")...)
 	}

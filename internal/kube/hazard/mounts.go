@@ -209,7 +209,7 @@ func (c container) image() string {
 }
 
 // envValue returns the literal value of an environment variable, or "" if it is unset or uses valueFrom.
-func (c container) envValue(name string) string {
+func (c container) envValue(name string) string { //nolint:unparam // Callers name the variable that they mean.
 	for _, variable := range values.MapsAt(c.fields, "env") {
 		if variable["name"] == name {
 			return values.StringAt(variable, "value")
