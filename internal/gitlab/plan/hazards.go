@@ -141,7 +141,7 @@ func (p *Plan) updateRefusedFault(
 	}
 
 	switch {
-	case refusal.Unless != "":
+	case !refusal.IsCertain():
 		return fault.Lower(finding.Unless(refusal.Unless))
 	case !causedByEdit:
 		return fault.Lower(gitlabchart.NotByThisEdit())

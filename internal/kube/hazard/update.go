@@ -40,6 +40,11 @@ type Refusal struct {
 	Forbidden bool
 }
 
+// IsCertain reports whether the API server refuses the update in every state of the cluster.
+func (r Refusal) IsCertain() bool {
+	return r.Unless == ""
+}
+
 // Message says that the named object cannot be updated, and why.
 // If the API server names only a parent of the changed field, the message names the changed field first.
 func (r Refusal) Message(objectName string) string {

@@ -59,7 +59,7 @@ func reportSyncFailure(obj lint.Object) {
 // as it does for a Job with Replace=true.
 func reportRefusedUpdate(obj lint.Object, apply deploy.Apply) {
 	refusal, isRefused := hazard.SyncRefusal(obj.Unstructured, apply)
-	if !isRefused || refusal.Unless != "" {
+	if !isRefused || !refusal.IsCertain() {
 		return
 	}
 

@@ -59,7 +59,7 @@ func refusedField(ctx context.Context, live *compare.Node) string {
 	}
 
 	for _, refusal := range hazard.UpdateRefusals(ctx, live.Unstructured, desired.Unstructured, apply.KeepsDefaults()) {
-		if refusal.Unless == "" {
+		if refusal.IsCertain() {
 			return refusal.Field
 		}
 	}

@@ -67,7 +67,7 @@ func findRefusalAfterStep(ctx context.Context, step *compare.Step, desired *comp
 	refusals := hazard.UpdateRefusals(ctx, intermediate.Unstructured, desired.Unstructured, apply.KeepsDefaults())
 	for _, refusal := range refusals {
 		// If the update in the step is refused too, the object never gets the wrong value.
-		if refusal.Unless == "" && !isRefusedFromBase(ctx, intermediate) {
+		if refusal.IsCertain() && !isRefusedFromBase(ctx, intermediate) {
 			return &refusal
 		}
 	}

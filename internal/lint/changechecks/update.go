@@ -168,7 +168,7 @@ func (v updateValidator) findRefusals(ctx context.Context) []hazard.Refusal {
 	desired := asRenderedLater(node)
 	refusals := v.refusalsBetween(ctx, asInstalled(live), desired)
 	for i := range refusals {
-		if refusals[i].Unless == "" {
+		if refusals[i].IsCertain() {
 			refusals[i].Unless = unansweredLookupCondition(node.Release, node.Release.InOtherRevision)
 		}
 	}
