@@ -54,7 +54,7 @@ func (s *ChartSeries) Apply(inflation *Inflation, chart *Chart) ([]ChartObject, 
 func indexByDocument(chart *Chart, objects []ChartObject) builtDocuments {
 	byIndex := make([][]encodedObject, len(chart.output.Documents))
 	for _, o := range objects {
-		encoded := encodedObject{content: string(memo.Encode(o.Object)), renderedAs: o.Was}
+		encoded := encodedObject{content: string(memo.Encode(o.Object)), renderedAs: o.Original}
 		byIndex[o.Document] = append(byIndex[o.Document], encoded)
 	}
 
@@ -110,23 +110,23 @@ func buildChangedDocuments(inflation *Inflation, chart *Chart, baseline builtDoc
 func (e encodedObject) decode(document int) ChartObject {
 	decoded, _ := memo.Decode(e.content) // The content comes from memo.Encode, so it is valid.
 	content, _ := decoded.(map[string]any)
-	return ChartObject{Object: content, Document: document, Was: e.renderedAs}
+	return ChartObject{Object: content, Document: document, Original: e.renderedAs}
 }
 
 // isRenamed reports whether the build changed the object's name, which also changes references in other objects.
 func (o ChartObject) isRenamed() bool {
-	return values.StringAt(o.Object, "metadata", "name") != o.Was.Name
+	return values.StringAt(o.Object, "metadata", "name") != o.Original.Name
 }
 
 // hasNewNamespace reports whether the build changed the object's namespace.
 func (o ChartObject) hasNewNamespace() bool {
-	return values.StringAt(o.Object, "metadata", "namespace") != o.Was.Namespace
+	return values.StringAt(o.Object, "metadata", "namespace") != o.Original.Namespace
 }
 
 // mayHaveNamespacedReference reports whether Kustomize may write the new namespace of another object into this one,
 // as it does for the ServiceAccount among the subjects of a RoleBinding.
 func (o ChartObject) mayHaveNamespacedReference() bool {
-	kind := o.Was.GVK.Kind
+	kind := o.Original.GVK.Kind
 	return strings.HasSuffix(kind, "RoleBinding") ||
 		strings.HasSuffix(kind, "WebhookConfiguration") ||
 		kind == "APIService" ||

@@ -58,8 +58,8 @@ type ChartObject struct {
 	Object map[string]any
 	// Document is the index of the ChartDocument that the object comes from.
 	Document int
-	// Was holds the kind, namespace and name with which Helm rendered the object.
-	Was object.Ref
+	// Original holds the kind, namespace and name with which Helm rendered the object.
+	Original object.Ref
 }
 
 // ChartError says why Kustomize refuses a build with charts.
@@ -116,7 +116,7 @@ func (i *Inflation) Apply(chart *Chart) ([]ChartObject, error) {
 			content = runtime.DeepCopyJSON(content) // Cached objects are shared.
 		}
 		removeChartMarks(content)
-		objects = append(objects, ChartObject{Object: content, Document: source.document, Was: source.ref})
+		objects = append(objects, ChartObject{Object: content, Document: source.document, Original: source.ref})
 	}
 
 	return objects, nil
