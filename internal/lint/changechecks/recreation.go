@@ -124,11 +124,11 @@ func reportHelmRecreation(
 
 		fault := dataLossFault(lost, reason).WithFix(fixWithSteps("", cause.fixSteps...))
 		edit := editStartingHelm(release)
-		certainty := compare.CertainUnless(
-			cause.certainty.Unless,
+		lossCertainty := compare.CertainUnless(
 			dataRetainedCondition(lost),
 			unknownInputCondition(comparison, desired, nil),
 		)
+		certainty := cause.certainty.Merge(lossCertainty)
 		findings[i] = objectFinding(subject, edit, fault, certainty).covering(desired)
 	}
 

@@ -226,11 +226,11 @@ func (r syncRecreation) reportLoss(
 	}
 
 	fault := dataLossFault(lost, reason).WithFix(r.fixWithIgnore(finding.DataLoss, reportedOn))
-	certainty := compare.CertainUnless(
-		r.certainty.Unless,
+	lossCertainty := compare.CertainUnless(
 		dataRetainedCondition(lost),
 		unknownInputCondition(comparison, r.subject, nil),
 	)
+	certainty := r.certainty.Merge(lossCertainty)
 	return objectFinding(reportedOn, edit, fault, certainty).covering(r.subject)
 }
 
