@@ -82,7 +82,11 @@ func (in *Inflated) apply(rendered render.Result) (render.Result, *finding.Fault
 
 	rebuilt := make([]render.Rebuilt, len(objects))
 	for i, built := range objects {
-		rebuilt[i] = render.Rebuilt{Object: built.Object, From: rendered.Printed[built.Document], Original: built.Original}
+		rebuilt[i] = render.Rebuilt{
+			Object:   built.Object,
+			From:     rendered.Printed[built.Document],
+			Original: built.Original,
+		}
 	}
 
 	result, err := rendered.With(rebuilt)
