@@ -138,10 +138,32 @@ func (c *playedCluster) runHook(ctx context.Context, release string) batchv1.Job
 			}
 			c.writeSecret(ctx, name, "secrets.yml", withRailsKeys(string(data["secrets.yml"])))
 		case data == nil:
-			c.writeSecret(ctx, name, "ssh_host_rsa_key", cryptorand.Text())
+			for _, key := range generatedKeys(line[2]) {
+				c.writeSecret(ctx, name, key, cryptorand.Text())
+			}
 		}
 	}
 	return batchv1.JobComplete
+}
+
+var keyFlag = regexp.MustCompile(`--from-(?:literal|file)="?([\w.-]+)"?=`)
+
+// generatedKeys returns the keys of a Secret, from the arguments that follow its name in the hook's script.
+// The published charts pass flags such as --from-literal="shared_secret"=VALUE, and the stand-in passes the key itself.
+func generatedKeys(arguments string) []string {
+	if strings.HasSuffix(arguments, " host_keys") {
+		return []string{"ssh_host_rsa_key"} // host_keys is a folder with one file for each key.
+	}
+	if !strings.Contains(arguments, "--from-") {
+		return strings.Fields(arguments)
+	}
+
+	var keys []string
+	for _, match := range keyFlag.FindAllStringSubmatch(arguments, -1) {
+		keys = append(keys, match[1])
+	}
+	Expect(keys).NotTo(BeEmpty(), "no key in the arguments %q", arguments)
+	return keys
 }
 
 func withRailsKeys(file string) string {
