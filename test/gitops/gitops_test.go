@@ -80,7 +80,7 @@ func resource(t *testing.T, ends outcome.Outcome, observed int64, suspended bool
 		return o
 	}
 	pass := condition.Pass{Generation: observed, Now: time.Unix(1, 0)}
-	list := condition.WithSuspension(condition.Summarise(nil, pass, condition.Summary{Outcome: ends, Done: "Reconciled"}), pass, suspended)
+	list := condition.SummariseWithSuspension(nil, pass, condition.Summary{Outcome: ends, Done: "Reconciled"}, suspended)
 	status, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&struct {
 		ObservedGeneration int64              `json:"observedGeneration"`
 		Conditions         []metav1.Condition `json:"conditions"`

@@ -90,11 +90,11 @@ func (p *pass) status(o outcome.Outcome) v2alpha1.GitLabSecretsStatus {
 		next.Secrets = p.secrets()
 		next.Conditions = p.withValidity(next.Conditions, at)
 	}
-	next.Conditions = condition.Summarise(next.Conditions, at, condition.Summary{
+	summary := condition.Summary{
 		Outcome: o, Done: v2alpha1.ReasonSecretsReady,
 		DoneMessage: fmt.Sprintf("all %d declared Secrets exist", len(next.Secrets)),
-	})
-	next.Conditions = condition.WithSuspension(next.Conditions, at, p.resource.Spec.Suspend)
+	}
+	next.Conditions = condition.SummariseWithSuspension(next.Conditions, at, summary, p.resource.Spec.Suspend)
 	if request := p.resource.Annotations[v2alpha1.AnnotationReconcileRequest]; request != "" && !p.resource.Spec.Suspend {
 		next.LastHandledReconcileAt = request
 	}

@@ -56,8 +56,7 @@ func Status(inst Instance, evidence Evidence, report Report) v2alpha1.ReleaseSta
 	}
 
 	stamp := inst.conditionStamp()
-	conditions = condition.Summarise(conditions, stamp, summary)
-	status.Conditions = condition.WithSuspension(conditions, stamp, inst.Suspended())
+	status.Conditions = condition.SummariseWithSuspension(conditions, stamp, summary, inst.Suspended())
 	status.ObservedGeneration = condition.ObservedGeneration(status.ObservedGeneration, stamp, readyOutcome)
 
 	status.Phase = choosePhase(status, evidence, readyOutcome, availability(inst, evidence, report))

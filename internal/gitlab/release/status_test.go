@@ -78,5 +78,12 @@ func TestReadyFollowsFromTheEvidence(t *testing.T) {
 		if !reflect.DeepEqual(core, before) {
 			t.Errorf("%s: the old status has become %+v", name, core.Status)
 		}
+
+		core.Status.Conditions = status.Conditions
+		later := NewInstance(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore, time.Unix(200, 0))
+		repeated := Status(later, c.evidence, Report{})
+		if !reflect.DeepEqual(repeated.Conditions, status.Conditions) {
+			t.Errorf("%s: the same evidence changes the conditions from %+v to %+v", name, status.Conditions, repeated.Conditions)
+		}
 	}
 }

@@ -3,6 +3,7 @@ package condition
 import (
 	"slices"
 
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -12,12 +13,12 @@ const Suspended = "Suspended"
 // SuspendedMessage tells the user the effect of a suspension and how to end it.
 const SuspendedMessage = "spec.suspend is set: nothing is applied and no drift is corrected until you remove it"
 
-// WithSuspension returns the conditions of a resource, adjusted to the value of its spec.suspend.
-// pass describes the current reconcile.
+// SummariseWithSuspension is Summarise for a resource that has the field spec.suspend.
 //
 // A suspended resource makes no progress, so it is never Reconciling. If it is not Ready, it becomes Stalled.
 // Flux would otherwise wait for the resource until a timeout, and delay the commit that ends the suspension.
-func WithSuspension(conditions []metav1.Condition, pass Pass, suspended bool) []metav1.Condition {
+func SummariseWithSuspension(prior []metav1.Condition, pass Pass, summary Summary, suspended bool) []metav1.Condition {
+	conditions := Summarise(prior, pass, summary)
 	if !suspended {
 		return Without(conditions, Suspended)
 	}
@@ -25,6 +26,11 @@ func WithSuspension(conditions []metav1.Condition, pass Pass, suspended bool) []
 	updates := []metav1.Condition{newSuspensionCondition(Suspended)}
 	if !slices.ContainsFunc(conditions, isReadyOrStalled) {
 		updates = append(updates, newSuspensionCondition(Stalled))
+
+		// Summarise has removed the prior Stalled condition, which Merge needs to keep its transition time.
+		if stalled := apimeta.FindStatusCondition(prior, Stalled); stalled != nil {
+			conditions = append(conditions, *stalled)
+		}
 	}
 
 	conditions = Without(conditions, Reconciling)
