@@ -28,7 +28,8 @@ type Report struct {
 	UnknownUntilChecked bool
 	// Conditions lists further conditions to set. Nil entries are skipped.
 	Conditions []*metav1.Condition
-	// Removed lists the types of conditions to remove, unless Conditions sets them.
+	// Removed lists the types of conditions to remove. Conditions must not set them too, or their transition
+	// time would move in every reconcile.
 	Removed []string
 }
 

@@ -13,7 +13,7 @@ const Suspended = "Suspended"
 // SuspendedMessage tells the user the effect of a suspension and how to end it.
 const SuspendedMessage = "spec.suspend is set: nothing is applied and no drift is corrected until you remove it"
 
-// SummariseWithSuspension is Summarise for a resource that has the field spec.suspend.
+// SummariseWithSuspension is Summarise, adjusted to the value of spec.suspend.
 //
 // A suspended resource makes no progress, so it is never Reconciling. If it is not Ready, it becomes Stalled.
 // Flux would otherwise wait for the resource until a timeout, and delay the commit that ends the suspension.
