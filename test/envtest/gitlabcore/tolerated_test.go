@@ -19,13 +19,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// toleratedErrors is a patch with three errors. The manager of 1600aa5e stored toleratedRecord for them.
+// toleratedErrors is a patch with two errors that the published chart renders without complaint.
+// The manager of 1600aa5e stored toleratedRecord for them.
 const toleratedErrors = `spec:
   chart:
     values:
       global:
         time_zone: Mars
-        smtp: {port: 465, tls: true, starttls_auto: true}
       registry: {enabled: true, storage: {secret: gitlab-object-storage, key: connection}}`
 
 const toleratedRecord = "testdata/1600aa5e-tolerated.txt"
@@ -123,7 +123,7 @@ var _ = Describe("An instance with errors that the release 1600aa5e tolerated", 
 		a.patch(ctx, "spec: {chart: {values: {global: {time_zone: Venus}}}}")
 		refusal := a.says(ctx, v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)
 		Expect(refusal).To(ContainSubstring("global.time_zone"))
-		Expect(refusal).NotTo(ContainSubstring("starttls_auto"))
+		Expect(refusal).NotTo(ContainSubstring("registry.storage"))
 	})
 
 	// No reconcile of an unchanged spec comes first, which would write the record again.
