@@ -36,13 +36,13 @@ func pods(ctx context.Context) []corev1.Pod {
 const callers = 4
 
 // closing are the words of a request that was written into a connection while it was closed.
-var closing = regexp.MustCompile("use of closed network connection|broken pipe|connection reset by peer|: EOF")
+var closing = regexp.MustCompile("use of closed network connection|broken pipe|connection reset by peer|server closed idle connection|: EOF")
 
 // traffic counts requests.
 type traffic struct{ sent, broken, failed atomic.Int64 }
 
 // load changes an instance again and again without storing anything, and counts. Each change asks both webhooks. A request is
-// broken when the API server sent it into a connection that was closed at that moment: Go's client for HTTP/2 does not
+// broken when the API server sent it into a connection that was closed at that moment: Go's HTTP client does not
 // repeat it, and nothing on this side can prevent it.
 func load(ctx context.Context, ns string) *traffic {
 	t := &traffic{}
