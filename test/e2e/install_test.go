@@ -43,7 +43,7 @@ type traffic struct{ sent, broken, failed atomic.Int64 }
 
 // load changes an instance again and again without storing anything, and counts. Each change asks both webhooks. A request is
 // broken when the API server sent it into a connection that was closed at that moment: Go's HTTP client does not
-// repeat it, and nothing on this side can prevent it.
+// repeat it. A webhook pod closes its idle connections when it stops.
 func load(ctx context.Context, ns string) *traffic {
 	t := &traffic{}
 	for range callers {
@@ -59,6 +59,7 @@ func load(ctx context.Context, ns string) *traffic {
 				switch {
 				case err != nil && closing.MatchString(err.Error()):
 					t.broken.Add(1)
+					GinkgoWriter.Println("a connection was closed:", err)
 				case apierrors.IsTimeout(err) && strings.Contains(err.Error(), "admitUncheckedDryRuns"):
 					// The webhook answered, but a busy machine left it no time to render.
 				case err != nil:
@@ -156,6 +157,7 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 	It("goes on answering while it is upgraded, and while one of two replicas is drained", func(ctx context.Context) {
 		loading, end := context.WithCancel(ctx)
 		defer end()
+		n.service.unanswered.Store(0)
 		t := load(loading, ns)
 		by.run(ctx, manual.Command(GinkgoTB(), installPage, "helm upgrade"))
 
@@ -173,6 +175,7 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 		end()
 		Expect(t.sent.Load()).To(BeNumerically(">", 50))
 		Expect(t.failed.Load()).To(BeZero(), "of %d", t.sent.Load())
+		Expect(n.service.unanswered.Load()).To(BeZero(), "connections that reached no webhook pod")
 		Expect(t.broken.Load()).To(BeNumerically("<=", 3*callers), "those under way when one of three pods closed, of %d", t.sent.Load())
 	}, NodeTimeout(6*time.Minute))
 

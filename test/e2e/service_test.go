@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -17,6 +18,10 @@ import (
 // service spreads connections over the pods that are ready, as a Service does.
 type service struct {
 	listener net.Listener
+
+	// unanswered counts the connections that reached no pod. The caller sees only a closed connection,
+	// so its error does not tell an outage from a pod that stops.
+	unanswered atomic.Int64
 
 	mu        sync.Mutex
 	addresses map[types.UID]string
@@ -91,6 +96,7 @@ func (s *service) forward(from net.Conn) {
 	defer func() { _ = from.Close() }()
 	to, err := net.Dial("tcp", s.pick())
 	if err != nil {
+		s.unanswered.Add(1)
 		return
 	}
 	defer func() { _ = to.Close() }()
