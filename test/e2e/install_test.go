@@ -41,9 +41,9 @@ var closing = regexp.MustCompile("use of closed network connection|broken pipe|c
 // traffic counts requests.
 type traffic struct{ sent, broken, failed atomic.Int64 }
 
-// load changes an instance again and again without storing anything, and counts. Each change asks both webhooks. A request is
-// broken when the API server sent it into a connection that was closed at that moment: Go's HTTP client does not
-// repeat it. A webhook pod closes its idle connections when it stops.
+// load changes an instance again and again without storing anything, and counts. Each change asks both webhooks.
+// A webhook pod closes its idle connections when it stops. A request is broken if the API server sends it
+// at that moment, because Go's HTTP client does not repeat it.
 func load(ctx context.Context, ns string) *traffic {
 	t := &traffic{}
 	for range callers {

@@ -20,7 +20,7 @@ type service struct {
 	listener net.Listener
 
 	// unanswered counts the connections that reached no pod. The caller sees only a closed connection,
-	// so its error does not tell an outage from a pod that stops.
+	// so its error does not distinguish an outage from a pod that stops.
 	unanswered atomic.Int64
 
 	mu        sync.Mutex
@@ -97,6 +97,7 @@ func (s *service) forward(from net.Conn) {
 	to, err := net.Dial("tcp", s.pick())
 	if err != nil {
 		s.unanswered.Add(1)
+		GinkgoWriter.Println("a connection reached no pod:", err)
 		return
 	}
 	defer func() { _ = to.Close() }()
