@@ -31,6 +31,9 @@ var (
 	// pluginReferenceStart matches the start of a reference such as <path:kv/web#host>, which is resolved by
 	// argocd-vault-plugin, argocd-vault-replacer or argocd-secret-replacer.
 	pluginReferenceStart = regexp.MustCompile(`<(path|vault|secret):`)
+	// wholePlaceholder matches a placeholder of any kind to its end. The default of a variable may have a variable.
+	wholePlaceholder = regexp.MustCompile(`\$\{(?:[^{}]|\{[^{}]*\})*\}|ENC\[[^\]]*\]|<(?:path|vault|secret):[^>]*>|` +
+		MarkStart + `.*?` + MarkEnd)
 )
 
 // Placeholders selects the kinds of placeholders to look for. A placeholder is text that is replaced during
@@ -78,6 +81,27 @@ func IsPlaceholder(text string) bool {
 		return strings.IndexByte(text, '}') == lastIndex
 	}
 	return strings.HasPrefix(text, sopsPrefix) || indexPluginReference(text) == 0
+}
+
+// ReplacePlaceholders replaces each placeholder in a text, of any kind, with the result of a function.
+func ReplacePlaceholders(text string, replace func(placeholder string) string) string {
+	return wholePlaceholder.ReplaceAllStringFunc(text, replace)
+}
+
+// MayBeEqual reports whether two texts may be the same once their placeholders are replaced. It compares the text
+// before the first placeholder and after the last, so "${STAGE}-cache" may be "prod-cache", but not "data".
+func MayBeEqual(a, b string) bool {
+	partsOfA := wholePlaceholder.Split(a, -1)
+	partsOfB := wholePlaceholder.Split(b, -1)
+	if len(partsOfA) == 1 && len(partsOfB) == 1 {
+		return a == b
+	}
+
+	startA, endA := partsOfA[0], partsOfA[len(partsOfA)-1]
+	startB, endB := partsOfB[0], partsOfB[len(partsOfB)-1]
+	startsAlike := strings.HasPrefix(startA, startB) || strings.HasPrefix(startB, startA)
+	endsAlike := strings.HasSuffix(endA, endB) || strings.HasSuffix(endB, endA)
+	return startsAlike && endsAlike
 }
 
 // IsLocked reports whether a file is encrypted with git-crypt.

@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // A condition is a fact that the files do not show and that would prevent a predicted problem. It is worded to follow
@@ -90,14 +91,20 @@ func hasKnownDifference(node *compare.Node, fields []diff.Field) bool {
 	})
 }
 
-// mayMatchUnknownName reports whether the change adds or removes an object of the node's kind whose name has a
-// placeholder. The two names may be equal in the cluster, so that the node only seems to be added or removed.
+// mayMatchUnknownName reports whether only the other revision has an object that may be the node itself, because the
+// name of either has a placeholder. The node then only seems to be added or removed.
 func mayMatchUnknownName(comparison *compare.Comparison, node *compare.Node) bool {
 	mayMatch := func(other *compare.Node) bool {
-		if other == nil || other.InOtherRevision != nil {
+		if other == nil || other.InOtherRevision != nil || other.Side == node.Side {
 			return false
 		}
-		return other.Kind == node.Kind && other.Cluster() == node.Cluster() && other.HasPlaceholder(other.ID)
+		if other.Kind != node.Kind || other.Cluster() != node.Cluster() {
+			return false
+		}
+
+		hasPlaceholder := other.HasPlaceholder(other.ID) || node.HasPlaceholder(node.ID)
+		return hasPlaceholder && values.MayBeEqual(other.ID.Namespace, node.ID.Namespace) &&
+			values.MayBeEqual(other.ID.Name, node.ID.Name)
 	}
 
 	return slices.ContainsFunc(comparison.Changes, func(change *compare.Change) bool {
