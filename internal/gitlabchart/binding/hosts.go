@@ -1,8 +1,11 @@
 package binding
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // normalizeHost returns the shortest form of a host name, so that two names of one Service compare as equal.
@@ -31,11 +34,27 @@ func (r *reader) serviceDomain() string {
 }
 
 // parseURL parses a URL from a configuration file. An invalid URL gives the zero URL, which has no host.
+// Placeholders are kept, so the host of redis://${HOST}:6379 is as comparable as a host in a setting of its own.
 func parseURL(rawURL string) url.URL {
-	parsed, err := url.Parse(rawURL)
+	// Only digits are valid in every part of a URL.
+	const numberFormat = "73519046%04d"
+
+	var replacements []string
+	withNumbers := values.ReplacePlaceholders(rawURL, func(placeholder string) string {
+		number := fmt.Sprintf(numberFormat, len(replacements))
+		replacements = append(replacements, number, placeholder)
+		return number
+	})
+
+	parsed, err := url.Parse(withNumbers)
 	if err != nil {
 		return url.URL{}
 	}
+
+	restorer := strings.NewReplacer(replacements...)
+	parsed.Host = restorer.Replace(parsed.Host)
+	parsed.Path = restorer.Replace(parsed.Path)
+	parsed.Opaque = restorer.Replace(parsed.Opaque)
 	return *parsed
 }
 
