@@ -14,6 +14,10 @@ import (
 // cluster, because a route, a listener or a certificate is missing. Each finding's Value identifies the problem, so
 // that a caller can tell which findings the previous revision had too.
 func checkAddresses(r *review) []finding.Fault {
+	if r.hasUnknownSwitch([]string{"global.gatewayApi.enabled", "global.gatewayApi.installEnvoy"}) {
+		return nil // A Gateway can route every address, and decides which certificates and policies are needed.
+	}
+
 	releaseLacksRoute := len(checkRenderedHostnameRoute(r)) > 0
 	if releaseLacksRoute {
 		if !hasUserWebRoute(r) {
@@ -56,29 +60,34 @@ type publicComponent struct {
 	valuesPath string
 	// enabledPath is the chart value that turns the component on. It is empty for KAS, which is on by default.
 	enabledPath string
+	// globalSwitch is the chart value that tells the other components about this one.
+	globalSwitch string
 }
 
 func publicComponents() []publicComponent {
 	return []publicComponent{
 		{
-			routeName:   routeRegistry,
-			title:       "the registry",
-			app:         "registry",
-			valuesPath:  "registry",
-			enabledPath: "registry.enabled",
+			routeName:    routeRegistry,
+			title:        "the registry",
+			app:          "registry",
+			valuesPath:   "registry",
+			enabledPath:  "registry.enabled",
+			globalSwitch: "global.registry.enabled",
 		},
 		{
-			routeName:  routeKAS,
-			title:      "the agent server (KAS)",
-			app:        "kas",
-			valuesPath: "gitlab.kas",
+			routeName:    routeKAS,
+			title:        "the agent server (KAS)",
+			app:          "kas",
+			valuesPath:   "gitlab.kas",
+			globalSwitch: "global.kas.enabled",
 		},
 		{
-			routeName:   routePages,
-			title:       "Pages",
-			app:         "gitlab-pages",
-			valuesPath:  "gitlab.gitlab-pages",
-			enabledPath: "global.pages.enabled",
+			routeName:    routePages,
+			title:        "Pages",
+			app:          "gitlab-pages",
+			valuesPath:   "gitlab.gitlab-pages",
+			enabledPath:  "global.pages.enabled",
+			globalSwitch: "global.pages.enabled",
 		},
 	}
 }
@@ -153,6 +162,9 @@ func (c publicComponent) lacksRoute(r *review) bool {
 		return false
 	}
 	if len(renderedRoutesTo(r, services)) > 0 {
+		return false
+	}
+	if r.hasUnknownSwitch(append(routeSwitches(c.valuesPath), c.globalSwitch)) {
 		return false
 	}
 	return len(findUserRoutes(r, c.app, httpRouteKinds(), nil)) == 0

@@ -110,5 +110,5 @@ func checkSettings(r *review) []finding.Fault {
 
 // checkPodDependencies reports the servers and stores that pods use by default although nothing provides them.
 func checkPodDependencies(r *review) []finding.Fault {
-	return r.Files.NotProvided(r.Rendered.WithHooks(), r.Key, r.userValues(), r.Fields.Spec)
+	return r.Files.NotProvided(r.Rendered.WithHooks(), r.Key, r.userValues(), r.hasUnknownSwitch, r.Fields.Spec)
 }

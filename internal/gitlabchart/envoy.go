@@ -30,7 +30,7 @@ func checkEnvoyFeatures(r *review) []finding.Fault {
 
 	var faults []finding.Fault
 	for _, feature := range envoyFeatures() {
-		if !feature.isRequested(r) {
+		if !feature.isRequested(r) || r.hasUnknownSwitch([]string{"global.gatewayApi.configureEnvoy"}) {
 			continue
 		}
 		if feature.worksWithOtherControllers && !isServedByEnvoy(r, resolveGateway(r, gateway)) {
@@ -115,7 +115,7 @@ func (f envoyFeature) isRequested(r *review) bool {
 	if spec, isMap := value.(map[string]any); isMap {
 		return len(spec) > 0
 	}
-	return value != false
+	return value != false && !r.hasUnknownSwitch([]string{f.valuePath})
 }
 
 // hasPolicy reports whether the release or the user provides a policy that implements the feature.

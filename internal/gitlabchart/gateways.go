@@ -23,6 +23,10 @@ const (
 // checkDefaultGateway warns if a route attaches to the chart's default Gateway although that Gateway does not exist.
 // This happens when a user enables one component's gatewayRoute while global.gatewayApi.enabled is off.
 func checkDefaultGateway(r *review) []finding.Fault {
+	if r.hasUnknownSwitch([]string{"gitlab.*.gatewayRoute.enabled", "registry.gatewayRoute.enabled"}) {
+		return nil
+	}
+
 	for _, ref := range parentGateways(r, r.Rendered.Objects) {
 		if r.isNamedByUser(ref.name) || rendersGateway(r, ref.name) {
 			continue

@@ -58,7 +58,8 @@ type Revision struct {
 
 	// Unknown lists the sources of values that cannot be read, such as a Secret in valuesFrom.
 	Unknown values.UnknownSources
-	// Incomplete is true if the unknown sources can add objects or settings, so nothing may be reported as missing.
+	// Incomplete is true if unknown values have no placeholder, as those of a whole file, so nothing may be reported
+	// as missing.
 	Incomplete bool
 	// Doubt optionally replaces the reason that is printed when an unknown source lowers an error to a warning.
 	// The default reason names the source.

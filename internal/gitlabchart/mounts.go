@@ -66,6 +66,10 @@ func isUnprovidedDefault(r *review, mount binding.Mount) bool {
 		return false
 	}
 
+	if r.hasUnknownSwitch(secretSwitches(mount.Secret)) {
+		return false
+	}
+
 	if mount.Client == "postgresql" {
 		// The chart stops generating the bundled PostgreSQL's Secret once the values name another server. An existing
 		// instance still has it. A new one that did not ask for that server is warned by checkBundledServers.
@@ -73,6 +77,20 @@ func isUnprovidedDefault(r *review, mount binding.Mount) bool {
 		return isInstall && r.isSetByUser("postgresql.install")
 	}
 	return true
+}
+
+// secretSwitches returns the switches that decide whether a default Secret is mounted and generated.
+func secretSwitches(secret string) []string {
+	switch {
+	case strings.Contains(secret, "-redis-secret"):
+		return []string{"global.redis.auth.enabled", "redis.install"}
+	case strings.Contains(secret, "-postgresql-password"):
+		return []string{"global.psql.password.useSecret", "postgresql.install"}
+	case strings.Contains(secret, "-registry-database-password"):
+		return []string{"registry.enabled", "registry.database.enabled"}
+	default:
+		return componentSwitches()
+	}
 }
 
 // lookUpSecret looks for a Secret and its mounted keys. It stops at the first key that is not known to be present.

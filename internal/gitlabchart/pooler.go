@@ -70,6 +70,10 @@ func hasScheduledDatabaseBackup(r *review) bool {
 		return false
 	}
 
+	if r.hasUnknownSwitch([]string{"gitlab.toolbox.backups.cron.enabled", "gitlab.toolbox.backups.cron.extraArgs"}) {
+		return false
+	}
+
 	extraArgs := r.Settings.Value("gitlab.toolbox.backups.cron.extraArgs")
 	return !values.AnyString(extraArgs, skipDatabaseFlag.MatchString)
 }

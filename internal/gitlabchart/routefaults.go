@@ -15,7 +15,7 @@ import (
 // objects route its hostname.
 func checkHostnameRoute(r *review) []finding.Fault {
 	faults := checkRenderedHostnameRoute(r)
-	if len(faults) == 0 || hasUserWebRoute(r) {
+	if len(faults) == 0 || hasUserWebRoute(r) || r.hasUnknownSwitch(routeSwitches("gitlab.webservice")) {
 		return nil
 	}
 	return faults

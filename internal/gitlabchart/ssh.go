@@ -19,7 +19,7 @@ const defaultSSHPort = "22"
 // GitLab's SSH server, that listens on the port in those addresses.
 func checkSSHRoute(r *review) []finding.Fault {
 	routes := r.routes()
-	if !needsRoute(r, routeSSH) || !routes.Shell {
+	if !needsRoute(r, routeSSH) || !routes.Shell || r.hasUnknownSwitch(routeSwitches("gitlab.gitlab-shell")) {
 		return nil
 	}
 	if !routes.lacksSSH() || hasUserSSHRoute(r) {

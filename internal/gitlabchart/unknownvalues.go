@@ -18,6 +18,20 @@ func (r Revision) MayHaveUnknown(dottedPaths []string) bool {
 	return r.Unknown.CanSet(r.resolvePaths(dottedPaths)...)
 }
 
+// hasUnknownSwitch reports whether an unknown source or a variable decides any of the chart values.
+//
+// A placeholder renders like any other name or host, so it needs no such question. But it cannot stand for every
+// position of a switch, such as ingress.enabled or service.type. A check is silent if a switch can cure its finding.
+func (r *review) hasUnknownSwitch(dottedPaths []string) bool {
+	sources := slices.Clone(r.Unknown)
+	for _, leaf := range r.Effective.Leaves() {
+		if text, isText := leaf.Value.(string); isText && r.isPlaceholder(text) {
+			sources = append(sources, values.UnknownSource{Path: leaf.Path})
+		}
+	}
+	return sources.CanSet(r.resolvePaths(dottedPaths)...)
+}
+
 // lowerIfUnknown turns an error into a warning if an unknown source of this revision can set any of the paths.
 func (r Revision) lowerIfUnknown(fault finding.Fault, paths ...values.Path) finding.Fault {
 	source, found := r.Unknown.FirstThatCanSet(paths...)
@@ -96,6 +110,33 @@ func sshValues() []string {
 	)
 }
 
+// routeSwitches returns the switches that decide whether a component, such as "gitlab.kas", needs and gets a route.
+func routeSwitches(componentPath string) []string {
+	return []string{
+		"global.gatewayApi.enabled",
+		"global.gatewayApi.installEnvoy",
+		"global.ingress.enabled",
+		"global.ingress.provider",
+		"nginx-ingress.enabled",
+		componentPath + ".enabled",
+		componentPath + ".ingress.enabled",
+		componentPath + ".gatewayRoute.enabled",
+		componentPath + ".service.type",
+		componentPath + ".deployments.*.service.type",
+	}
+}
+
+// certificateSwitches returns the switches that decide whether a route needs a certificate, and who issues it.
+func certificateSwitches() []string {
+	return []string{
+		"global.hosts.https",
+		"global.ingress.enabled",
+		"global.ingress.configureCertmanager",
+		"global.ingress.tls.enabled",
+		"global.gatewayApi.configureCertmanager",
+	}
+}
+
 // serverValues returns the values that install the bundled server behind a Service, or that name another server.
 func serverValues(service string) []string {
 	switch {
@@ -107,6 +148,10 @@ func serverValues(service string) []string {
 		return []string{"global.minio.enabled", "global.appConfig.object_store.enabled", "registry.storage.secret"}
 	}
 
-	// Any other Service can depend on the switch of any component. A "*" matches every key.
+	return componentSwitches() // Any other Service can depend on any component.
+}
+
+// componentSwitches returns the switches of all components and features. A "*" matches every key.
+func componentSwitches() []string {
 	return []string{"*.enabled", "*.install", "global.*.enabled", "gitlab.*.enabled", "global.appConfig.*.enabled"}
 }

@@ -51,7 +51,10 @@ func (r Release) GitLabInput(
 	}
 
 	current.Unknown = unknown
-	current.Incomplete = len(decisiveSources(tools, release, unknown)) > 0
+	current.Incomplete = slices.ContainsFunc(unknown, func(source values.UnknownSource) bool {
+		standIn, _ := release.Effective.Lookup(source.Path)
+		return source.IsFile() || standIn == nil || standIn == ""
+	})
 
 	return gitlabchart.Input{Current: current, Installer: r.gitLabInstaller(), Files: &binding.Files{}}, true
 }

@@ -75,13 +75,9 @@ func parseTargetPath(targetPath string) (values.Path, bool) {
 // DecisiveSources returns the names of the unknown sources that can change the rendered objects by more than the text
 // of a placeholder. A whole values file is always decisive. A password that the chart only copies is not.
 func (c Checked) DecisiveSources() []string {
-	return decisiveSources(c.Tools, c.Input, c.Unknown)
-}
-
-func decisiveSources(tools chartcheck.Tools, release chartcheck.Release, unknown values.UnknownSources) []string {
 	var names []string
-	for _, source := range unknown {
-		if !slices.Contains(names, source.Name) && isDecisive(tools, release, source) {
+	for _, source := range c.Unknown {
+		if !slices.Contains(names, source.Name) && isDecisive(c.Tools, c.Input, source) {
 			names = append(names, source.Name)
 		}
 	}

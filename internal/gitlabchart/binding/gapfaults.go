@@ -1,6 +1,7 @@
 package binding
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -27,10 +28,12 @@ type Choices interface {
 // NotProvided reports the gaps of a release: Services, files and stores that its pods use by default, but that
 // nothing provides. For example, Rails still connects to the registry's Service after registry.enabled is turned off.
 // Each finding points at the value that causes the gap, or at fallbackField if there is no such value.
+// A gap is left out if hasUnknownSwitch says that one of the switches which can close it is not known.
 func (f *Files) NotProvided(
 	objects []*unstructured.Unstructured,
 	release object.ReleaseKey,
 	choices Choices,
+	hasUnknownSwitch func(paths []string) bool,
 	fallbackField string,
 ) []finding.Fault {
 	isKnownChart := slices.ContainsFunc(objects, isWebserviceService)
@@ -46,6 +49,10 @@ func (f *Files) NotProvided(
 		}
 
 		advice := g.adviceFor(release.Name, choices)
+		if hasUnknownSwitch(g.switches(advice)) {
+			continue
+		}
+
 		origin, hasCause := choices.FirstSet(advice.causes...)
 		if !hasCause && g.needsWrittenCause(advice, isKnownChart) {
 			continue
@@ -70,6 +77,22 @@ func isWebserviceService(u *unstructured.Unstructured) bool {
 // id identifies the missing dependency, whichever component needs it.
 func (g gap) id() string {
 	return string(g.kind) + "/" + g.name
+}
+
+// switches returns the chart values that can close the gap by turning its client off or its provider on.
+func (g gap) switches(advice gapAdvice) []string {
+	switches := []string{"gitlab." + g.client + ".enabled"}
+	if len(advice.causes) == 0 {
+		// Any feature may be the one that needs a file or another Service.
+		return append(switches, "global.*.enabled", "global.appConfig.*.enabled")
+	}
+
+	for _, cause := range advice.causes {
+		if slices.Contains([]string{".enabled", ".install", ".backend"}, path.Ext(cause)) {
+			switches = append(switches, cause)
+		}
+	}
+	return switches
 }
 
 // toFault builds the finding for a gap. It is usually a warning, because the user can create a Service or a database

@@ -144,7 +144,7 @@ func usesImplicitTLSOnPlainPort(smtp setting) bool {
 
 // lacksStartTLS reports whether the password would go to the submission port unencrypted, only because of a default.
 func lacksStartTLS(smtp setting) bool {
-	if smtp.get("port").text() != submissionPort || !sendsCredentials(smtp) {
+	if smtp.get("port").text() != submissionPort || !sendsCredentials(smtp) || smtp.get("tls").hasPlaceholder() {
 		return false
 	}
 	return !usesImplicitTLS(smtp) && smtp.get("starttls_auto").isFalseByDefault()
