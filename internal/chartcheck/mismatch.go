@@ -78,6 +78,15 @@ func (r Release) compare(tools Tools, written, fallback any, at values.Path, out
 	}
 }
 
+// isWholeVariable reports whether the value at a path is only a variable of Flux, such as ${PROBE}.
+func (r Release) isWholeVariable(path values.Path) bool {
+	value, _ := r.Effective.Lookup(path)
+	text, _ := value.(string)
+	isVariable := values.IsPlaceholder(text) && values.HasVariable(text)
+
+	return isVariable && r.Applier == Flux && r.Target.HasPlaceholder(text)
+}
+
 // lostDefaults warns where something else than a map takes the place of a map of the chart, or a map or list that of a switch or
 // number. Helm logs the first and goes on. It also warns of a switch that is set to "false".
 func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding.Fault {
@@ -86,6 +95,9 @@ func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding
 		origin := r.Effective.Origin(m.path)
 		if slices.ContainsFunc(violations, func(f finding.Fault) bool { return f.Field == origin.Field }) {
 			continue
+		}
+		if r.isWholeVariable(m.path) {
+			continue // Flux substitutes it before the YAML is parsed, so it can have any type.
 		}
 		wantsScalar := m.wants == aBoolean || m.wants == aNumber
 		wroteCollection := m.wrote == aMap || m.wrote == aList
