@@ -34,18 +34,28 @@ type harmfulEdit struct {
 	related []string
 }
 
-// Law C11 in both directions, on GitLab's chart. PUBLISHED_CHARTS takes the place of the stand-ins.
-func TestUnknownSourcesOfGitLab(t *testing.T) {
+// otherGitLabValues are values that the published charts need in addition to workingValues.
+const otherGitLabValues = "{certmanager-issuer: {email: ops@example.com}, registry: {storage: {secret: registry}}}"
+
+// gitLabChartFolder returns PUBLISHED_CHARTS, or else a folder with the stand-ins.
+func gitLabChartFolder(t *testing.T) string {
+	t.Helper()
+
 	folder, published := os.LookupEnv("PUBLISHED_CHARTS")
 	if !published {
 		folder = t.TempDir()
 		must(t, charts.GitLab().WriteArchives(folder, charts.Published()...))
 	}
 
-	const (
-		common = "{certmanager-issuer: {email: ops@example.com}, registry: {storage: {secret: registry}}}"
-		check  = "{upgradeCheck: {enabled: true}, global: {gitlabVersion: %s}}"
-	)
+	return folder
+}
+
+// Law C11 in both directions, on GitLab's chart. PUBLISHED_CHARTS takes the place of the stand-ins.
+func TestUnknownSourcesOfGitLab(t *testing.T) {
+	folder := gitLabChartFolder(t)
+	_, published := os.LookupEnv("PUBLISHED_CHARTS")
+
+	const check = "{upgradeCheck: {enabled: true}, global: {gitlabVersion: %s}}"
 
 	edits := map[string]harmfulEdit{
 		"keys are named": {
@@ -97,7 +107,7 @@ func TestUnknownSourcesOfGitLab(t *testing.T) {
 	for name, edit := range edits {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			edit.check(t, folder, "gitlab", workingValues, common)
+			edit.check(t, folder, "gitlab", workingValues, otherGitLabValues)
 		})
 	}
 }

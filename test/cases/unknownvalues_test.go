@@ -25,11 +25,9 @@ var changedByAnyValue = map[string]string{
 	"flux/values-files-version":         "beside a Secret, the rendered text that points to valuesFiles is withheld",
 }
 
-// Law C11: a case keeps its errors when each HelmRelease gets an unknown value that has nothing to do with them.
-func TestUnrelatedUnknownValueKeepsErrors(t *testing.T) {
-	hasError := func(c testCase) bool { return c.isValidation() && slices.Equal(c.Exit, []int{1}) }
-
-	for _, name := range sampled(t, hasError, "unknown-inputs/") {
+// Law C11: a case keeps its errors and warnings when each HelmRelease gets an unknown value that no chart reads.
+func TestUnrelatedUnknownValueKeepsFindings(t *testing.T) {
+	for _, name := range sampled(t, testCase.reportsFindings, "unknown-inputs/") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
@@ -37,7 +35,7 @@ func TestUnrelatedUnknownValueKeepsErrors(t *testing.T) {
 				t.Skip(reason)
 			}
 
-			var want []reportedError
+			var want []reportedFinding
 			for input, entry := range unrelatedInputs {
 				work := filepath.Join(t.TempDir(), "case")
 				c := checkout(t, name, work)
@@ -47,13 +45,13 @@ func TestUnrelatedUnknownValueKeepsErrors(t *testing.T) {
 
 				if want == nil {
 					original := filepath.Join(t.TempDir(), "case")
-					want = checkout(t, name, original).errorsIn(t, original)
+					want = checkout(t, name, original).findingsIn(t, original)
 				}
 
-				got := c.errorsIn(t, work)
+				got := c.findingsIn(t, work)
 				for _, wanted := range want {
 					if !slices.Contains(got, wanted) {
-						t.Errorf("an unknown %s removes the error %+v", input, wanted)
+						t.Errorf("an unknown %s removes the finding %+v", input, wanted)
 					}
 				}
 			}
@@ -61,18 +59,23 @@ func TestUnrelatedUnknownValueKeepsErrors(t *testing.T) {
 	}
 }
 
-// reportedError identifies a finding without its line, which an added value moves.
-type reportedError struct{ Severity, Code, File, Field string }
+// reportedFinding identifies a finding without its line, which an added value moves.
+type reportedFinding struct{ Severity, Code, File, Field string }
 
-func (c testCase) errorsIn(t *testing.T, work string) []reportedError {
+func (c testCase) findingsIn(t *testing.T, work string) []reportedFinding {
 	t.Helper()
 
 	text, _ := output(t, commandUnderTest(), work, append(slices.Clip(c.Args), "-o", "json")...)
 
-	var report struct{ Results []reportedError }
+	var report struct{ Results []reportedFinding }
 	must(t, json.Unmarshal(text, &report))
 
-	return slices.DeleteFunc(report.Results, func(r reportedError) bool { return r.Severity != "error" })
+	return report.Results
+}
+
+// reportsFindings reports whether a case is a validation whose findings can be read as JSON.
+func (c testCase) reportsFindings() bool {
+	return c.isValidation() && !slices.Contains(c.Exit, 2)
 }
 
 // commandUnderTest is the program of the flag -command, or else this revision.
