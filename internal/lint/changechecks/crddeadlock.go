@@ -31,6 +31,8 @@ type crdRefusal struct {
 	// path is the refused field. It is kind or apiVersion if the resource is not served at all.
 	path   values.Path
 	reason string
+	// isNotServed is true if the cluster lacks the kind or its version, and false if a schema refuses the resource.
+	isNotServed bool
 }
 
 // findDeadlock returns a finding if the resource needs its new CRD, and its refusal keeps that CRD from being applied.
@@ -53,8 +55,7 @@ func (u crdUpdate) findDeadlock(ctx context.Context, comparison *compare.Compari
 		return Finding{}, false
 	}
 
-	isNotServed := len(refusal.path) == 1
-	blocked := u.blockedBy(compare.RefusedObject{Node: resource, UnknownKind: isNotServed})
+	blocked := u.blockedBy(compare.RefusedObject{Node: resource, UnknownKind: refusal.isNotServed})
 	if blocked == nil {
 		return Finding{}, false
 	}
@@ -87,14 +88,14 @@ func (u crdUpdate) findRefusal(ctx context.Context) (crdRefusal, bool) {
 
 	if len(u.runningCRDs) == 0 {
 		reason := "the running cluster does not have the kind " + string(resource.Kind)
-		return crdRefusal{path: values.Path{"kind"}, reason: reason}, true
+		return crdRefusal{path: values.Path{"kind"}, reason: reason, isNotServed: true}, true
 	}
 
 	var refusal crdRefusal
 	for _, running := range u.runningCRDs {
 		if _, served := running.Version(versionName); !served {
-			refusal.path = values.Path{"apiVersion"}
-			refusal.reason = "the running CRD does not serve " + resource.GetAPIVersion()
+			reason := "the running CRD does not serve " + resource.GetAPIVersion()
+			refusal = crdRefusal{path: values.Path{"apiVersion"}, reason: reason, isNotServed: true}
 			continue
 		}
 
@@ -102,8 +103,9 @@ func (u crdUpdate) findRefusal(ctx context.Context) (crdRefusal, bool) {
 		if !found {
 			return crdRefusal{}, false
 		}
-		refusal.path = values.PathOf(resource.Object, field)
-		refusal.reason = "the running CRD refuses " + cmp.Or(field, "it")
+
+		reason := "the running CRD refuses " + cmp.Or(field, "it")
+		refusal = crdRefusal{path: values.PathOf(resource.Object, field), reason: reason}
 	}
 
 	return refusal, true
