@@ -96,9 +96,13 @@ func (r *run) linkStartPoints(ctx context.Context) error {
 
 		if start.isOverlay() {
 			start.included = r.startPointsIn(location{dir: start.dir}, overlays)
-		} else if start.isFluxKustomization() {
+		} else if start.isFluxKustomization() && !isTopPath(start.flux.Spec.Path) {
 			r.linkKustomization(start, overlays)
 		}
+	}
+
+	for _, start := range r.topKustomizations() {
+		r.linkKustomization(start, overlays)
 	}
 
 	for _, start := range r.starts {

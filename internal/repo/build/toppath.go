@@ -1,0 +1,70 @@
+package build
+
+import (
+	"errors"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// isTopPath reports whether spec.path of a Flux Kustomization means the top folder of its source, as "" and "./" do.
+func isTopPath(specPath string) bool {
+	return path.Clean("/"+specPath) == "/"
+}
+
+// topKustomizations returns the Flux Kustomizations that apply the top folder of their source.
+// All other start points must already be linked.
+//
+// A base often leaves spec.path out, and each cluster patches its own in. Taken as written, such a Kustomization
+// would apply the whole repository, and so become the root of every cluster.
+func (r *run) topKustomizations() []*startPoint {
+	var top []*startPoint
+	for _, start := range r.starts {
+		if !start.isFluxKustomization() || !isTopPath(start.flux.Spec.Path) {
+			continue
+		}
+
+		patchesPath := func(parent *startPoint) bool {
+			return slices.Contains(parent.included, start) && r.patchesPathOf(parent, start.flux)
+		}
+		if !slices.ContainsFunc(r.starts, patchesPath) {
+			top = append(top, start)
+		}
+	}
+	return top
+}
+
+// patchesPathOf reports whether the build of an overlay or a Flux Kustomization moves a Kustomization that it includes
+// away from the top folder. If that build fails, a path that is left out is taken to be patched in.
+func (r *run) patchesPathOf(parent *startPoint, written *fluxKustomization) bool {
+	build := r.runKustomizeFor(parent)
+	if build.err != nil {
+		return written.Spec.Path == ""
+	}
+
+	keepsTopPath := func(output built) bool {
+		if !isFluxKustomization(output.object) {
+			return false
+		}
+
+		// The parent may add a prefix or a suffix to the name.
+		hasName := strings.Contains(values.StringAt(output.object, "metadata", "name"), written.Metadata.Name)
+		return hasName && isTopPath(values.StringAt(output.object, "spec", "path"))
+	}
+	return !slices.ContainsFunc(build.resources, keepsTopPath)
+}
+
+// runKustomizeFor builds the folder of an overlay or of a Flux Kustomization, and adds nothing to the result.
+func (r *run) runKustomizeFor(start *startPoint) folderBuild {
+	if start.isOverlay() {
+		return r.buildFolder(start.dir, func() *folder { return r.prepareFluxFolder(location{dir: start.dir}) })
+	}
+
+	source, failure := r.resolveSource(start.cluster, start.flux)
+	if failure != nil {
+		return folderBuild{err: errors.New(failure.reason)}
+	}
+	return r.buildFluxFolder(source, start.flux)
+}
