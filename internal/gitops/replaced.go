@@ -56,6 +56,14 @@ func (r *Release) replaceWith(objects []*unstructured.Unstructured) {
 	}
 }
 
+// Overlaps reports whether a rendered chart has any of the replaced objects, CRDs or hooks.
+func (r Replaced) Overlaps(rendered render.Result) bool {
+	remaining := r.removeFrom(rendered)
+	return len(remaining.Objects) < len(rendered.Objects) ||
+		len(remaining.Definitions) < len(rendered.Definitions) ||
+		len(remaining.Hooks) < len(rendered.Hooks)
+}
+
 // removeFrom returns a rendered chart without the replaced objects, CRDs and hooks. It does not modify its input.
 func (r Replaced) removeFrom(rendered render.Result) render.Result {
 	if len(r.Names) == 0 {

@@ -39,11 +39,21 @@ func pairUnchangedReleases(base, head *Side) {
 	byInputs := func(r *ReleaseNode) string { return r.signature.String() }
 
 	link := func(before, after *ReleaseNode) {
+		if before.isOverriddenIn(after) || after.isOverriddenIn(before) {
+			return
+		}
+
 		pairReleases(before, after)
 		before.HasSameInputs = true
 		after.HasSameInputs = true
 	}
 	matchByKeys(base.Releases, head.Releases, link, byInputsAndFile, byInputs)
+}
+
+// isOverriddenIn reports whether the release applies an object that, in its other revision, comes from a later source
+// of the Application. The two revisions then differ, although their chart and values are the same.
+func (r *ReleaseNode) isOverriddenIn(other *ReleaseNode) bool {
+	return r.Rendered != nil && other.GitOps != nil && other.GitOps.PostRender.Replaced.Overlaps(*r.Rendered)
 }
 
 // pairReleasesOf links the changed releases of one resource. An Application can have a release for each of its sources.
