@@ -1,9 +1,6 @@
 package flux
 
 import (
-	"cmp"
-	"strings"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
@@ -29,24 +26,17 @@ func HasForceEnabled(obj *unstructured.Unstructured) bool {
 
 func (k Kustomization) spec(path ...string) any { return values.At(k.Resource.Object["spec"], path...) }
 
-// hasOption reports whether an object has a label or annotation, by itself or from spec.commonMetadata.
-func (k Kustomization) hasOption(obj deploy.Object, key, value string) bool {
-	common := k.spec("commonMetadata")
-	commonValue := cmp.Or(values.StringAt(common, "annotations", key), values.StringAt(common, "labels", key))
-	return HasLabelOrAnnotation(obj.Unstructured, key, value) || strings.EqualFold(commonValue, value)
-}
-
-// skipsObject reports whether the Kustomization neither updates nor prunes an object.
-func (k Kustomization) skipsObject(obj deploy.Object) bool {
-	return k.hasOption(obj, keyReconcile, "disabled") || k.hasOption(obj, KeySSA, "ignore")
+// isExcluded reports whether an object asks its Kustomization neither to update nor to prune it.
+func isExcluded(obj *unstructured.Unstructured) bool {
+	return HasLabelOrAnnotation(obj, keyReconcile, "disabled") || HasLabelOrAnnotation(obj, KeySSA, "ignore")
 }
 
 // Apply returns how a Kustomization updates an object. It always uses server-side apply. With spec.force or the
 // object's force annotation, it recreates an object whose update is refused.
 func (k Kustomization) Apply(obj deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
-	force := k.spec("force") == true || k.hasOption(obj, keyForce, "enabled")
+	force := k.spec("force") == true || HasForceEnabled(obj.Unstructured)
 	return deploy.Apply{
-		CreateOnly:       k.skipsObject(obj) || k.hasOption(obj, KeySSA, "IfNotPresent"),
+		CreateOnly:       isExcluded(obj.Unstructured) || IsCreateOnly(obj.Unstructured),
 		ServerSide:       true,
 		OnlyServerSide:   true,
 		Force:            force,

@@ -13,16 +13,14 @@ func TestKustomizationApply(t *testing.T) {
 		spec, object       string
 		createOnly, forced bool
 	}{
-		"default":           {},
-		"spec.force":        {spec: "force: true", forced: true},
-		"annotation":        {object: manifest.Annotated(force), forced: true},
-		"label":             {object: "metadata: {labels: {kustomize.toolkit.fluxcd.io/force: Enabled}}", forced: true},
-		"common annotation": {spec: "commonMetadata: {annotations: {" + force + "}}", forced: true},
-		"common label":      {spec: "commonMetadata: {labels: {" + force + "}}", forced: true},
-		"Argo CD's force":   {object: manifest.Annotated("argocd.argoproj.io/sync-options: Force=true")},
-		"IfNotPresent":      {object: manifest.Annotated("kustomize.toolkit.fluxcd.io/ssa: IfNotPresent"), createOnly: true},
-		"Ignore":            {object: manifest.Annotated("kustomize.toolkit.fluxcd.io/ssa: Ignore"), createOnly: true},
-		"not reconciled":    {object: manifest.Annotated("kustomize.toolkit.fluxcd.io/reconcile: disabled"), createOnly: true},
+		"default":         {},
+		"spec.force":      {spec: "force: true", forced: true},
+		"annotation":      {object: manifest.Annotated(force), forced: true},
+		"label":           {object: "metadata: {labels: {kustomize.toolkit.fluxcd.io/force: Enabled}}", forced: true},
+		"Argo CD's force": {object: manifest.Annotated("argocd.argoproj.io/sync-options: Force=true")},
+		"IfNotPresent":    {object: manifest.Annotated("kustomize.toolkit.fluxcd.io/ssa: IfNotPresent"), createOnly: true},
+		"Ignore":          {object: manifest.Annotated("kustomize.toolkit.fluxcd.io/ssa: Ignore"), createOnly: true},
+		"not reconciled":  {object: manifest.Annotated("kustomize.toolkit.fluxcd.io/reconcile: disabled"), createOnly: true},
 	} {
 		got := Kustomization{Resource: manifest.Of(t, "spec: {"+c.spec+"}")}.Apply(deploy.Object{Unstructured: manifest.Of(t, c.object)}, nil)
 		want := deploy.Apply{CreateOnly: c.createOnly, ServerSide: true, OnlyServerSide: true, Force: c.forced, RecreatesRefused: c.forced, ForceAnnotation: force}

@@ -18,9 +18,11 @@ func HasPruneDisabled(obj *unstructured.Unstructured) bool {
 
 // Delete returns when a Kustomization deletes an object. spec.prune decides about a removed manifest, and
 // spec.deletionPolicy about the deletion of the Kustomization itself.
+//
+// spec.commonMetadata does not count: it protects only the objects that were applied with it, and those carry it.
 func (k Kustomization) Delete(obj deploy.Object, _ deploy.OwnerState) deploy.Delete {
 	deletion := deploy.Delete{KeepAnnotation: keyPrune + ": disabled"}
-	if k.skipsObject(obj) || k.hasOption(obj, keyPrune, "disabled") {
+	if isExcluded(obj.Unstructured) || HasPruneDisabled(obj.Unstructured) {
 		return deletion
 	}
 
@@ -47,14 +49,9 @@ func (ResourceSet) Delete(obj deploy.Object, _ deploy.OwnerState) deploy.Delete 
 	return deploy.Delete{Prunes: deleted, Cascades: deleted, KeepAnnotation: key + ": disabled"}
 }
 
-// Delete returns when a HelmRelease deletes an object. These are Helm's rules, with two additions of Flux.
+// Delete returns when a HelmRelease deletes an object. These are Helm's rules, with one addition of Flux.
 func (r HelmRelease) Delete(obj deploy.Object, state deploy.OwnerState) deploy.Delete {
 	deletion := helm.Release{}.Delete(obj, state)
-
-	keepsAllObjects := r.spec("commonMetadata", "annotations", object.AnnotationResourcePolicy) == "keep"
-	if keepsAllObjects {
-		return deploy.Delete{KeepAnnotation: deletion.KeepAnnotation}
-	}
 	if IsSuspended(r.Resource) {
 		deletion.Cascades = false // Flux does not uninstall a suspended HelmRelease.
 	}

@@ -22,7 +22,7 @@ func TestDelete(t *testing.T) {
 		"prune":              {kustomization("prune: true"), "", true, true},
 		"no prune":           {kustomization("prune: false"), "", false, false},
 		"kept":               {kustomization("prune: true, deletionPolicy: Delete"), keep, false, false},
-		"all kept":           {kustomization("prune: true, commonMetadata: {annotations: {" + keep + "}}"), "", false, false},
+		"not yet marked":     {kustomization("prune: true, commonMetadata: {annotations: {" + keep + "}}"), "", true, true},
 		"ignored":            {kustomization("prune: true"), "kustomize.toolkit.fluxcd.io/ssa: Ignore", false, false},
 		"not reconciled":     {kustomization("prune: true"), "kustomize.toolkit.fluxcd.io/reconcile: disabled", false, false},
 		"kept for others":    {kustomization("prune: true"), keepInRelease + ", argocd.argoproj.io/sync-options: Prune=false", true, true},
@@ -36,7 +36,7 @@ func TestDelete(t *testing.T) {
 		"set, kept":          {ResourceSet{}, keepInSet, false, false},
 		"release":            {release(""), keep, true, true},
 		"release, kept":      {release(""), keepInRelease, false, false},
-		"release, all kept":  {release("commonMetadata: {annotations: {" + keepInRelease + "}}"), "", false, false},
+		"release, unmarked":  {release("commonMetadata: {annotations: {" + keepInRelease + "}}"), "", true, true},
 		"release, suspended": {release("suspend: true"), "", true, false},
 	} {
 		deletion := func(annotations string) deploy.Delete {

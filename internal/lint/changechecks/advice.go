@@ -115,6 +115,13 @@ func keepSettingStep(action string, setting compare.KeepSetting) finding.Step {
 		return finding.Step{Do: action + " " + setting.String()}
 	}
 
+	if setting.CreateOnly != nil {
+		return finding.Step{
+			Do:   action + " " + setting.String() + ", and set it by hand too, because Flux never updates that object:",
+			Copy: annotateCommand(setting.CreateOnly),
+		}
+	}
+
 	return finding.Step{Do: action + " this annotation on " + setting.Object + ":", Copy: setting.Annotation}
 }
 

@@ -141,14 +141,16 @@ func isDeletedWithParent(node, parent *compare.Node) bool {
 // manualAnnotationStep returns the step that sets the keep annotation with kubectl. An object that only an install
 // renders needs this, because deploying the annotation would be an upgrade, which deletes the object.
 func manualAnnotationStep(node *compare.Node) finding.Step {
-	annotation := strings.Replace(node.DeleteRule().KeepAnnotation, ": ", "=", 1)
 	event := "merge"
 	if isUpgradedByHelmCommand(node.Release) {
 		event = "upgrade"
 	}
 
-	return finding.Step{
-		Do:   "annotate the live object before the " + event + ":",
-		Copy: "kubectl annotate " + hazard.KubectlTarget(node.Unstructured) + " " + annotation,
-	}
+	return finding.Step{Do: "annotate the live object before the " + event + ":", Copy: annotateCommand(node)}
+}
+
+// annotateCommand returns the kubectl command that gives a live object the keep annotation of its owner.
+func annotateCommand(node *compare.Node) string {
+	annotation := strings.Replace(node.DeleteRule().KeepAnnotation, ": ", "=", 1)
+	return "kubectl annotate " + hazard.KubectlTarget(node.Unstructured) + " " + annotation
 }

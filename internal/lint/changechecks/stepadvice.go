@@ -76,7 +76,7 @@ func splitCommitAdvice(step *compare.Step, changed string) string {
 	switch {
 	case step.EarlyInput != nil:
 		return "commit the change to " + step.LateInput.String() + " first, and the rest once that is applied"
-	case step.Applier.Kind != flux.KindHelmRelease:
+	case step.Applier.Kind != flux.KindHelmRelease || step.Applier.BecomesSuspended():
 		return "commit the change to " + changed + " first, and the rest once that is applied"
 	case usesOldSpec(step):
 		return "commit the new values first, and the chart once they are applied"

@@ -26,6 +26,7 @@ func TestASuspendedOwnerMayNotHaveAppliedAKeepAnnotation(t *testing.T) {
 	runStepCases(t, map[string]outcome{
 		"annotation":              {resumedApps(removed(claim)), atRisk, resumeApps},
 		"label":                   {resumedApps(removed(dataClaim(", labels: {" + noPrune + "}"))), atRisk, resumeApps},
+		"commonMetadata":          {fluxApps("prune: true, "+resumed+", "+common("annotations", noPrune), removed(dataClaim(""))), atRisk, resumeApps},
 		"stays suspended":         {fluxApps("prune: true, suspend: true", removed(claim)), atRisk, resumeApps},
 		"HelmRelease":             {ChartInCluster(filler("web")+removed(dataClaim(keep)), resumed), atRisk, resumeRelease},
 		"owner of the release":    {uninstall(release, dataClaim(keep)), atRisk, resumeApps},

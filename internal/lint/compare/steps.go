@@ -177,6 +177,9 @@ func planNewChartStep(n *Node) *Step {
 	}
 
 	certainty := Certainty{Race: "the new values arrive first"}
+	if n.BecomesSuspended() {
+		certainty.Race = "the suspension arrives first"
+	}
 	if source := n.ChartSource(); source != nil && source.Owner == n.Owner {
 		// This step is unlikely: one apply brings both changes, and the chart still has to be fetched.
 		certainty.Unless = certainty.Race
@@ -207,8 +210,8 @@ func planNewValuesStep(n *Node) *Step {
 	return step
 }
 
-// ChartArrivesAlone reports whether a base HelmRelease gets a new chart and new values at different times. That happens
-// if the chart changes through its source, such as a folder in Git, and not through the HelmRelease's spec.
+// ChartArrivesAlone reports whether a base HelmRelease gets a new chart at another time than its new values or its
+// suspension. That happens if the chart changes through its source, such as a folder in Git, and not through the spec.
 func (n *Node) ChartArrivesAlone() bool {
 	before := n.OnlyRelease()
 	if before == nil || !before.isRenderedInBothRevisions() {
@@ -231,8 +234,14 @@ func (n *Node) ChartArrivesAlone() bool {
 		return false
 	}
 
-	return !haveSameSpecField(n, updated, "postRenderers") ||
+	return n.BecomesSuspended() ||
+		!haveSameSpecField(n, updated, "postRenderers") ||
 		!reflect.DeepEqual(before.Effective.Values(), after.Effective.Values())
+}
+
+// BecomesSuspended reports whether the change suspends a Flux resource of the base.
+func (n *Node) BecomesSuspended() bool {
+	return n.suspendedCondition() == "" && n.InOtherRevision.suspendedCondition() != ""
 }
 
 // IsNeverUpdated reports whether a base resource keeps its old spec despite an edit, because its owner only creates it.

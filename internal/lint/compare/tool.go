@@ -102,6 +102,8 @@ type KeepSetting struct {
 	Object string
 	// Annotation is a text such as "helm.sh/resource-policy: keep". It is empty if the object's tool is not known.
 	Annotation string
+	// CreateOnly is the object if its owner never updates it, so that no commit delivers the annotation.
+	CreateOnly *Node
 }
 
 // Exists reports whether there is such a setting.
@@ -125,11 +127,17 @@ func (n *Node) KeepSetting() KeepSetting {
 		return KeepSetting{Object: n.String()}
 	}
 
-	if annotation := n.DeleteRule().KeepAnnotation; annotation != "" {
-		return KeepSetting{Object: n.String(), Annotation: annotation}
+	annotation := n.DeleteRule().KeepAnnotation
+	if annotation == "" {
+		return KeepSetting{}
 	}
 
-	return KeepSetting{}
+	setting := KeepSetting{Object: n.String(), Annotation: annotation}
+	if n.ApplyRule().CreateOnly {
+		setting.CreateOnly = n
+	}
+
+	return setting
 }
 
 // ReconcilesAutomatically reports whether a resource applies a new commit by itself. A suspended Kustomization and an

@@ -11,7 +11,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // UninstallRemediation warns of a HelmRelease that holds data, such as a PersistentVolumeClaim, and uses the
@@ -23,18 +22,12 @@ func UninstallRemediation(_ context.Context, cluster *lint.Cluster) error {
 		}
 
 		helmRelease := flux.HelmRelease{Resource: entry.Installer()}
-		if helmRelease.UninstallsAfterFailure() && !keepsAllObjects(helmRelease) {
+		if helmRelease.UninstallsAfterFailure() {
 			reportDataLostOnUninstall(entry)
 		}
 	}
 
 	return nil
-}
-
-// keepsAllObjects reports whether a HelmRelease adds "helm.sh/resource-policy: keep" to every object.
-func keepsAllObjects(helmRelease flux.HelmRelease) bool {
-	annotations := values.At(helmRelease.Resource.Object, "spec", "commonMetadata", "annotations")
-	return values.StringAt(annotations, object.AnnotationResourcePolicy) == "keep"
 }
 
 // reportDataLostOnUninstall reports the first object of a release that holds data and that Helm would not keep.

@@ -37,6 +37,7 @@ func (r *run) buildResourceSet(set *Resource) {
 		})
 	}
 
+	metadata := commonMetadataOf(set)
 	for _, generated := range expanded.Objects {
 		origins := set.origins.below(generated.Field...)
 		if slices.Contains(generated.Field, "resourcesTemplate") {
@@ -44,7 +45,7 @@ func (r *run) buildResourceSet(set *Resource) {
 		}
 
 		r.addResource(Resource{
-			Object:      generated.Content,
+			Object:      metadata.AddTo(generated.Content),
 			BuiltBy:     set.name(),
 			Cluster:     set.Cluster,
 			AppliedBy:   set,
@@ -53,6 +54,15 @@ func (r *run) buildResourceSet(set *Resource) {
 			origins:     origins,
 		})
 	}
+}
+
+// commonMetadataOf returns spec.commonMetadata of a ResourceSet. It is empty if a field has the wrong type.
+func commonMetadataOf(set *Resource) CommonMetadata {
+	var metadata CommonMetadata
+	if err := convert(values.At(set.Object, "spec", "commonMetadata"), &metadata); err != nil {
+		return CommonMetadata{}
+	}
+	return metadata
 }
 
 // originsInTemplate locates the fields of an object within resourcesTemplate, a string with several documents.
