@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -77,9 +78,12 @@ func runsUpgradeCheck(r *review) bool {
 	if r.SkipsHooks {
 		return false
 	}
-	return slices.ContainsFunc(r.Rendered.Hooks, func(hook render.Hook) bool {
-		return hook.Object.GetKind() == "Job" && strings.HasSuffix(hook.Object.GetName(), "-upgrade-check")
-	})
+	return slices.ContainsFunc(r.Rendered.Hooks, func(hook render.Hook) bool { return IsUpgradeCheck(hook.Object) })
+}
+
+// IsUpgradeCheck reports whether an object of GitLab's chart is the Job of its upgrade check.
+func IsUpgradeCheck(obj *unstructured.Unstructured) bool {
+	return obj.GetKind() == "Job" && strings.HasSuffix(obj.GetName(), "-upgrade-check")
 }
 
 // RequiredStop returns the oldest chart and GitLab minors from which a chart allows an upgrade, such as "9.11" and

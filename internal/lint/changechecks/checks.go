@@ -61,6 +61,7 @@ func allChecks() []check {
 		checkPostRendererTargets,
 		checkMovedCiphertexts,
 		checkInstallHooks,
+		checkFirstSyncs,
 		checkUndeployedCharts,
 	}
 }
