@@ -30,6 +30,9 @@ const (
 // unbreakable matches a word with the spaces before it. A short quotation such as "two words" is one word.
 var unbreakable = regexp.MustCompile(`\s*("[^"]{0,80}"|\S)+`)
 
+// startsLikeLabel matches a quoted text that could pass for a note or a fix, such as "Fix: run this".
+var startsLikeLabel = regexp.MustCompile(`^(?:Fix|Or|Note|Only a warning|(?:To|If|For) [^:.]{1,60}):`)
+
 // Layout formats the explanation for a person. The lines are printed below the field and code of the finding:
 //
 //	the size cannot change
@@ -72,7 +75,12 @@ func (e Explanation) StyledLayout(style LabelStyle) []string {
 // layOutMessage wraps a message. Any lines after the first come from a quoted text, such as a template error,
 // so they stay separate and are marked as quoted.
 func layOutMessage(message string) []string {
-	first, rest, _ := strings.Cut(strings.TrimSpace(message), "\n")
+	message = strings.TrimSpace(message)
+	first, rest, _ := strings.Cut(message, "\n")
+	if startsLikeLabel.MatchString(first) {
+		first = "the error says:"
+		rest = message
+	}
 
 	lines := wrap(margin, hangingIndent, first)
 	for line := range strings.Lines(rest) {

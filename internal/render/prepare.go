@@ -82,7 +82,7 @@ func (p *Prepared) render(ctx context.Context, req Request) (result Result, err 
 		result, err = p.compose(req, out)
 	}
 	if failure, ok := errors.AsType[*Error](err); ok {
-		failure.Text = values.WithoutCredentials(failure.Text)
+		failure.Text = escapeQuotedValues(values.WithoutCredentials(failure.Text), req.Values)
 		failure.AfterLookup, failure.APIs = slices.Contains(out.LookedUp, failure.Template), out.APIs
 		if failure.AfterLookup {
 			failure.Lookups = out.lookups

@@ -31,6 +31,9 @@ func (p place) findInText(text string) []span {
 	if p.inWebhookPolicy && p.key == "address" {
 		spans = append(spans, findInWebhookAddress(text)...)
 	}
+	if p.holdsHost() {
+		spans = append(spans, findInHost(text)...)
+	}
 
 	spans = appendKnownFormats(spans, text)
 	return appendAssignedValues(spans, text, isYAML)

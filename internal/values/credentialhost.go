@@ -1,0 +1,47 @@
+package values
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	// hostWithLogin captures the password of an address without a scheme, as in user:SECRET@db:5432.
+	hostWithLogin = regexp.MustCompile(`^\s*[^\s:/]*:(.+)@[^\s@]*\s*$`)
+	// noLogin matches the other texts of that form: a URL, a port with a path, an image with a digest, a mail address,
+	// and a placeholder for the password.
+	noLogin = regexp.MustCompile(`^[^:]*:(?://|\d+/|\$[{(]|\{\{|<)|@sha256:|^mailto:`)
+)
+
+// holdsHost reports whether the name of a value shows that it is the address of a server, as REDIS_HOST does.
+// Elsewhere, the form of a login has other meanings, as in the IAM member user:alice@example.com.
+func (p place) holdsHost() bool {
+	words := []string{
+		"host", "hostname", "domain", "server", "address", "addr", "endpoint", "proxy", "url", "uri", "dsn",
+	}
+	return slices.ContainsFunc(words, func(word string) bool {
+		plural, found := strings.CutPrefix(p.lastWord, word)
+		return found && (plural == "" || plural == "s" || plural == "es")
+	})
+}
+
+// findInHost returns the password in an address without a scheme.
+func findInHost(address string) []span {
+	if !strings.Contains(address, "@") || noLogin.MatchString(address) {
+		return nil
+	}
+	match := hostWithLogin.FindStringSubmatchIndex(address)
+	if match == nil {
+		return nil
+	}
+
+	start, end := match[2], match[3]
+	password := span{start: start, end: end, secret: address[start:end], evidence: certain}
+
+	// A copy of a short password is only found together with its user.
+	if len(password.secret) < minSecret {
+		password.secret = strings.TrimSpace(address[:end])
+	}
+	return []span{password}
+}
