@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"helm.sh/helm/v3/pkg/chartutil"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -108,7 +109,11 @@ func checkHelmArguments(cmd *cobra.Command, args []string) error {
 	// In a pipeline, --base "$UNSET" must not silently turn the comparison off.
 	for _, name := range helmBaseFlags() {
 		flag := cmd.Flag(name)
-		if flag.Changed && flag.Value.String() == "" {
+		arguments := []string{flag.Value.String()}
+		if list, isList := flag.Value.(pflag.SliceValue); isList {
+			arguments = list.GetSlice()
+		}
+		if flag.Changed && slices.Contains(arguments, "") {
 			return fmt.Errorf("--%s is empty", name)
 		}
 	}
@@ -149,13 +154,13 @@ func validateHelmUpgrade(upgrade workspace.HelmUpgrade) error {
 	if !slices.Contains([]string{"true", "false", "auto"}, upgrade.ServerSide) {
 		return fmt.Errorf("invalid --server-side %q; use true, false or auto", upgrade.ServerSide)
 	}
-	if upgrade.BaseValues == "-" && slices.Contains(upgrade.ValuesFiles, "-") {
+	if slices.Contains(upgrade.BaseValues, "-") && slices.Contains(upgrade.ValuesFiles, "-") {
 		return errors.New("standard input can be only one of --values and --base-values")
 	}
 
 	// Helm reads the values to reuse from the cluster, which this command does not contact.
 	asksForReuse := upgrade.ReuseValues || upgrade.ResetThenReuseValues
-	if asksForReuse && !upgrade.ResetValues && upgrade.BaseValues == "" {
+	if asksForReuse && !upgrade.ResetValues && len(upgrade.BaseValues) == 0 {
 		return errors.New("to reuse the values of the running release, " +
 			`pass the output of "helm get values" to --base-values`)
 	}

@@ -59,12 +59,9 @@ func (c *command) addHelmFlags(cmd *cobra.Command) *helmFlags {
 
 	// These flags describe the running release, which Helm would read from the cluster.
 	flags.StringVar(&c.Base, "base", "", "compare with the same files at the merge base of the Git revision `REV`")
-	flags.StringVar(
-		&f.BaseValues,
-		"base-values",
-		"",
-		"compare with the running release's values in `FILE`, the output of \"helm get values\"; - reads standard input",
-	)
+	flags.StringArrayVar(&f.BaseValues, "base-values", nil,
+		"compare with the running release's values in `FILE`, the output of \"helm get values\"; "+
+			"- reads standard input; repeatable")
 	flags.StringVar(&f.BaseVersion, "base-version", "",
 		"compare with this chart `VERSION`, which runs now (default: the same chart)")
 	flags.StringVar(&f.BaseChart, "base-chart", "",
@@ -152,16 +149,16 @@ func (d *HelmDownload) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.KubeContext, "kube-context", "", "")
 }
 
-// addIgnoredHelmFlags accepts the flags that no check depends on.
+// addIgnoredHelmFlags accepts the flags that no check depends on. Helm lets some of them repeat.
 func addIgnoredHelmFlags(flags *pflag.FlagSet) {
 	withValue := []string{
 		"timeout", "history-max", "description", "dry-run", "burst-limit", "qps", "color", "content-cache",
 		"kube-apiserver", "kube-token", "kube-ca-file", "kube-tls-server-name", "kube-as-user", "kube-as-group",
 	}
 	for _, name := range withValue {
-		flags.String(name, "", "")
+		flags.StringArray(name, nil, "")
 	}
-	flags.StringP("labels", "l", "", "")
+	flags.StringArrayP("labels", "l", nil, "")
 	flags.Lookup("dry-run").NoOptDefVal = "client"
 
 	switches := []string{

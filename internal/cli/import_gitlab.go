@@ -15,6 +15,7 @@ import (
 
 func (c *command) importGitLabCommand() *cobra.Command {
 	var release offline.HelmRelease
+	var valuesFiles []string
 	var printSecret bool
 	cmd := &cobra.Command{
 		Use:   "gitlab {PATH... | --values FILE --chart-version VERSION --namespace NAMESPACE}",
@@ -35,12 +36,13 @@ func (c *command) importGitLabCommand() *cobra.Command {
 			// The default name is meant for a values file. It must not select one of several HelmReleases.
 			release.Name = ""
 		}
-		return c.importGitLab(ctx, release, paths, printSecret)
+		return c.importGitLab(ctx, release, paths, valuesFiles, printSecret)
 	})
 
 	flags := cmd.Flags()
-	flags.StringVarP(&release.File, "values", "f", "",
-		"convert this `FILE`: the output of \"helm get values\", or a HelmRelease; - reads standard input")
+	flags.StringArrayVarP(&valuesFiles, "values", "f", nil,
+		"convert this `FILE`: the output of \"helm get values\", or a HelmRelease; - reads standard input; "+
+			"repeatable, and merged as Helm does")
 	flags.StringVar(&c.chartVersion, "chart-version", "",
 		"chart `VERSION` that runs now, as \"helm list\" shows it (default: the HelmRelease's version)")
 	flags.StringVar(&release.Name, "name", "gitlab",
@@ -57,10 +59,10 @@ func (c *command) importGitLabCommand() *cobra.Command {
 func (c *command) importGitLab(
 	ctx context.Context,
 	release offline.HelmRelease,
-	paths []string,
+	paths, valuesFiles []string,
 	printSecret bool,
 ) (int, error) {
-	if len(paths) == 0 && release.File == "" {
+	if len(paths) == 0 && len(valuesFiles) == 0 {
 		return ExitFailure, errors.New("a PATH with a HelmRelease, or --values, is required")
 	}
 	release.ChartVersion = c.chartVersion
@@ -73,16 +75,18 @@ func (c *command) importGitLab(
 		release.Manifests = manifests
 	}
 
-	if release.File == "-" {
-		release.File = "stdin"
-		release.Values = c.Stdin
-	} else if release.File != "" {
-		file, err := c.DirFS(filepath.Dir(release.File)).Open(filepath.Base(release.File))
+	for _, name := range valuesFiles {
+		if name == "-" {
+			release.Files = append(release.Files, offline.InputFile{Name: "stdin", Content: c.Stdin})
+			continue
+		}
+
+		file, err := c.DirFS(filepath.Dir(name)).Open(filepath.Base(name))
 		if err != nil {
 			return ExitFailure, fmt.Errorf("--values: %w", err)
 		}
 		defer func() { _ = file.Close() }() // The file is only read.
-		release.Values = file
+		release.Files = append(release.Files, offline.InputFile{Name: name, Content: file})
 	}
 
 	imported, err := gitlab(c.work).Import(ctx, release, c.work.Target(""))

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -48,6 +49,12 @@ func (c *command) parseReportFlag(value string) error {
 	format, name, _ := strings.Cut(value, "=")
 	if name == "" || !slices.Contains(formats, format) {
 		return fmt.Errorf("use FORMAT=FILE with the format %s", joinWords(formats))
+	}
+
+	for _, earlier := range c.reports {
+		if filepath.Clean(earlier.name) == filepath.Clean(name) {
+			return errors.New("an earlier --report writes the same file; name another file")
+		}
 	}
 
 	c.reports = append(c.reports, reportFile{format: format, name: name})

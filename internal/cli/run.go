@@ -116,6 +116,9 @@ func (c *command) root() *cobra.Command {
 	root.AddCommand(c.versionCommand())
 	root.AddCommand(c.formerPlanCommand(c.planUpgradeCommand()), c.formerPlanCommand(c.planSecretsCommand()))
 
+	recordArguments(root)
+	root.PersistentPreRunE = refuseRepeatedFlags
+
 	return root
 }
 

@@ -29,22 +29,26 @@ type HelmRelease struct {
 	Namespace string
 	// ChartVersion is the installed chart version. With Flux manifests, it may be empty.
 	ChartVersion string
-	// Values is the output of "helm get values" in any of its formats. It may hold Flux manifests instead, or be nil.
-	Values io.Reader
-	// File is the name of Values in messages.
-	File string
+	// Files are values files, such as the output of "helm get values" in any of its formats. Later files override
+	// earlier files. They may hold Flux manifests instead.
+	Files []InputFile
 	// Manifests are a Flux HelmRelease and the objects that it refers to.
 	Manifests []*repo.Document
+}
+
+// InputFile is a file of --values.
+type InputFile struct {
+	// Name is the name of the file in messages.
+	Name    string
+	Content io.Reader
 }
 
 // Import is a Helm release that was converted into a GitLabCore. Its methods return that resource, a Secret for
 // the credentials, and a report on the changes that the operator makes when it adopts the release.
 type Import struct {
 	source HelmRelease
-	// valuesText is the output of "helm get values". It gives the findings their line numbers.
-	valuesText []byte
-	// includesDefaults is true if that output was printed with --all, and so contains the chart's defaults.
-	includesDefaults bool
+	// valuesFiles give the findings their positions. There are none if the input is a Flux HelmRelease.
+	valuesFiles []valuesFile
 	// flux is nil unless the input is a Flux HelmRelease.
 	flux *fluxRelease
 	// fluxManifests are all documents that came with a Flux HelmRelease.

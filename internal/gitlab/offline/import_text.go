@@ -37,7 +37,8 @@ func writeSection(text *strings.Builder, title string, lines []string) {
 
 	text.WriteString(title + "\n")
 	for _, line := range lines {
-		text.WriteString("  " + report.Plain(line) + "\n")
+		// A quoted error can have several lines, which must not pass for titles or steps.
+		text.WriteString("  " + strings.ReplaceAll(report.Plain(line), "\n", "\n    ") + "\n")
 	}
 	text.WriteString("\n")
 }
@@ -63,10 +64,12 @@ func (imp *Import) findingLines() []string {
 		}
 	}
 
-	if imp.includesDefaults {
-		const warning = "computed values carry this chart's defaults into every upgrade; " +
-			"run helm get values without --all"
-		lines = append(lines, imp.source.File+": warning: "+warning)
+	for _, file := range imp.valuesFiles {
+		if file.includesDefaults {
+			const warning = "computed values carry this chart's defaults into every upgrade; " +
+				"run helm get values without --all"
+			lines = append(lines, file.name+": warning: "+warning)
+		}
 	}
 
 	return lines

@@ -26,29 +26,66 @@ const (
 	defaultReleaseName = "gitlab"
 )
 
-// readSource reads the release to import. The file of --values can hold either the output of "helm get values" or
-// a Flux HelmRelease, so its content decides. Without that file, the HelmRelease must be among the manifests.
+// valuesFile is a file of --values that was read.
+type valuesFile struct {
+	name   string
+	text   []byte
+	values map[string]any
+	// includesDefaults is true if "helm get values" printed the file with --all, so it contains the chart's defaults.
+	includesDefaults bool
+}
+
+// readSource reads the release to import. The files of --values can hold either chart values or a Flux HelmRelease,
+// so their content decides. Without those files, the HelmRelease must be among the manifests.
 func (imp *Import) readSource() error {
 	source := imp.source
-	if source.Values == nil {
+	if len(source.Files) == 0 {
 		return imp.readFluxRelease(source.Manifests)
 	}
 
-	text, err := readValuesFile(source.Values, source.File)
-	if err != nil {
-		return err
+	var files []valuesFile
+	var manifests []*repo.Document
+	var withoutManifests []string
+	for _, input := range source.Files {
+		text, err := readValuesFile(input.Content, input.Name)
+		if err != nil {
+			return err
+		}
+		files = append(files, valuesFile{name: input.Name, text: text})
+
+		documents := manifestsIn(input.Name, text)
+		if len(documents) == 0 {
+			withoutManifests = append(withoutManifests, input.Name)
+		}
+		manifests = append(manifests, documents...)
+	}
+
+	if !slices.ContainsFunc(manifests, isHelmRelease) {
+		return imp.readHelmValues(files)
+	}
+	if len(withoutManifests) > 0 {
+		return fmt.Errorf("%s holds no manifests, and cannot be merged into a HelmRelease; "+
+			"pass either the HelmRelease or the values files", withoutManifests[0])
+	}
+	return imp.readFluxRelease(append(manifests, source.Manifests...))
+}
+
+// manifestsIn returns the documents of a file, or nil if none of them is a Kubernetes object.
+func manifestsIn(name string, text []byte) []*repo.Document {
+	isObject := func(document *repo.Document) bool {
+		return document.GetAPIVersion() != "" && document.GetKind() != ""
 	}
 
 	// A file that cannot be read as manifests may still be a valid values file.
 	documents, err := repo.Read([]string{"-"}, repo.Options{Stdin: bytes.NewReader(text)})
-	if err != nil || !slices.ContainsFunc(documents, isHelmRelease) {
-		return imp.readHelmValues(text)
+	if err != nil || !slices.ContainsFunc(documents, isObject) {
+		return nil
 	}
 
 	for _, document := range documents {
-		document.File = source.File
+		document.File = name
 	}
-	return imp.readFluxRelease(append(documents, source.Manifests...))
+	return documents
 }
 
 // readValuesFile returns the content of a file as UTF-8. It rejects a file that is empty or too large for a resource.
@@ -68,25 +105,33 @@ func readValuesFile(file io.Reader, name string) ([]byte, error) {
 	return text, nil
 }
 
-// readHelmValues decodes the output of "helm get values". That output names neither the chart version nor the
+// readHelmValues merges values files as Helm does. They name neither the chart version nor the
 // namespace, so the user has to give both.
-func (imp *Import) readHelmValues(text []byte) error {
+func (imp *Import) readHelmValues(files []valuesFile) error {
 	source := &imp.source
 	if source.ChartVersion == "" || source.Namespace == "" || len(source.Manifests) > 0 {
 		return fmt.Errorf("%s holds no HelmRelease; with the output of helm get values, "+
-			"--chart-version and --namespace are required, and no path is read", source.File)
+			"--chart-version and --namespace are required, and no path is read", files[0].name)
 	}
 	if source.Name == "" {
 		source.Name = defaultReleaseName
 	}
 
-	imp.valuesText, imp.includesDefaults = values.WithoutHelmHeading(text)
-	decoded, err := values.Decode(imp.valuesText)
-	if err != nil {
-		return fmt.Errorf("%s %w", source.File, err)
+	var layers []values.Layer
+	for _, file := range files {
+		file.text, file.includesDefaults = values.WithoutHelmHeading(file.text)
+
+		var err error
+		file.values, err = values.Decode(file.text)
+		if err != nil {
+			return fmt.Errorf("%s %w", file.name, err)
+		}
+
+		imp.valuesFiles = append(imp.valuesFiles, file)
+		layers = append(layers, plainLayer(file.values))
 	}
 
-	imp.values = decoded
+	imp.values = values.Merge(layers...).Values()
 	return nil
 }
 
@@ -102,25 +147,35 @@ func (imp *Import) locateField(field string) string {
 	return fmt.Sprintf("%s:%d:%d", helmRelease.File, position.Line, position.Column)
 }
 
-// locateInValuesFile finds a field in the output of "helm get values". If that fails, it returns only the file name.
+// locateInValuesFile finds a field in the last values file that sets it. If that fails, it returns only a file name.
 func (imp *Import) locateInValuesFile(field string) string {
-	file := imp.source.File
+	lastFile := imp.valuesFiles[len(imp.valuesFiles)-1]
 
 	relativeField, isChartValue := strings.CutPrefix(field, valuesField)
 	path := values.PathOf(imp.values, strings.TrimPrefix(relativeField, "."))
 	if !isChartValue || len(path) == 0 {
-		return file
+		return lastFile.name
 	}
 
-	decoder, err := values.YAMLNodes(imp.valuesText)
+	for _, file := range slices.Backward(imp.valuesFiles) {
+		if _, isSet := values.Lookup(file.values, path); isSet {
+			return file.locate(path)
+		}
+	}
+	return lastFile.locate(path)
+}
+
+// locate returns the position of a value as "file:line:column". If that fails, it returns only the file name.
+func (f valuesFile) locate(path values.Path) string {
+	decoder, err := values.YAMLNodes(f.text)
 	if err != nil {
-		return file
+		return f.name
 	}
 	var document yaml.Node
 	if err := decoder.Decode(&document); err != nil || len(document.Content) == 0 {
-		return file
+		return f.name
 	}
 
-	position := build.Locate(file, imp.valuesText, 0, document.Content[0], path)
-	return fmt.Sprintf("%s:%d:%d", file, position.Line, position.Column)
+	position := build.Locate(f.name, f.text, 0, document.Content[0], path)
+	return fmt.Sprintf("%s:%d:%d", f.name, position.Line, position.Column)
 }

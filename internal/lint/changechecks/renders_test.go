@@ -42,7 +42,7 @@ func countRenders(t *testing.T, oldChart, newChart, valuesFile string) int32 {
 		Chart:       newChart,
 		ValuesFiles: []string{valuesFile},
 		BaseChart:   oldChart,
-		BaseValues:  valuesFile,
+		BaseValues:  []string{valuesFile},
 		Renderer:    counter,
 	})
 	if err != nil {

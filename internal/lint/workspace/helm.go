@@ -51,8 +51,9 @@ type HelmUpgrade struct {
 	ResetValues          bool
 	SkipSchemaValidation bool
 
-	// BaseValues names a file with the running release's output of "helm get values".
-	BaseValues string
+	// BaseValues names the files with the running release's values, such as the output of "helm get values".
+	// Later files override earlier files.
+	BaseValues []string
 	// BaseChart is the running release's chart, if that differs from Chart.
 	BaseChart string
 	// BaseVersion is the running release's chart version.
@@ -172,7 +173,7 @@ func (r *HelmRun) exists(name string) bool {
 
 // HasBase reports whether any flag describes a running release.
 func (r *HelmRun) HasBase() bool {
-	return r.workspace.Base != "" || r.BaseValues != "" || r.BaseChart != "" || r.BaseVersion != ""
+	return r.workspace.Base != "" || len(r.BaseValues) > 0 || r.BaseChart != "" || r.BaseVersion != ""
 }
 
 // Validate checks the release. With a base it leaves out the warnings that the running release is known to have.
@@ -277,7 +278,7 @@ func (r *HelmRun) finishComparison(comparison *compare.Comparison, head *repo.Sn
 	result := comparison.Result
 
 	hasErrors := slices.ContainsFunc(result.Entries, (*lint.Entry).HasError)
-	if r.BaseValues != "" && !hasErrors && hasSameInputs(comparison) {
+	if len(r.BaseValues) > 0 && !hasErrors && hasSameInputs(comparison) {
 		r.notef("no change was checked, because the base has the same chart and values; " +
 			`after a failed upgrade, take both from the revision that "helm history" shows as deployed`)
 	}

@@ -80,7 +80,7 @@ func (r *HelmRun) runningRelease(revision fs.FS) (helmInputs, error) {
 
 	var err error
 	switch {
-	case r.BaseValues != "":
+	case len(r.BaseValues) > 0:
 		running.Set = gitops.SetFlags{} // The output of "helm get values" includes the former --set flags.
 		running.Files, err = r.baseValues()
 		r.hideDecrypted(&running)
@@ -104,7 +104,7 @@ func (r *HelmRun) runningRelease(revision fs.FS) (helmInputs, error) {
 			"to check a change of those, use --base-values")
 	}
 
-	onlyFilesCanDiffer := r.BaseValues == "" && len(r.Set.File) == 0
+	onlyFilesCanDiffer := len(r.BaseValues) == 0 && len(r.Set.File) == 0
 	if onlyFilesCanDiffer && r.keepsChart(running) && reflect.DeepEqual(running.Files, r.next.Files) {
 		r.notef("no change was checked, because the base has the same chart and values files; " +
 			"leave out the base to check the whole release")
@@ -116,21 +116,26 @@ func (r *HelmRun) keepsChart(running helmInputs) bool {
 	return running.chart.opened.Digest == r.next.chart.opened.Digest
 }
 
-// baseValues reads the output of "helm get values".
+// baseValues reads the files of --base-values, each of which may be the output of "helm get values".
 func (r *HelmRun) baseValues() ([]chart.File, error) {
-	output, err := r.read(r.BaseValues)
-	if err != nil {
-		return nil, fmt.Errorf("--base-values: %w", err)
+	var files []chart.File
+	for _, argument := range r.BaseValues {
+		output, err := r.read(argument)
+		if err != nil {
+			return nil, fmt.Errorf("--base-values: %w", err)
+		}
+		output = build.UTF8(output) // Windows PowerShell redirects output as UTF-16.
+		if len(bytes.TrimSpace(output)) == 0 {
+			return nil, fmt.Errorf("--base-values: %s is empty; did helm get values fail?", displayName(argument))
+		}
+
+		text, _ := values.WithoutHelmHeading(output)
+		if _, err := values.DecodeFile(text); err != nil {
+			return nil, fmt.Errorf("--base-values: %s %w", displayName(argument), err)
+		}
+		files = append(files, chart.File{Name: r.snapshotName(argument), Data: text})
 	}
-	output = build.UTF8(output) // Windows PowerShell redirects output as UTF-16.
-	if len(bytes.TrimSpace(output)) == 0 {
-		return nil, fmt.Errorf("--base-values: %s is empty; did helm get values fail?", displayName(r.BaseValues))
-	}
-	text, _ := values.WithoutHelmHeading(output)
-	if _, err := values.DecodeFile(text); err != nil {
-		return nil, fmt.Errorf("--base-values: %s %w", displayName(r.BaseValues), err)
-	}
-	return []chart.File{{Name: r.snapshotName(r.BaseValues), Data: text}}, nil
+	return files, nil
 }
 
 // valuesAt reads the files of --values from a Git revision. The revision must have at least one of them.

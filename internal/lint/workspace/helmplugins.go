@@ -50,7 +50,9 @@ func (r *HelmRun) hideDecrypted(running *helmInputs) {
 	if !hasSecrets {
 		return
 	}
-	r.next.SecretFiles = append(r.next.SecretFiles, r.snapshotName(r.BaseValues))
+	for _, file := range running.Files {
+		r.next.SecretFiles = append(r.next.SecretFiles, file.Name)
+	}
 	running.SecretFiles = r.next.SecretFiles
 	running.Public = public
 }
