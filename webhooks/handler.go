@@ -57,11 +57,11 @@ type Handler struct {
 	// Verdicts remembers recent verdicts; both entries share one.
 	Verdicts *Verdicts
 	// Warn marks the entry that is asked first, the mutating one. It passes warnings on, which people would otherwise
-	// read twice, and it always checks anew, so that a ConfigMap mended a second ago counts.
+	// read twice, and it always checks anew, so that a ConfigMap mended a second ago counts. It also adds the defaults.
 	Warn bool
 }
 
-// Handle answers one request. It never changes the object: what the definition can default, it defaults itself.
+// Handle answers one request. Its only change to an object is to add the defaults of a DefaultingReviewer to a new one.
 func (h *Handler) Handle(ctx context.Context, req admission.Request) admission.Response {
 	return withoutForcedDeletion(req, h.handle(ctx, req))
 }
@@ -104,7 +104,9 @@ func (h *Handler) handle(ctx context.Context, req admission.Request) admission.R
 	if dryRun && !h.Verdicts.AdmitUncheckedDryRuns {
 		check, variant = finished(check), variant+" finished"
 	}
-	verdict, err := h.Verdicts.get(ctx, variant, next, stored, h.Warn, func(ctx context.Context) (finding.Verdict, error) {
+	// The object is checked as it was sent. Its verdict is kept with its defaults, as the validating entry will see it.
+	defaulted := h.withDefaults(next, stored)
+	verdict, err := h.Verdicts.get(ctx, variant, defaulted, stored, h.Warn, func(ctx context.Context) (finding.Verdict, error) {
 		return check(ctx, next, stored)
 	})
 	if errors.Is(err, errUnfinished) {
@@ -115,7 +117,7 @@ func (h *Handler) handle(ctx context.Context, req admission.Request) admission.R
 		logf.FromContext(ctx).Error(err, "the check could not be made", "kind", next.GetKind(), "namespace", next.GetNamespace(), "name", next.GetName())
 		return unanswered(http.StatusInternalServerError, metav1.StatusReasonInternalError, internalError(err))
 	}
-	return h.answer(next, verdict)
+	return h.withPatch(h.answer(next, verdict), next, defaulted)
 }
 
 func (h *Handler) answer(u *unstructured.Unstructured, verdict finding.Verdict) admission.Response {

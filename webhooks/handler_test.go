@@ -134,13 +134,14 @@ func TestAGeneratedNameIsCheckedAsIfItWereThereAndPrintedAsItWasWritten(t *testi
 	}
 }
 
-func TestAGoodObjectIsLetThroughUnchanged(t *testing.T) {
+func TestAGoodObjectWithItsDefaultsIsLetThroughUnchanged(t *testing.T) {
 	text, err := os.ReadFile("../examples/gitlab.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	spec := object(t, string(text)).Object["spec"].(map[string]any)
 	delete(spec, "version")
+	spec["edition"], spec["onSecretChange"] = "ee", "Report"
 	// The stand-in's Role would be reported as skipped.
 	if err := unstructured.SetNestedField(spec, false, "chart", "values", "gitlab", "webservice", "rbac", "create"); err != nil {
 		t.Fatal(err)

@@ -106,6 +106,8 @@ type GitLabCoreSpec struct {
 	// +optional
 	Upgrade *Upgrade `json:"upgrade,omitempty"`
 	// Chart holds free-form chart values. They win over every structured field, and the Operator's overrides over them.
+	// Unlike with Helm, the container registry and the Gateway API start off. To print the effective values and the origin
+	// of each, run portcullis values --origins.
 	// +optional
 	Chart *Chart `json:"chart,omitempty"`
 	// Suspend stops the operator from changing the objects of this resource. Its status is still reported, and deleting it

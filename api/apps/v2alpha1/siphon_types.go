@@ -15,8 +15,8 @@ const (
 	AnnotationTablesDigest = "siphon.apps.gitlab.com/tables-digest"
 )
 
-// What an absent field of a Siphon means. None of these is a default of the definition: that would look like something
-// a person wrote.
+// What an absent field of a Siphon means. The webhook stores these in a new Siphon. None is a default of the definition,
+// which would also fill in stored resources, and could not look at the chart values.
 const (
 	// DefaultSourcePort is the port of PostgreSQL.
 	DefaultSourcePort = 5432

@@ -85,8 +85,10 @@ spec:
                     as secret: NAME or configMap: NAME'
                   rule: "false"
               chart:
-                description: Chart holds free-form chart values. They win over every
-                  structured field, and the Operator's overrides over them.
+                description: |-
+                  Chart holds free-form chart values. They win over every structured field, and the Operator's overrides over them.
+                  Unlike with Helm, the container registry and the Gateway API start off. To print the effective values and the origin
+                  of each, run portcullis values --origins.
                 properties:
                   values:
                     description: Values are merged over the structured fields and

@@ -39,6 +39,7 @@ func decode(u *unstructured.Unstructured, into plan.Object, spec, status any) (w
 	into.SetGeneration(u.GetGeneration())
 	into.SetLabels(u.GetLabels())
 	into.SetAnnotations(u.GetAnnotations())
+	into.SetManagedFields(u.GetManagedFields())
 	written, ok := u.Object["spec"].(map[string]any)
 	if !ok {
 		return false, nil

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
@@ -74,7 +75,10 @@ func checkDeclaredSecrets(ctx context.Context, s *subject) ([]finding.Fault, err
 }
 
 // checkPolicies evaluates the cluster's ReleasePolicies. Policies can also restrict values, so they are evaluated even
-// if the chart was not rendered.
+// if the chart was not rendered. They see the resource without its stored defaults, as they see it in a file.
 func checkPolicies(ctx context.Context, s *subject) ([]finding.Fault, error) {
-	return s.plan.CheckPolicies(ctx, s.Tools, s.object, s.request.Old), nil
+	if len(s.plan.Policies.Policies) == 0 {
+		return nil, nil
+	}
+	return s.plan.CheckPolicies(ctx, s.Tools, derive.AsWritten(s.object), derive.AsWritten(s.request.Old)), nil
 }

@@ -88,7 +88,7 @@ func derived(obj *v2alpha1.GitLabCore, facts GitLabCoreFacts, written []values.L
 	defaultIssuer(b, facts.ChartVersion, written)
 	defaultRegistryClient(b, written)
 	setHosts(b, obj.Spec.Hostname)
-	setEdition(b, obj.Spec.Edition)
+	setEdition(b, ownedFieldsOf(obj), obj.Spec.Edition)
 	setLicense(b, obj.Spec.License)
 	setPostgreSQL(b, obj.Spec.PostgreSQL)
 	setRedis(b, obj.Spec.Redis)

@@ -37,7 +37,7 @@ func Orbit(obj *v2alpha1.Orbit, facts OrbitFacts) ([]values.Layer, error) {
 		b.Set(fieldGitLabRef, facts.GitLabURL, "gitlab", "baseUrl")
 	}
 	setDatalake(b, obj.Spec.Datalake)
-	setGraph(block{b, []string{"clickhouse", "graph"}}, obj.Spec.Graph)
+	setGraph(block{b, []string{"clickhouse", "graph"}}, ownedFieldsOf(obj), obj.Spec.Graph)
 	setOrbitSecrets(b, obj.Spec)
 	setFromSiphon(b, facts)
 	setOrbitTLS(b, obj.Spec.TLS)
@@ -51,13 +51,13 @@ func setDatalake(b *values.Builder, d v2alpha1.OrbitDatalake) {
 	b.Set("spec.datalake.username", d.Username, "clickhouse", "datalake", "user")
 }
 
-func setGraph(k block, g v2alpha1.OrbitGraph) {
+func setGraph(k block, owned ownedFields, g v2alpha1.OrbitGraph) {
 	const field = "spec.graph"
 	k.set(field+".host", g.Host, "host")
-	orDefault(k, field+".port", g.Port, v2alpha1.DefaultGraphPort, "httpPort")
+	orDefault(k, owned, field+".port", g.Port, v2alpha1.DefaultGraphPort, "httpPort")
 	k.set(field+".database", g.Database, "database")
 	k.set(field+".username", g.Username, "user")
-	orDefault(k, field+".ssl", g.SSL, false, "ssl")
+	orDefault(k, owned, field+".ssl", g.SSL, false, "ssl")
 	if g.ReadUsername != "" {
 		k.set(field+".readUsername", g.ReadUsername, "readUser")
 		return

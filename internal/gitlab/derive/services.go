@@ -16,12 +16,9 @@ func under(path []string, keys ...string) []string {
 }
 
 // setEdition leaves no edition to the chart: an absent one means ee, and is no value the person wrote.
-func setEdition(b *values.Builder, edition v2alpha1.Edition) {
-	if edition == "" {
-		b.Set(operatorOwn, string(v2alpha1.EditionEE), "global", "edition")
-		return
-	}
-	b.Set("spec.edition", string(edition), "global", "edition")
+func setEdition(b *values.Builder, owned ownedFields, edition v2alpha1.Edition) {
+	global := block{b, []string{"global"}}
+	orDefault(global, owned, "spec.edition", string(edition), string(v2alpha1.DefaultEdition), "edition")
 }
 
 func setLicense(b *values.Builder, license *v2alpha1.License) {

@@ -23,7 +23,7 @@ func Siphon(obj *v2alpha1.Siphon, facts SiphonFacts) ([]values.Layer, error) {
 	}
 	b := values.NewBuilder(values.Derived)
 	setSiphonRelease(b, facts)
-	setConnection(b, obj.Spec)
+	setConnection(b, ownedFieldsOf(obj), obj.Spec)
 	setLayout(b)
 	for _, name := range deploymentsOf(obj.Name) {
 		setDeployment(b, name, obj.Spec, facts)

@@ -32,9 +32,11 @@ func (k block) set(field string, value any, keys ...string) {
 }
 
 // orDefault sets what a person wrote, or what its absence means as a default of the operator's.
-func orDefault[T comparable](k block, field string, written, absent T, key string) {
+// A default that only the webhook stored is the operator's too, so that no finding names its field.
+func orDefault[T comparable](k block, owned ownedFields, field string, written, absent T, key string) {
 	var none T
-	if written == none {
+	isStoredDefault := written == absent && owned.lacks(field)
+	if written == none || isStoredDefault {
 		k.set(operatorOwn, absent, key)
 		return
 	}
@@ -42,7 +44,7 @@ func orDefault[T comparable](k block, field string, written, absent T, key strin
 }
 
 // setConnection writes the file all three deployments share: how to reach PostgreSQL, NATS and ClickHouse.
-func setConnection(b *values.Builder, spec v2alpha1.SiphonSpec) {
+func setConnection(b *values.Builder, owned ownedFields, spec v2alpha1.SiphonSpec) {
 	content := block{b, []string{"siphonConnectionConfigMap", "data"}}
 	content.set(operatorOwn, metricsPort, "prometheus", "port")
 	content.set(operatorOwn, sourceKey, "overrides", producerID, "database_ref")
@@ -50,21 +52,21 @@ func setConnection(b *values.Builder, spec v2alpha1.SiphonSpec) {
 	connection := content.at("connection")
 	// The publication belongs to GitLab's role, so that Siphon's may change it only through a function.
 	connection.set(operatorOwn, true, "replication", "use_alter_publication_function")
-	setSource(connection.at("databases", sourceKey), spec.Source)
-	setQueue(connection.at("queueing"), spec.Queue)
-	setSink(connection.at("clickhouse"), spec.Sink)
+	setSource(connection.at("databases", sourceKey), owned, spec.Source)
+	setQueue(connection.at("queueing"), owned, spec.Queue)
+	setSink(connection.at("clickhouse"), owned, spec.Sink)
 }
 
-func setSource(k block, s v2alpha1.SiphonSource) {
+func setSource(k block, owned ownedFields, s v2alpha1.SiphonSource) {
 	const field = "spec.source"
 	k.set(field+".host", s.Host, "host")
-	orDefault(k, field+".port", s.Port, v2alpha1.DefaultSourcePort, "port")
-	orDefault(k, field+".database", s.Database, v2alpha1.DefaultSourceDatabase, "database")
-	orDefault(k, field+".user", s.User, v2alpha1.DefaultSourceUser, "user")
+	orDefault(k, owned, field+".port", s.Port, v2alpha1.DefaultSourcePort, "port")
+	orDefault(k, owned, field+".database", s.Database, v2alpha1.DefaultSourceDatabase, "database")
+	orDefault(k, owned, field+".user", s.User, v2alpha1.DefaultSourceUser, "user")
 	k.set(field+".passwordSecretRef", expanded(envSourcePassword), "password")
 	// Siphon spells it with an underscore, unlike PostgreSQL's own sslmode.
-	orDefault(k, field+".sslMode", string(s.SSLMode), string(v2alpha1.SSLModeRequire), "ssl_mode")
-	orDefault(k, field+".advisoryLockID", s.AdvisoryLockID, v2alpha1.DefaultAdvisoryLockID, "advisory_lock_id")
+	orDefault(k, owned, field+".sslMode", string(s.SSLMode), string(v2alpha1.SSLModeRequire), "ssl_mode")
+	orDefault(k, owned, field+".advisoryLockID", s.AdvisoryLockID, v2alpha1.DefaultAdvisoryLockID, "advisory_lock_id")
 	k.set(operatorOwn, producerID, "application_name")
 	// A producer does not start without these four.
 	k.set(operatorOwn, 100, "advisory_lock_timeout_ms")
@@ -73,7 +75,7 @@ func setSource(k block, s v2alpha1.SiphonSource) {
 	k.set(operatorOwn, 300, "lock_timeout_fuzziness_ms")
 }
 
-func setQueue(k block, q v2alpha1.SiphonQueue) {
+func setQueue(k block, owned ownedFields, q v2alpha1.SiphonQueue) {
 	const field = "spec.queue"
 	k.set(operatorOwn, "nats", "driver")
 	k.set(field+".url", q.URL, "url")
@@ -89,9 +91,9 @@ func setQueue(k block, q v2alpha1.SiphonQueue) {
 	}
 	if t := q.TLS; t != nil {
 		tls := k.at("tls_config")
-		orDefault(tls, field+".tls.caCertKey", mounted(t.CACertKey), mounted(v2alpha1.DefaultCACertKey), "ca_cert_path")
-		orDefault(tls, field+".tls.clientCertKey", mounted(t.ClientCertKey), mounted(v2alpha1.DefaultClientCertKey), "client_cert_path")
-		orDefault(tls, field+".tls.clientKeyKey", mounted(t.ClientKeyKey), mounted(v2alpha1.DefaultClientKeyKey), "client_key_path")
+		orDefault(tls, owned, field+".tls.caCertKey", mounted(t.CACertKey), mounted(v2alpha1.DefaultCACertKey), "ca_cert_path")
+		orDefault(tls, owned, field+".tls.clientCertKey", mounted(t.ClientCertKey), mounted(v2alpha1.DefaultClientCertKey), "client_cert_path")
+		orDefault(tls, owned, field+".tls.clientKeyKey", mounted(t.ClientKeyKey), mounted(v2alpha1.DefaultClientKeyKey), "client_key_path")
 	}
 }
 
@@ -103,14 +105,14 @@ func mounted(key string) string {
 	return natsCertificates + key
 }
 
-func setSink(k block, s v2alpha1.SiphonSink) {
+func setSink(k block, owned ownedFields, s v2alpha1.SiphonSink) {
 	const field = "spec.sink"
 	k.set(field+".host", s.Host, "host")
-	orDefault(k, field+".port", s.Port, v2alpha1.DefaultSinkPort, "port")
+	orDefault(k, owned, field+".port", s.Port, v2alpha1.DefaultSinkPort, "port")
 	k.set(field+".database", s.Database, "database")
 	k.set(field+".username", s.Username, "username")
 	k.set(field+".passwordSecretRef", expanded(envSinkPassword), "password")
-	orDefault(k, field+".ssl", s.SSL, false, "ssl")
+	orDefault(k, owned, field+".ssl", s.SSL, false, "ssl")
 }
 
 func expanded(env string) string { return "${" + env + "}" }

@@ -1,6 +1,7 @@
 package version
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -59,7 +60,7 @@ func ParseWindow(spec *v2alpha1.MaintenanceWindow) (Window, []WindowProblem) {
 	}
 
 	// Go accepts "Local", but its meaning would depend on the machine that reads the resource.
-	zone, err := time.LoadLocation(spec.TimeZone)
+	zone, err := time.LoadLocation(cmp.Or(spec.TimeZone, v2alpha1.DefaultTimeZone))
 	if err != nil || spec.TimeZone == "Local" {
 		problems = append(problems, WindowProblem{
 			Field:   "timeZone",

@@ -15,12 +15,18 @@ import (
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
+func goodSpecWithDefaults() v2alpha1.GitLabCoreSpec {
+	spec := good("").Spec
+	spec.Edition, spec.OnSecretChange = "ee", "Report"
+	return spec
+}
+
 var _ = Describe("A good GitLabCore", func() {
 	It("passes a dry run on the server, which leaves nothing behind", func(ctx SpecContext) {
 		namespace := webhookSuite.namespace(ctx, "dry-run")
 		core := good(namespace)
 		Expect(webhookSuite.Live.Create(ctx, core, client.DryRunAll)).To(Succeed())
-		Expect(core.Spec).To(Equal(good(namespace).Spec), "a dry run shows no difference")
+		Expect(core.Spec).To(Equal(goodSpecWithDefaults()), "a dry run shows what would be stored")
 		Expect(apierrors.IsNotFound(webhookSuite.Live.Get(ctx, client.ObjectKeyFromObject(core), core))).To(BeTrue())
 		for _, list := range []client.ObjectList{&corev1.ConfigMapList{}, &corev1.SecretList{}, &v2alpha1.GitLabCoreList{}} {
 			Expect(webhookSuite.Live.List(ctx, list, client.InNamespace(namespace))).To(Succeed())
@@ -30,12 +36,12 @@ var _ = Describe("A good GitLabCore", func() {
 		}
 	})
 
-	It("is created as it is written, and updated to itself without a change", func(ctx SpecContext) {
+	It("is created with its defaults, and updated to itself without a change", func(ctx SpecContext) {
 		core := good(webhookSuite.namespace(ctx, "itself"))
 		Expect(webhookSuite.Live.Create(ctx, core)).To(Succeed())
 		stored := &v2alpha1.GitLabCore{}
 		Expect(webhookSuite.Live.Get(ctx, client.ObjectKeyFromObject(core), stored)).To(Succeed())
-		Expect(stored.Spec).To(Equal(good(core.Namespace).Spec), "nothing is defaulted into it")
+		Expect(stored.Spec).To(Equal(goodSpecWithDefaults()))
 		stored.Status.ObservedGeneration = 1 // The first write of any kind stores the default status.
 		Expect(webhookSuite.Live.Status().Update(ctx, stored)).To(Succeed())
 		again := stored.DeepCopy()
