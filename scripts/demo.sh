@@ -41,6 +41,11 @@ install() {
   show kubectl apply --server-side -f gitlab.yaml
   show kubectl -n gitlab wait --for=condition=Ready gitlabcore/gitlab --timeout=5m
   show kubectl -n gitlab get deployments
+
+  echo
+  echo "gitlab.yaml names no edition, so the webhook has stored the default:"
+  show kubectl -n gitlab get gitlabcore gitlab -o custom-columns=NAME:.metadata.name,EDITION:.spec.edition
+  [[ $(kubectl -n gitlab get gitlabcore gitlab -o 'jsonpath={.spec.edition}') == ee ]] || fail "the webhook stored no edition"
 }
 
 downgrade() {
