@@ -1,10 +1,14 @@
 package render
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
+
+// ErrInterrupted is a render whose process was killed or shut down. It says nothing about the chart or the values.
+var ErrInterrupted = errors.New("the render was interrupted")
 
 // ErrorKind says whose fault a failed render is.
 type ErrorKind string

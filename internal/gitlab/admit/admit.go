@@ -103,6 +103,8 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 	req.files = files
 	own := *r
 	own.Tools.Unfinished = &atomic.Bool{}
+	renderer := &interruptionWatcher{Renderer: r.Tools.Renderer}
+	own.Tools.Renderer = renderer
 	s, err := own.subjectOf(req)
 	if err != nil {
 		return Review{}, err
@@ -116,6 +118,9 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 	review.Verdict.Add(written...)
 	review = review.listed()
 	review.Verdict.Unfinished = own.Tools.Unfinished.Load() || timedOut(ctx, s.unread) || s.plan.AwaitsDownload()
+	if interruption := renderer.interruption.Load(); interruption != nil && err == nil {
+		return review.interruptedBy(*interruption, req)
+	}
 	return review, err
 }
 

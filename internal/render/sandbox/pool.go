@@ -19,7 +19,7 @@ var (
 	// ErrTimeout is a render that was ended although the machine gave it too little processor time to be judged.
 	ErrTimeout = errors.New("the render took too long")
 	// ErrClosed is a render asked of a pool that was closed.
-	ErrClosed = errors.New("the render processes are shut down")
+	ErrClosed = fmt.Errorf("%w: the render processes are shut down", render.ErrInterrupted)
 )
 
 // errSpent ends a render that used up its processor time.
@@ -125,10 +125,25 @@ func (p *Pool) Close() {
 	}
 }
 
-// run renders one question in a process of the pool, when its turn has come. What turns out not to be short starts over as
-// long work: it can be ended, but not paused.
+// run renders one question, and starts over if the process is killed from outside. It does so only once, because the
+// render itself may be what makes the node run out of memory.
 func (p *Pool) run(ctx context.Context, q question, req render.Request, by requester) (render.Result, error) {
 	defer p.Accounts.Begin(req.Release.Namespace)()
+
+	rendered, err := p.runInTurn(ctx, q, req, by)
+	if killedFromOutside(err) {
+		rendered, err = p.runInTurn(ctx, q, req, by)
+	}
+	if killedFromOutside(err) {
+		return render.Result{}, fmt.Errorf("%w: its process was killed twice, possibly because the pod or the node "+
+			"is out of memory", render.ErrInterrupted)
+	}
+	return rendered, err
+}
+
+// runInTurn renders one question in a process of the pool, when its turn has come. What turns out not to be short starts over as
+// long work: it can be ended, but not paused.
+func (p *Pool) runInTurn(ctx context.Context, q question, req render.Request, by requester) (render.Result, error) {
 	rendered, long, err := p.attempt(ctx, q, req, by)
 	if errors.Is(err, errSpent) && !long {
 		by.class, by.patience = turns.Long, by.secondPatience

@@ -26,6 +26,8 @@ type DeathError struct {
 	Words string
 	// Peak is the most memory it ever held, in bytes.
 	Peak int64
+	// Signaled says that a signal ended the process, and that the pool did not send it.
+	Signaled bool
 }
 
 // Error returns how the process ended.
@@ -139,7 +141,14 @@ func (p *process) wait() *DeathError {
 	defer moment.Stop()
 	<-p.ended
 	_ = p.stdout.Close()
-	return &DeathError{State: p.command.ProcessState.String(), Words: p.stderr.String(), Peak: peak(p.command.ProcessState)}
+
+	state := p.command.ProcessState
+	return &DeathError{
+		State:    state.String(),
+		Words:    p.stderr.String(),
+		Peak:     peak(state),
+		Signaled: !state.Exited() && !p.killed.Load(),
+	}
 }
 
 // ask puts a question to the process and sends the chart where that is wanted. ctx ends the process together with the
@@ -178,6 +187,10 @@ const fullAt = 4
 // lacksMemory reports whether the runtime of the process gave up for want of memory, or for a stack without an end. The
 // stack of a new thread counts as memory too: near the bound, starting one may be what fails.
 func (d *DeathError) lacksMemory(memory int64) bool {
+	if d.caughtSignal() {
+		return false
+	}
+
 	// The last one is the runtime itself reading memory it did not get. In a template's code it would be a panic.
 	for _, sign := range []string{"out of memory", "cannot allocate memory", "stack exceeds", "stack overflow", "SIGSEGV: segmentation violation\nPC="} {
 		if strings.Contains(d.Words, sign) {
@@ -197,9 +210,6 @@ func (p *process) explain(death *DeathError, memory int64) error {
 	if death.lacksMemory(memory) {
 		return &render.Error{Kind: render.Limit, Cause: death, Text: fmt.Sprintf(
 			"the templates need more than the %d MiB of memory a render may use, or call each other without an end", memory>>20)}
-	}
-	if !p.killed.Load() && strings.Contains(death.State, "signal: killed") {
-		return &render.Error{Kind: render.Limit, Cause: death, Text: "the system ended the render, most likely because it ran out of memory"}
 	}
 	return &render.Error{Kind: render.Internal, Cause: death, Text: "the render process ended unexpectedly"}
 }

@@ -22,7 +22,7 @@ func TestADeathForWantOfMemoryIsToldFromOthers(t *testing.T) {
 		"no room for the stack of a thread":             {DeathError{Words: noThread, Peak: memory / 2}, render.Limit},
 		"no room for a thread started without C":        {DeathError{Words: "runtime: failed to create new OS thread (have 9 already; errno=11)\n", Peak: memory / 2}, render.Limit},
 		"no thread left on the machine":                 {DeathError{Words: noThread, Peak: memory / 32}, render.Internal},
-		"the system ended it":                           {DeathError{State: "signal: killed"}, render.Limit},
+		"the system ended it":                           {DeathError{State: "signal: killed"}, render.Internal},
 		"a fault of the program":                        {DeathError{State: "exit status 2", Words: "panic: index out of range\n", Peak: memory / 2}, render.Internal},
 		"a fault of the program that says nothing more": {DeathError{State: "exit status 2"}, render.Internal},
 	}

@@ -44,7 +44,7 @@ func (r Reviews) Render(ctx context.Context, req render.Request) (render.Result,
 	return r.pool.render(ctx, req, requester{class: turns.Urgent, patience: wait, secondPatience: wait, reuses: true})
 }
 
-// Render renders as render.Render does. The error is a *render.Error, ErrBusy, ErrTimeout or ErrClosed. A render that
+// Render renders as render.Render does. The error is a *render.Error, ErrBusy, ErrTimeout or render.ErrInterrupted. A render that
 // passes its bound of memory or of processor time is an Error of kind Limit, and one that ctx ends an Error of kind
 // Canceled. Requests that are equal and under way at the same time share one render; each caller gets a release of its
 // own. A request that passed a limit fails again without a render until a growing pause is over.
