@@ -219,13 +219,19 @@ func (w warming) Start(ctx context.Context) error { return w.bridge.warmUp(ctx) 
 // NeedLeaderElection says that every replica warms up.
 func (warming) NeedLeaderElection() bool { return false }
 
-// warmUp compiles every schema ahead and those of new charts when they come, and closes the render processes at the end.
+// warmUp compiles every schema ahead and those of new charts when they come.
 func (b *bridge) warmUp(ctx context.Context) error {
 	b.warmCharts(ctx)
 	b.warm.Store(true)
 	b.followCharts(ctx)
-	b.renders.close()
 	return nil
+}
+
+// close stops the render processes. Call it after the webhook server has given its last answer.
+func (b *bridge) close() {
+	if b.enabled {
+		b.renders.close()
+	}
 }
 
 // errCold says that the schemas are still being compiled.

@@ -32,6 +32,8 @@ func (*bridge) register(manager.Manager) (map[string]webhooks.Reviewer, error) {
 
 func (*bridge) cached() map[client.Object]cache.ByObject { return nil }
 
+func (*bridge) close() {}
+
 // gitlabFinalizers has none: this binary knows no finalizer of the GitLab kinds.
 func gitlabFinalizers() map[schema.GroupVersionKind]string {
 	return map[schema.GroupVersionKind]string{}

@@ -33,6 +33,8 @@ type gate struct {
 	config  *rest.Config
 	// keeper keeps the operator's own certificate; nil where another program keeps one.
 	keeper *certs.Keeper
+	// drain delays the manager's stop until the API server no longer calls this pod.
+	drain *drain
 	// stopping is closed when the manager begins to stop.
 	stopping <-chan struct{}
 }
@@ -82,16 +84,16 @@ func (g *gate) register(mgr manager.Manager, reviewers map[string]webhooks.Revie
 	server := mgr.GetWebhookServer()
 	for group, reviewer := range reviewers {
 		for path, handler := range webhooks.Handlers(group, reviewer, verdicts) {
-			server.Register(path, finishing(g.stopping, handler))
+			server.Register(path, g.gracefully(handler))
 		}
 		if versions, ok := reviewer.(webhooks.VersionReviewer); ok && g.options.Webhooks.ConfigMaps {
-			server.Register(webhooks.ConfigMapPath(), finishing(g.stopping, &webhook.Admission{Handler: &webhooks.ConfigMapHandler{Reviewer: versions, Verdicts: verdicts}}))
+			server.Register(webhooks.ConfigMapPath(), g.gracefully(&webhook.Admission{Handler: &webhooks.ConfigMapHandler{Reviewer: versions, Verdicts: verdicts}}))
 		}
 	}
 	if releases != nil {
 		ofReleases := &webhooks.Verdicts{TTL: verdictTTL, Limit: verdictLimit, Now: g.options.Now, Unchecked: verdicts.Unchecked}
 		for _, path := range webhooks.ReleasePaths() {
-			server.Register(path, finishing(g.stopping, &webhook.Admission{Handler: &webhooks.ReleaseHandler{Reviewer: releases, Verdicts: ofReleases}}))
+			server.Register(path, g.gracefully(&webhook.Admission{Handler: &webhooks.ReleaseHandler{Reviewer: releases, Verdicts: ofReleases}}))
 		}
 	}
 	started := server.StartedChecker()
@@ -102,6 +104,11 @@ func (g *gate) register(mgr manager.Manager, reviewers map[string]webhooks.Revie
 		return fmt.Errorf("add the readiness check of the webhooks: %w", err)
 	}
 	return nil
+}
+
+// gracefully wraps a handler so that stopping the pod fails none of its requests.
+func (g *gate) gracefully(handler http.Handler) http.Handler {
+	return g.drain.track(finishing(g.stopping, handler))
 }
 
 // listening is ready when the webhook certificate is in place and the server answers with it. The certificate is asked

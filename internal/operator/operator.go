@@ -127,7 +127,7 @@ type WebhookOptions struct {
 // leaseName is the lease the replicas elect their leader by.
 const leaseName = "portcullis.portcullis.dev"
 
-// Run builds the manager and runs it until the context ends.
+// Run builds the manager and runs it until the context has ended and the webhooks have answered their last request.
 func Run(ctx context.Context, config *rest.Config, options Options) error {
 	scheme := runtime.NewScheme()
 	if err := clientgoscheme.AddToScheme(scheme); err != nil {
@@ -140,6 +140,7 @@ func Run(ctx context.Context, config *rest.Config, options Options) error {
 	if err != nil {
 		return err
 	}
+	defer bridge.close()
 	harbor, err := newHarbor(config, scheme, options)
 	if err != nil {
 		return err
@@ -148,7 +149,13 @@ func Run(ctx context.Context, config *rest.Config, options Options) error {
 	if err != nil {
 		return err
 	}
+
+	// Checks need the manager's caches and charts, so the manager stops only after the webhooks have drained.
+	gate.drain = newDrain(ctx.Done(), options.InTest)
+	ctx, stop := gate.drain.outlast(ctx)
+	defer stop()
 	gate.stopping = ctx.Done()
+
 	mgr, err := ctrl.NewManager(config, managerOptions(scheme, options, gate, bridge.cached()))
 	if err != nil {
 		return fmt.Errorf("build the manager: %w", err)
@@ -199,9 +206,9 @@ func network(config *rest.Config, options Options) egress.Network {
 	return egress.Network{Trusted: options.TrustedRegistries, APIServers: servers, Proxy: options.Proxy}
 }
 
-// shutdownPatience is what reconciles and requests under way get to end. With the pod's pause before it, it stays below
-// the 30 seconds after which a pod is killed.
-const shutdownPatience = 20 * time.Second
+// shutdownPatience is what reconciles and requests under way get to end. With the pod's pause and drainLimit before it,
+// it stays below the 30 seconds after which a pod is killed.
+const shutdownPatience = 15 * time.Second
 
 func managerOptions(scheme *runtime.Scheme, options Options, gate *gate, cached map[client.Object]cache.ByObject) manager.Options {
 	return manager.Options{

@@ -35,15 +35,10 @@ func pods(ctx context.Context) []corev1.Pod {
 // callers is how many requests are under way at once.
 const callers = 4
 
-// closing are the words of a request that was written into a connection while it was closed.
-var closing = regexp.MustCompile("use of closed network connection|broken pipe|connection reset by peer|server closed idle connection|: EOF")
-
 // traffic counts requests.
-type traffic struct{ sent, broken, failed atomic.Int64 }
+type traffic struct{ sent, failed atomic.Int64 }
 
 // load changes an instance again and again without storing anything, and counts. Each change asks both webhooks.
-// A webhook pod closes its idle connections when it stops. A request is broken if the API server sends it
-// at that moment, because Go's HTTP client does not repeat it.
 func load(ctx context.Context, ns string) *traffic {
 	t := &traffic{}
 	for range callers {
@@ -57,9 +52,6 @@ func load(ctx context.Context, ns string) *traffic {
 				}
 				t.sent.Add(1)
 				switch {
-				case err != nil && closing.MatchString(err.Error()):
-					t.broken.Add(1)
-					GinkgoWriter.Println("a connection was closed:", err)
 				case apierrors.IsTimeout(err) && strings.Contains(err.Error(), "admitUncheckedDryRuns"):
 					// The webhook answered, but a busy machine left it no time to render.
 				case err != nil:
@@ -176,7 +168,6 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 		Expect(t.sent.Load()).To(BeNumerically(">", 50))
 		Expect(t.failed.Load()).To(BeZero(), "of %d", t.sent.Load())
 		Expect(n.service.unanswered.Load()).To(BeZero(), "connections that reached no webhook pod")
-		Expect(t.broken.Load()).To(BeNumerically("<=", 3*callers), "those under way when one of three pods closed, of %d", t.sent.Load())
 	}, NodeTimeout(6*time.Minute))
 
 	It("runs on after a failed uninstall, and can be upgraded after the manual's rollback", func(ctx context.Context) {
