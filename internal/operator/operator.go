@@ -160,6 +160,11 @@ func Run(ctx context.Context, config *rest.Config, options Options) error {
 	if err != nil {
 		return fmt.Errorf("build the manager: %w", err)
 	}
+	mgr, stopEvents, err := withDistinctEvents(ctx, mgr)
+	if err != nil {
+		return err
+	}
+	defer stopEvents()
 	if options.WrapManager != nil {
 		mgr = options.WrapManager(mgr)
 	}
