@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"testing/fstest"
 
@@ -40,6 +41,18 @@ func Kubeconfig(tb testing.TB, s *world.Server) string {
 // process ID. A test that fails shows the manager's log.
 func RunProgram(tb testing.TB, s *world.Server, program string, archives fstest.MapFS) int {
 	tb.Helper()
+	return InstallProgram(tb, s, program, archives).Start(tb).Pid
+}
+
+// Program is the built manager with its webhooks registered. It can be started again after it has ended.
+type Program struct {
+	path, kubeconfig, charts string
+	port                     int
+}
+
+// InstallProgram registers the webhooks of the built manager, and writes its chart archives.
+func InstallProgram(tb testing.TB, s *world.Server, program string, archives fstest.MapFS) Program {
+	tb.Helper()
 	port := servers.FreePort(tb)
 	mutating, validating := webhooks.Configurations(webhooks.Target{URL: fmt.Sprintf("https://localhost:%d", port)}, kinds.Checked()...)
 	for _, o := range []client.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Home}}, mutating, validating} {
@@ -47,21 +60,35 @@ func RunProgram(tb testing.TB, s *world.Server, program string, archives fstest.
 	}
 	charts := tb.TempDir()
 	must(tb, os.CopyFS(charts, archives))
+	return Program{path: program, kubeconfig: Kubeconfig(tb, s), charts: charts, port: port}
+}
+
+// Process is a running manager.
+type Process struct {
+	*os.Process
+	// Ended waits for the end of the process, and returns an error unless its exit code is 0.
+	Ended func() error
+}
+
+// Start runs the manager until the test ends. A test that fails shows the manager's log.
+func (p Program) Start(tb testing.TB) Process {
+	tb.Helper()
 	log, err := os.Create(filepath.Join(tb.TempDir(), "manager.log"))
 	must(tb, err)
 
-	command := exec.CommandContext(tb.Context(), program, "--kubeconfig", Kubeconfig(tb, s), "--webhook-host=localhost", fmt.Sprintf("--webhook-port=%d", port),
+	command := exec.CommandContext(tb.Context(), p.path, "--kubeconfig", p.kubeconfig, "--webhook-host=localhost", fmt.Sprintf("--webhook-port=%d", p.port),
 		"--webhook-dns-names=localhost", "--health-probe-bind-address=0", "--metrics-bind-address=0", "--trusted-registries=127.0.0.1")
-	command.Env = append(os.Environ(), "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false", "HELM_CHARTS="+charts)
+	command.Env = append(os.Environ(), "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false", "HELM_CHARTS="+p.charts)
 	command.Stdout = log
 	command.Stderr = log
 	must(tb, command.Start())
+	ended := sync.OnceValue(command.Wait)
 	tb.Cleanup(func() {
-		_ = command.Wait() // The test's context has killed it.
+		_ = ended() // The test's context has killed it.
 		_ = log.Close()
 		if text, err := os.ReadFile(log.Name()); err == nil && tb.Failed() {
 			tb.Logf("the manager's log:\n%s", text)
 		}
 	})
-	return command.Process.Pid
+	return Process{Process: command.Process, Ended: ended}
 }
