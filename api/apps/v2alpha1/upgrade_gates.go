@@ -24,7 +24,7 @@ const (
 	ReasonValuesHeld = "ValuesHeld"
 	// ReasonObjectsMissing says that objects of the running version were deleted and cannot be recreated while a change or a Secret is waited for.
 	ReasonObjectsMissing = "ObjectsMissing"
-	// ReasonMountedSecretMissing says that a Secret which the pods must mount was deleted.
+	// ReasonMountedSecretMissing says that a Secret, a ConfigMap or a key which new pods must mount is missing.
 	ReasonMountedSecretMissing = "MountedSecretMissing"
 )
 

@@ -161,6 +161,7 @@ func (r *Reconciler) deploy(
 ) deployment {
 	ending := decision.RunDeployment(decision.DeploymentActions{
 		RunHooks:      func() decision.Ending { return r.runHooks(ctx, req, manifests, &deployed) },
+		CheckMounts:   func() decision.Ending { return r.checkMounts(ctx, manifests, deployed) },
 		RecordAttempt: func() decision.Ending { return r.recordAttempt(ctx, req, manifests, &deployed) },
 		Apply:         func() decision.Ending { return r.applyManifests(ctx, req, manifests, &deployed) },
 	})
@@ -179,6 +180,18 @@ func (r *Reconciler) runHooks(
 
 	ending.Outcome = storeddata.ExplainHookFailure(ending.Outcome, req.target.Version(), req.data.Keys)
 	return ending
+}
+
+// checkMounts keeps an upgrade from beginning while the new pods of webservice or Sidekiq could not start.
+func (r *Reconciler) checkMounts(ctx context.Context, manifests rendered, deployed deployment) decision.Ending {
+	if deployed.hop == nil {
+		return decision.Ending{}
+	}
+
+	return decision.CheckMountsBeforeHop(deployed.inst.Core, *deployed.hop, func() (string, error) {
+		objects := manifests.selection.Pick(manifests.Objects)
+		return r.Engine.DescribeMissingRailsMounts(ctx, deployed.inst.Instance, objects)
+	})
 }
 
 // recordAttempt saves the chart version before any of its migrations can start. It writes both the status

@@ -42,7 +42,7 @@ func (ob observer) observeHealth(ctx context.Context, inst instance, query hopQu
 
 	facts := &observed.facts
 	for _, row := range healthReport.Unhealthy() {
-		if query.stepApplied && row.Live == nil && !row.IsSecret() {
+		if query.stepApplied && row.Live == nil && !row.IsMount() {
 			// Without the object's labels, the upgrade cannot tell whether this step waits for it.
 			// The next reconcile creates the object again.
 			observed.needsRender = true
@@ -113,10 +113,11 @@ func blocksUpgrade(row health.Row, facts decision.Observation) bool {
 // unhealthyComponent converts a row of the health report into an input of the upgrade decision.
 func unhealthyComponent(row health.Row) decision.Component {
 	component := decision.Component{
-		Finding: row.Finding,
-		App:     row.App(),
-		Paused:  row.State == health.Paused,
-		IsJob:   row.IsJob(),
+		Finding:   row.Finding,
+		App:       row.App(),
+		Paused:    row.State == health.Paused,
+		Postponed: row.Postponed,
+		IsJob:     row.IsJob(),
 	}
 	if row.State == health.Failed {
 		component.FailedJob = row.Ref.Name

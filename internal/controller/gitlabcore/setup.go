@@ -26,12 +26,14 @@ import (
 )
 
 // Setup adds the reconciler to a manager and returns its controller, for the drift watches. An instance is woken by the
-// objects its version and its values come from, by the Secrets with its keys, by the claims of its namespace, by its GitLabSecrets and by its Orbit.
+// objects its version and its values come from, by the Secrets with its keys, by a ConfigMap that its pods wait for,
+// by the claims of its namespace, by its GitLabSecrets and by its Orbit.
 func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Controller, error) {
 	cores := &v2alpha1.GitLabCoreList{}
 	refersBy := func(kind v2alpha1.ValuesReferenceKind) func(*v2alpha1.GitLabCore, client.Object) bool {
 		return func(core *v2alpha1.GitLabCore, to client.Object) bool {
-			return refersTo(&core.Spec, kind, to) || awaitsRecord(core, kind, to)
+			awaitsMount := kind == v2alpha1.ValuesReferenceConfigMap && r.Engine.Memory.AwaitsConfigMap(core.UID, to.GetName())
+			return refersTo(&core.Spec, kind, to) || awaitsRecord(core, kind, to) || awaitsMount
 		}
 	}
 	b := builder.ControllerManagedBy(mgr).

@@ -108,8 +108,8 @@ func (d decider) isHealthyEnough() bool {
 		return false
 	}
 
-	// A patch may be the fix for a broken workload, but not for a missing workload.
-	patchMayFix := d.isPatchHop() && !d.WorkloadsMissing
+	// A patch may be the fix for a broken workload, but not for a missing workload or for pods that cannot get it.
+	patchMayFix := d.isPatchHop() && !d.WorkloadsMissing && !d.hasPostponedRails()
 	return len(d.Unhealthy) == 0 || patchMayFix || d.ignoresHealth(v2alpha1.UpgradePreflight)
 }
 
@@ -162,6 +162,10 @@ func (p preparation) windowMessage() string {
 func (p preparation) healthMessage() string {
 	if paused := p.pausedWorkloads(); len(paused) > 0 {
 		return p.describeComponents(paused)
+	}
+
+	if p.hasPostponedRails() {
+		return p.describeComponents(p.Unhealthy) + missingMountAdvice + p.ignoreHealthCommand(v2alpha1.UpgradePreflight)
 	}
 
 	runningVersion := p.Core.Status.Version

@@ -27,7 +27,7 @@ type Observation struct {
 
 	// WorkloadsMissing is true if the instance has no workloads, or an applied workload no longer exists.
 	WorkloadsMissing bool
-	// WorkloadsPostponed is true if the update of a workload waits for a missing Secret or key.
+	// WorkloadsPostponed is true if the update of a workload waits for a missing Secret, ConfigMap or key.
 	WorkloadsPostponed bool
 	// NoWebservice is true if no webservice Deployment exists.
 	NoWebservice bool
@@ -127,6 +127,8 @@ type Component struct {
 	App string
 	// Paused is true if a user or another controller has paused the workload.
 	Paused bool
+	// Postponed is true if the update of the workload waits for a missing Secret, ConfigMap or key.
+	Postponed bool
 	// IsJob distinguishes a Job from a workload.
 	IsJob bool
 	// FailedJob is the name of the Job if it has failed permanently.

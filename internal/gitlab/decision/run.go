@@ -158,6 +158,8 @@ type DeploymentActions struct {
 	// RunHooks creates the hooks and stops their sidecars.
 	// It deletes a hook according to its deletion policy, and before running it again.
 	RunHooks func() Ending
+	// CheckMounts calls CheckMountsBeforeHop for the step of an upgrade. It follows the hooks, which generate Secrets.
+	CheckMounts func() Ending
 	// RecordAttempt records the version as the lowest that may run, so that no downgrade can follow a migration.
 	RecordAttempt func() Ending
 	// Apply applies the objects, which may replace pods, and prunes the objects that are no longer rendered.
@@ -166,7 +168,7 @@ type DeploymentActions struct {
 
 // RunDeployment performs the deployment actions in order, until one of them stops the reconcile.
 func RunDeployment(actions DeploymentActions) Ending {
-	return runUntilStop(actions.RunHooks, actions.RecordAttempt, actions.Apply)
+	return runUntilStop(actions.RunHooks, actions.CheckMounts, actions.RecordAttempt, actions.Apply)
 }
 
 // runUntilStop returns the Ending of the first action that stops, or else of the last action.

@@ -63,8 +63,10 @@ type Row struct {
 	State State
 	// Finding explains the state. A healthy object has no message.
 	readiness.Finding
-	// MissingKeys are the keys that pods need and that a Secret does not provide.
+	// MissingKeys are the keys that pods need and that a Secret or ConfigMap does not provide.
 	MissingKeys []string
+	// Postponed is true if the update of a workload waits for a missing Secret, ConfigMap or key.
+	Postponed bool
 	// Stop is a patch that stops the sidecars of a Job whose main container has succeeded. It is nil otherwise.
 	Stop []byte
 }
@@ -112,7 +114,7 @@ func checkMissing(obj Object) Row {
 			Down:    !obj.NeverCreated,
 		})
 
-	default: // The object is a mounted Secret.
+	default: // The object is a mounted Secret or ConfigMap.
 		message := obj.displayName() + " was deleted, and new pods cannot start without it; " +
 			"restore it, or, if the chart generates it, " + requestReconcileAdvice
 		return unhealthyRow(Missing, readiness.Finding{Message: message, Stuck: true})

@@ -13,7 +13,7 @@ import (
 // because their failure is the likely cause: a deleted Secret, for example, keeps new pods from starting.
 func (o Object) FailureOrder() readiness.Order {
 	switch {
-	case o.IsSecret():
+	case o.IsMount():
 		return readiness.OrderSecret
 	case o.IsMigrations():
 		return readiness.OrderMigrations

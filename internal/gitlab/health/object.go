@@ -8,7 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// Object is a Deployment, StatefulSet, Job or Secret that a release should have, together with the observations
+// Object is a workload, Job, Secret or ConfigMap that a release should have, together with the observations
 // that Judge needs to decide on its health.
 type Object struct {
 	// Ref identifies the object, whether or not it exists.
@@ -59,6 +59,11 @@ func (o Object) IsJob() bool {
 // IsSecret reports whether the object is a Secret.
 func (o Object) IsSecret() bool {
 	return o.Ref.GVK.Kind == "Secret"
+}
+
+// IsMount reports whether the object is a Secret or a ConfigMap, which pods need in order to start.
+func (o Object) IsMount() bool {
+	return o.IsSecret() || o.Ref.GVK.Kind == "ConfigMap"
 }
 
 // IsWorkload reports whether the object is a Deployment or a StatefulSet.

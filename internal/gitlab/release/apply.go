@@ -125,11 +125,18 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 	rendering.CompletedJobs = completedAmong(inst.OldStatus.CompletedJobs, rendering.Objects)
 	rendering.Objects = req.Selection.pick(rendering.Objects)
 
-	record := lastApplied{Version: req.Target.Version(), Checked: &req.Check.checked}
-	recordDigest := e.saveLastApplied(ctx, inst, rendering, record)
-	result.LastAppliedDigest = &recordDigest
+	// Without the check, the workloads and ConfigMaps are not applied, so the previous copy still describes them.
+	mounts := e.checkMounts(ctx, inst, rendering.Objects, nil)
+	if mounts.err == nil {
+		recordDigest := e.saveLastApplied(ctx, inst, rendering, lastApplied{
+			Version:        req.Target.Version(),
+			Checked:        &req.Check.checked,
+			KeptConfigMaps: mounts.keptConfigMaps,
+		})
+		result.LastAppliedDigest = &recordDigest
+	}
 
-	applied := e.applyUncontested(ctx, inst, rendering, req.Target.digest)
+	applied := e.applyUncontested(ctx, inst, rendering, mounts, req.Target.digest)
 	applied.More = req.Hooks.completed != nil // The next reconcile has to delete the finished hooks.
 	result.excluded = excluded(applied.Changes)
 
@@ -141,12 +148,16 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 
 // applyUncontested applies a rendering without its contested objects. An object is contested when
 // another controller keeps changing it, and the operator then leaves it alone for a while.
-func (e *Engine) applyUncontested(ctx context.Context, inst Instance, rendering Rendering, digest string) Applied {
+func (e *Engine) applyUncontested(
+	ctx context.Context, inst Instance, rendering Rendering, mounts mountCheck, digest string,
+) Applied {
+	rendering.Objects = withKeptConfigMaps(inst, rendering.Objects, mounts.keptConfigMaps)
+
 	contested := e.Memory.Contested(inst.UID(), digest, inst.Now)
 	rendering, skipped := skipContested(inst, rendering, contested)
 	rendering.revertsUndo = e.rolloutUndoFilter(inst, digest)
 
-	applied := e.applyStartable(ctx, inst, rendering)
+	applied := e.applyStartable(ctx, inst, rendering, mounts)
 	applied.Digest = digest
 	applied.Changes = slices.Concat(skipped, applied.Changes)
 

@@ -27,11 +27,11 @@ type HealthQuery struct {
 	CompletedJobs []v2alpha1.CompletedJob
 }
 
-// Health reports the health of the selected workloads and Jobs, and any Secrets that their pods miss.
+// Health reports the health of the selected workloads and Jobs, and any mounts that their pods miss.
 // It gathers the facts from the cluster, and leaves the decision to the pure function health.Judge.
 func (r Reader) Health(ctx context.Context, inst Instance, query HealthQuery) health.Report {
 	facts := r.readHealthFacts(ctx, inst, query)
-	report := r.withMissingSecrets(ctx, inst, health.Judge(facts))
+	report := r.withMissingMounts(ctx, inst, health.Judge(facts))
 
 	// With these digests, the next check can tell a workload that was only scaled from a new rollout.
 	rolledOut := map[object.Ref]string{}
@@ -51,7 +51,7 @@ func (r Reader) MissesSecret(ctx context.Context, inst Instance) (bool, error) {
 	}
 
 	report := r.Health(ctx, inst, HealthQuery{Live: workloads})
-	return slices.ContainsFunc(report, isMissingSecret), nil
+	return slices.ContainsFunc(report.Where(isMissingMount), health.Row.IsSecret), nil
 }
 
 // readHealthFacts reads the selected objects and adds their history from the last apply. To save

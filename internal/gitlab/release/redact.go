@@ -25,7 +25,7 @@ func RedactorOf(planned plan.Plan) values.Redactor {
 	return planned.Effective.Secrets(readable...)
 }
 
-// referencedSecretNames returns the sorted names of the Secrets and keys that the objects refer to.
+// referencedSecretNames returns the sorted names of the Secrets, ConfigMaps and keys that the objects refer to.
 func referencedSecretNames(objects []*unstructured.Unstructured, namespace string) []string {
 	table := references.NewTable()
 
@@ -33,7 +33,7 @@ func referencedSecretNames(objects []*unstructured.Unstructured, namespace strin
 	for _, obj := range objects {
 		for _, reference := range table.Needs(obj, namespace) {
 			// An invalid name may be a password that the user has put into the wrong field.
-			if reference.Kind != "Secret" || !values.CanNameSecret(reference.Name) {
+			if !references.IsConfigMapOrSecret(reference.Kind) || !values.CanNameSecret(reference.Name) {
 				continue
 			}
 
@@ -69,17 +69,17 @@ func (e Evidence) redactorWithoutPlan() values.Redactor {
 	return values.NewRedactor(&hiddenNames)
 }
 
-// quotedSecretNames returns the names of the Secrets and keys that the messages of a report may quote.
+// quotedSecretNames returns the names of the Secrets, ConfigMaps and keys that a report may quote.
 func quotedSecretNames(report health.Report) []string {
 	var names []string
 	for _, row := range report {
 		switch {
-		case isMissingSecret(row):
+		case isMissingMount(row):
 			names = append(names, row.Ref.Name)
 			names = append(names, row.MissingKeys...)
 		case row.Cause != "":
-			// The cause may be the kubelet's message about a Secret or key that it cannot mount.
-			for _, use := range requiredSecrets(row.Live) {
+			// The cause may be the kubelet's message about an object or key that it cannot mount.
+			for _, use := range slices.Concat(requiredSecrets(row.Live), requiredConfigMaps(row.Live)) {
 				names = append(names, use.Name, use.Key)
 			}
 		}

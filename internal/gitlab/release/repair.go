@@ -100,7 +100,8 @@ func (e *Engine) reapply(
 		}
 	}
 
-	applied := e.applyUncontested(ctx, inst, rendering, driftCorrectionDigest(inst))
+	mounts := e.checkMounts(ctx, inst, objects, skipped.Refs())
+	applied := e.applyUncontested(ctx, inst, rendering, mounts, driftCorrectionDigest(inst))
 	applied.Changes = append(applied.Changes, skipped...)
 	applied.More = len(skipped) > 0
 

@@ -66,11 +66,15 @@ func (e *Engine) Resume(ctx context.Context, inst Instance, req ResumeRequest) (
 	return result, ending
 }
 
-// checkUnchanged refines Memory.Unchanged in two ways. The arrival of a Secret that the last apply missed
-// counts as a change, and a replica count that an autoscaler has set does not.
+// checkUnchanged refines Memory.Unchanged in two ways. The arrival of a Secret or ConfigMap that the last
+// apply missed counts as a change, and a replica count that an autoscaler has set does not.
 func (r Reader) checkUnchanged(ctx context.Context, inst Instance, digest string) (Rest, bool) {
 	lastApply := r.memory.recall(inst.UID())
-	if !HaveVersions(ctx, r.SecretVersions, "Secret", inst.Owner.Release.Namespace, lastApply.mounts.versions) {
+	namespace := inst.Owner.Release.Namespace
+	if !HaveVersions(ctx, r.SecretVersions, kindSecret, namespace, lastApply.mounts.secretVersions) {
+		return Rest{}, false
+	}
+	if !HaveVersions(ctx, r.Live, kindConfigMap, namespace, lastApply.mounts.configMapVersions) {
 		return Rest{}, false
 	}
 

@@ -98,7 +98,7 @@ type restartPlan struct {
 	restartable []staleWorkload
 	// leftToUpgrade workloads get new pods from the upgrade that is under way.
 	leftToUpgrade []staleWorkload
-	// blocked workloads must keep their pods, because new pods would miss a Secret or a key.
+	// blocked workloads must keep their pods, because new pods would miss a Secret, a ConfigMap or a key.
 	blocked []staleWorkload
 }
 
@@ -129,7 +129,8 @@ func planRestarts(stale []staleWorkload, req RestartRequest) restartPlan {
 func (p restartPlan) toCondition(action decision.Restart, namespace string) *metav1.Condition {
 	message := "pods started before the last change of Secret " + strings.Join(p.changedSecrets, ", ")
 	if len(p.blocked) > 0 {
-		message += "; do not restart " + joinNames(p.blocked, ", ") + " until the missing Secret or key exists"
+		message += "; do not restart " + joinNames(p.blocked, ", ") +
+			" until the missing Secret, ConfigMap or key exists"
 	}
 
 	var reason string

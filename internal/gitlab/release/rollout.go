@@ -61,8 +61,8 @@ func workloadAvailability(report health.Report) outcome.Outcome {
 func (r Rollout) readyOutcome() outcome.Outcome {
 	unhealthy := r.Unhealthy()
 
-	if secrets := unhealthy.Where(isMissingSecret); len(secrets) > 0 {
-		return outcome.Refuse{Reason: v2alpha1.ReasonMountedSecretMissing, Message: describeRows(secrets)}
+	if mounts := unhealthy.Where(isMissingMount); len(mounts) > 0 {
+		return outcome.Refuse{Reason: v2alpha1.ReasonMountedSecretMissing, Message: describeRows(mounts)}
 	}
 	if jobs := unhealthy.Where(hasFailed); len(jobs) > 0 {
 		return outcome.Refuse{Reason: v2alpha1.ReasonJobFailed, Message: describeRows(jobs)}
@@ -94,7 +94,7 @@ func (r Rollout) isServing() bool {
 	return checked && !r.unreachable && r.Serves()
 }
 
-func isMissingSecret(row health.Row) bool { return row.State == health.Missing && row.IsSecret() }
+func isMissingMount(row health.Row) bool { return row.State == health.Missing && row.IsMount() }
 
 func hasFailed(row health.Row) bool { return row.State == health.Failed }
 

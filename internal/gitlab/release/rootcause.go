@@ -31,7 +31,7 @@ func rootCause(evidence Evidence, conditions []metav1.Condition, now time.Time) 
 	}
 
 	report := evidence.rollout().Report
-	if missing := report.Where(isMissingSecret); len(missing) > 0 {
+	if missing := report.Where(isMissingMount); len(missing) > 0 {
 		return outcome.Refuse{Reason: v2alpha1.ReasonMountedSecretMissing, Message: describeRows(missing)}
 	}
 

@@ -30,17 +30,18 @@ func (u secretUse) String() string { return u.Name + "/" + u.Key }
 
 // secretUses returns the Secrets and keys that the containers of a workload read, including the optional ones.
 func secretUses(workload *unstructured.Unstructured) []secretUse {
-	return selectUses(workload, func(secret references.PodSecret) bool { return !secret.ForDriver })
+	isForContainer := func(secret references.PodSecret) bool { return !secret.ForDriver }
+	return selectUses(references.PodSecrets(workload), isForContainer)
 }
 
 // requiredSecrets returns the Secrets and keys without which the pods of a workload do not start.
 func requiredSecrets(workload *unstructured.Unstructured) []secretUse {
-	return selectUses(workload, references.PodSecret.Required)
+	return selectUses(references.PodSecrets(workload), references.PodSecret.Required)
 }
 
-func selectUses(workload *unstructured.Unstructured, include func(references.PodSecret) bool) []secretUse {
+func selectUses(secrets []references.PodSecret, include func(references.PodSecret) bool) []secretUse {
 	var uses []secretUse
-	for _, secret := range references.PodSecrets(workload) {
+	for _, secret := range secrets {
 		if include(secret) {
 			uses = append(uses, secretUse{Name: secret.Name, Key: secret.Key})
 		}

@@ -27,7 +27,7 @@ type staleWorkload struct {
 	changedSecrets []string
 	// changedAt is the time of the latest of those changes.
 	changedAt time.Time
-	// cannotStart is true if new pods would miss a Secret or a key.
+	// cannotStart is true if new pods would miss a Secret, a ConfigMap or a key.
 	cannotStart bool
 }
 
@@ -123,7 +123,7 @@ func (r Reader) checkForStalePods(
 		return nil, nil
 	}
 
-	workload := &staleWorkload{live: live, pods: pods, cannotStart: r.missesMount(inst, live, digests.lost)}
+	workload := &staleWorkload{live: live, pods: pods}
 	for _, use := range uses {
 		changedAt := digests.Uses[use.String()].ChangedAt
 		if !changedAt.After(startedAt) {
@@ -139,6 +139,13 @@ func (r Reader) checkForStalePods(
 	if len(workload.changedSecrets) == 0 {
 		return nil, nil
 	}
+
+	cannotStart, err := r.missesMount(ctx, inst, live, digests.lost)
+	if err != nil {
+		return nil, err
+	}
+	workload.cannotStart = cannotStart
+
 	return workload, nil
 }
 

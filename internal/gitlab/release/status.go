@@ -78,7 +78,7 @@ func ready(inst Instance, evidence Evidence, blocked outcome.Outcome, conditions
 	if inst.Suspended() && noProblems && runsAsApplied(inst, conditions) {
 		return outcome.Continue{}
 	}
-	if result.Reason() == v2alpha1.ReasonSuspended && slices.ContainsFunc(rollout.Report, isMissingSecret) {
+	if result.Reason() == v2alpha1.ReasonSuspended && slices.ContainsFunc(rollout.Report, isMissingMount) {
 		return healthOutcome // No other condition names the missing Secret.
 	}
 

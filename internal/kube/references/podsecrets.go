@@ -23,12 +23,22 @@ type PodSecret struct {
 	ForDriver bool
 }
 
+// PodConfigMap is one use of a ConfigMap by a pod, which has the same forms as the use of a Secret.
+type PodConfigMap = PodSecret
+
 // Required reports whether the pod needs the Secret or key in order to start.
 func (s PodSecret) Required() bool { return !s.Optional && !s.Unmounted }
 
 // PodSecrets lists the Secrets that the pods of a workload use, with one entry for each referenced key.
 // The list may contain duplicates.
-func PodSecrets(workload *unstructured.Unstructured) []PodSecret {
+func PodSecrets(workload *unstructured.Unstructured) []PodSecret { return podUses(workload, secret) }
+
+// PodConfigMaps is like PodSecrets, for ConfigMaps.
+func PodConfigMaps(workload *unstructured.Unstructured) []PodConfigMap {
+	return podUses(workload, configMap)
+}
+
+func podUses(workload *unstructured.Unstructured, kind string) []PodSecret {
 	pod, found := PodOf(workload)
 	if !found {
 		return nil
@@ -37,10 +47,10 @@ func PodSecrets(workload *unstructured.Unstructured) []PodSecret {
 	// Without a root path, the paths of the references are relative to the pod spec.
 	needs := readNeeds(podRows(), withoutReplacedVolumes(pod.Spec, workload), nil, "")
 
-	var secrets []PodSecret
+	var uses []PodSecret
 	for _, need := range needs {
 		// Image pull secrets are left out, because a pod can start without them.
-		if need.Kind != secret || need.Effect != PodsWait {
+		if need.Kind != kind || need.Effect != PodsWait {
 			continue
 		}
 
@@ -51,16 +61,16 @@ func PodSecrets(workload *unstructured.Unstructured) []PodSecret {
 			ForDriver: slices.Contains(need.Path, "csi"),
 		}
 		if len(need.Keys) == 0 {
-			secrets = append(secrets, use)
+			uses = append(uses, use)
 		}
 
 		for _, key := range need.Keys {
 			use.Key = key.Value
-			secrets = append(secrets, use)
+			uses = append(uses, use)
 		}
 	}
 
-	return secrets
+	return uses
 }
 
 // isInUnmountedVolume reports whether a field, such as volumes[0].secret.secretName, is in a volume that no

@@ -72,9 +72,12 @@ func (h *history) act(ctx context.Context, s historyStep) {
 	case "restore the claim":
 		h.restoreClaim(ctx, "")
 	default:
-		if slices.Contains(userActions, s.Action) {
+		switch {
+		case slices.Contains(userActions, s.Action):
 			h.actAsUser(ctx, s)
-		} else {
+		case slices.Contains(mountActions, s.Action):
+			h.actOnMounts(ctx, s.Action)
+		default:
 			h.actOnObject(ctx, s)
 		}
 	}
@@ -103,7 +106,8 @@ func (h *history) actAsUser(ctx context.Context, s historyStep) {
 		next.chart = h.declared.chart
 		next.cache = h.declared.cache
 	}
-	if next.marker < h.declared.marker || next.referenced < h.declared.referenced {
+	revertsMounts := !slices.Equal(next.mountNames(), h.declared.mountNames())
+	if next.marker < h.declared.marker || next.referenced < h.declared.referenced || revertsMounts {
 		h.reverted = true
 	}
 	h.declare(ctx, next)
@@ -204,6 +208,9 @@ func (h *history) followAdvice(ctx context.Context) {
 	}
 	if m := adviceRerun.FindStringSubmatch(text.String()); m != nil {
 		h.remove(ctx, &batchv1.Job{ObjectMeta: named(m[1])})
+	}
+	for _, m := range adviceCreate.FindAllStringSubmatch(text.String(), -1) {
+		h.createMount(ctx, m[1])
 	}
 	if m := adviceRetain.FindStringSubmatch(text.String()); m != nil {
 		h.retained[m[1]] = true

@@ -32,6 +32,9 @@ type declaration struct {
 	noShell, hooks, suspended bool
 	// cache says that the release has the cacheServer.
 	cache bool
+	// signer and ca number the Secret and the ConfigMap that the Rails pods mount, unless noMounts is set. Zero is none.
+	signer, ca int
+	noMounts   bool
 }
 
 func (h *history) violate(format string, arguments ...any) {

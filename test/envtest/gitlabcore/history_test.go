@@ -56,6 +56,8 @@ type history struct {
 	// installed names the objects that the first values gave, and claimSpec is that of Gitaly's first claim.
 	installed []string
 	claimSpec corev1.PersistentVolumeClaimSpec
+	// mountedWhenReady names the signer and the CA that the pods had when the instance was last Ready.
+	mountedWhenReady []string
 
 	log       []string
 	violation string
@@ -110,8 +112,8 @@ func (h *history) declare(ctx context.Context, d declaration) {
 		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"extraResources":[`+extra+`]}}}}`)
 	}
 	h.patch(ctx, h.core(ctx), fmt.Sprintf(`{"spec":{"suspend":%t,"version":{"version":%q},"chart":{"valuesFrom":[{"kind":"ConfigMap","name":"values"}],
-		"values":{"shared-secrets":{"enabled":%t},"global":{"extraEnv":{"MARKER":"%d"}},"gitlab":{"gitlab-shell":{"enabled":%t},"sidekiq":{"replicas":%d},
-		"gitaly":{"resources":{"requests":{"memory":"%dMi"}}}}}}}}`, d.suspended, d.chart, d.hooks, d.marker, !d.noShell, d.sidekiqReplicas, d.gitalyMemory))
+		"values":{"shared-secrets":{"enabled":%t},"global":{%s,"extraEnv":{"MARKER":"%d"}},"gitlab":{"gitlab-shell":{"enabled":%t},"sidekiq":{"replicas":%d},
+		"gitaly":{"resources":{"requests":{"memory":"%dMi"}}}}}}}}`, d.suspended, d.chart, d.hooks, d.mountValues(), d.marker, !d.noShell, d.sidekiqReplicas, d.gitalyMemory))
 }
 
 func (h *history) core(ctx context.Context) *v2alpha1.GitLabCore {
@@ -140,7 +142,8 @@ func (h *history) takeAway(group string) {
 // round plays the cluster, reconciles once and judges. It reports whether anything moved.
 func (h *history) round(ctx context.Context) bool {
 	moved := h.play(ctx)
-	before := h.core(ctx).ResourceVersion
+	before := h.core(ctx)
+	templates := h.railsTemplates(ctx)
 	claim := h.claim(ctx)
 	atRisk := claim != nil && claim.DeletionTimestamp != nil && h.volumes[claim.Spec.VolumeName] == repositories && !h.stopsGitaly(ctx)
 
@@ -165,7 +168,8 @@ func (h *history) round(ctx context.Context) bool {
 		h.violate("a Job was applied again: %s", ready.Message)
 	}
 	h.judge(ctx)
-	return moved || h.core(ctx).ResourceVersion != before
+	h.judgeMounts(ctx, templates, before.Status.LastAttemptedVersion)
+	return moved || h.core(ctx).ResourceVersion != before.ResourceVersion
 }
 
 // run makes rounds until nothing moves any more, or the given number is reached.
@@ -254,8 +258,7 @@ func runHistory(ctx context.Context, policies *policyWebhook, seed int, steps []
 }
 
 // shrink leaves out each step without which the history still fails.
-func shrink(ctx context.Context, policies *policyWebhook, seed int, failed *history) *history {
-	steps := historySteps(seed)
+func shrink(ctx context.Context, policies *policyWebhook, seed int, steps []historyStep, failed *history) *history {
 	for i := range slices.Backward(steps) {
 		fewer := slices.Delete(slices.Clone(steps), i, i+1)
 		if h := runHistory(ctx, policies, seed, fewer); h.violation != "" {
@@ -266,36 +269,47 @@ func shrink(ctx context.Context, policies *policyWebhook, seed int, failed *hist
 	return failed
 }
 
-// Laws G10 and G13.
+// runHistories runs a history for each seed, and reports those that break a law.
+func runHistories(ctx context.Context, stepsOf func(seed int) []historyStep) {
+	GinkgoHelper()
+	count := cmp.Or(*historyCount, 4)
+	if spec.AllTrials() {
+		count = cmp.Or(*historyCount, 100)
+	}
+	seeds := make([]int, count)
+	for i := range seeds {
+		seeds[i] = *firstHistory + i
+	}
+	policies := startPolicyWebhook(ctx)
+	failed := make([]*history, count)
+	spec.SideBySide(seeds, func(seed int) {
+		if h := runHistory(ctx, policies, seed, stepsOf(seed)); h.violation != "" {
+			failed[seed-*firstHistory] = h
+		}
+	})
+	var report []string
+	for i, h := range failed {
+		if h == nil {
+			continue
+		}
+		if len(report) == 0 && *shrinkHistory {
+			h = shrink(ctx, policies, seeds[i], stepsOf(seeds[i]), h)
+		}
+		report = append(report, fmt.Sprintf("seed %d: %s\n%s", seeds[i], h.violation, strings.Join(slices.Compact(h.log), "\n")))
+	}
+	if len(report) > 0 {
+		Fail(fmt.Sprintf("%d of %d histories fail:\n%s", len(report), count, strings.Join(report, "\n\n")))
+	}
+}
+
 var _ = Describe("Whatever else acts on the cluster", Label("histories"), func() {
+	// Laws G10 and G13.
 	It("Ready means that the declared pods run on the recorded data, and that nothing undeclared is left", func(ctx context.Context) {
-		count := cmp.Or(*historyCount, 4)
-		if spec.AllTrials() {
-			count = cmp.Or(*historyCount, 100)
-		}
-		seeds := make([]int, count)
-		for i := range seeds {
-			seeds[i] = *firstHistory + i
-		}
-		policies := startPolicyWebhook(ctx)
-		failed := make([]*history, count)
-		spec.SideBySide(seeds, func(seed int) {
-			if h := runHistory(ctx, policies, seed, historySteps(seed)); h.violation != "" {
-				failed[seed-*firstHistory] = h
-			}
-		})
-		var report []string
-		for i, h := range failed {
-			if h == nil {
-				continue
-			}
-			if len(report) == 0 && *shrinkHistory {
-				h = shrink(ctx, policies, seeds[i], h)
-			}
-			report = append(report, fmt.Sprintf("seed %d: %s\n%s", seeds[i], h.violation, strings.Join(slices.Compact(h.log), "\n")))
-		}
-		if len(report) > 0 {
-			Fail(fmt.Sprintf("%d of %d histories fail:\n%s", len(report), count, strings.Join(report, "\n\n")))
-		}
+		runHistories(ctx, historySteps)
+	})
+
+	// Law G17.
+	It("a pod that is kept for a missing Secret, key or ConfigMap can restart", func(ctx context.Context) {
+		runHistories(ctx, mountSteps)
 	})
 })

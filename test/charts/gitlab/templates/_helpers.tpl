@@ -129,6 +129,13 @@ chart version, application version and every value of the component, the globals
       {{- end }}
       {{- end }}
 [%- end %]
+      {{- with ((.Values.global.email).smime).secretName }}
+      - secret:
+          name: {{ . }}
+          items:
+            - key: tls.key
+              path: smime/{{ . }}
+      {{- end }}
       {{- range .Values.global.certificates.customCAs }}
       - {{ ternary "secret" "configMap" (hasKey . "secret") }}:
           name: {{ coalesce .secret .configMap }}

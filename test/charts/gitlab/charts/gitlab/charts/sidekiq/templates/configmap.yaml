@@ -13,6 +13,10 @@ data:
         database: {{ .Values.global.psql.database }}
         host: {{ include "gitlab.psql.host" . | quote }}
         port: {{ .Values.global.psql.port }}
+  {{- with ((.Values.global.email).smime).secretName }}
+  smime.yml.erb: |
+    key: <%= File.read("/etc/gitlab/smime/{{ . }}").to_json %>
+  {{- end }}
   sidekiq.yml: |
     concurrency: {{ .Values.concurrency }}
     maxRss: {{ .Values.memoryKiller.maxRss | int64 }}

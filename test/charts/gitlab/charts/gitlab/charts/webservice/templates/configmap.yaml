@@ -126,6 +126,10 @@ data:
       main: {url: {{ .main.url | quote }}, database: {{ .main.database | quote }}}
   {{- end }}
   {{- end }}
+  {{- with ((.Values.global.email).smime).secretName }}
+  smime.yml.erb: |
+    key: <%= File.read("/etc/gitlab/smime/{{ . }}").to_json %>
+  {{- end }}
   resque.yml.erb: |
     production:
       url: redis://{{ include "gitlab.redis.host" . }}:{{ .Values.global.redis.port }}
