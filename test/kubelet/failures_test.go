@@ -24,6 +24,7 @@ func TestFailures(t *testing.T) {
 		"upgrade":   {install, evictBackup, exceedMigrationsDeadline},
 		"postponed": {install, fixBackupWhileValuesArePostponed},
 		"secrets":   {install, mountMissingSecret, removeMountedKey},
+		"kept":      {install, mountMissingConfigMap, restartKeptPods, upgradeWithKeptPods},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -193,4 +194,40 @@ func removeMountedKey(i instance) {
 	i.kubectl("patch", "secret", "buckets", "--type", "merge", "-p", `{"stringData": {"s3cfg": "[default]"}}`)
 	i.Eventually(i.fields).WithArguments("pods", "app=toolbox", ".metadata.uid").ShouldNot(Equal(toolbox))
 	i.awaitReady(oldVersion)
+}
+
+func mountMissingConfigMap(i instance) {
+	gitaly := i.fields("pods", "app=gitaly", ".metadata.uid")
+	i.setValues("global: {certificates: {customCAs: [{configMap: company-ca}]}}")
+
+	i.awaitNotReady("ConfigMap company-ca")
+	i.keepsPod("app=gitaly", gitaly)
+	i.awaitCause("ConfigMap company-ca")
+
+	i.kubectl("create", "configmap", "company-ca", "--from-literal=company.crt=unused")
+	i.awaitReady(oldVersion)
+	i.Expect(i.fields("pods", "app=gitaly", ".spec.volumes..configMap.name")).To(ContainElement("company-ca"))
+}
+
+// restartKeptPods leaves the Secret "oidc" missing.
+func restartKeptPods(i instance) {
+	i.setValues("global: {appConfig: {omniauth: {enabled: true, providers: [{secret: oidc, key: provider}]}}}")
+	i.awaitNotReady("Secret oidc")
+
+	// New pods get the current ConfigMaps at once, and crash if those read the provider's file.
+	for _, selector := range []string{"app=webservice", "app=sidekiq"} {
+		i.kubectl("delete", "pods", "-l", selector)
+		i.Eventually(i.fields).WithArguments("pods", selector, `.status.conditions[?(@.type=="Ready")].status`).
+			Should(ConsistOf("True"))
+	}
+}
+
+func upgradeWithKeptPods(i instance) {
+	gitaly := i.fields("pods", "app=gitaly", ".metadata.uid")
+	i.setVersion(newVersion)
+	i.keepsPod("app=gitaly", gitaly)
+	i.awaitCause("Secret oidc")
+
+	i.kubectl("create", "secret", "generic", "oidc", "--from-literal=provider=name: openid_connect")
+	i.awaitReady(newVersion)
 }
