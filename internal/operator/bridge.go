@@ -125,7 +125,11 @@ func (b *bridge) cached() map[client.Object]cache.ByObject {
 	if !b.enabled {
 		return nil
 	}
+	// These kinds keep their managed fields, which tell a stored default from a field that the user wrote.
+	whole := cache.ByObject{Transform: func(o any) (any, error) { return o, nil }}
 	return map[client.Object]cache.ByObject{
+		&v2alpha1.GitLabCore{}: whole, &v2alpha1.Siphon{}: whole, &v2alpha1.Orbit{}: whole,
+
 		&corev1.Secret{}: {Label: labels.SelectorFromSet(labels.Set{object.LabelConfigSource: "true"}), Transform: identityOnly},
 	}
 }

@@ -64,6 +64,17 @@ func TestTheManagerRefusesAWrongGitLabCoreAndRunsARightOne(t *testing.T) {
 
 	downgrade := client.RawPatch(types.MergePatchType, []byte(`{"spec": {"version": {"type": "Static", "version": "10.2.1", "minor": null}}}`))
 	g.Expect(server.Live.Patch(ctx, right, downgrade)).To(MatchError(ContainSubstring("[VersionDowngrade]")))
+
+	// The controller warns about the second value, and not about the stored default that the first one overrides.
+	overrides := `{"spec": {"chart": {"values": {"global": {"edition": "ce"}, "installCertmanager": true}}}}`
+	g.Expect(server.Live.Patch(ctx, right, client.RawPatch(types.MergePatchType, []byte(overrides)))).To(Succeed())
+	core := &v2alpha1.GitLabCore{}
+	g.Eventually(func(g Gomega) {
+		g.Expect(server.Live.Get(ctx, client.ObjectKeyFromObject(right), core)).To(Succeed())
+		g.Expect(core.Status.Conditions).To(ContainElement(HaveField("Message", ContainSubstring("installCertmanager"))))
+	}, patience, poll).Should(Succeed())
+	g.Expect(core.Spec.Edition).To(Equal(v2alpha1.EditionEE))
+	g.Expect(core.Status.Conditions).NotTo(ContainElement(HaveField("Message", ContainSubstring("spec.edition"))))
 }
 
 // The value is in a Secret, so the webhook cannot refuse it. Only the whole manager also knows the cluster's CRDs.
