@@ -19,10 +19,8 @@ const (
 // checkCertificates warns about TLS certificates that clients will not accept: ones that nothing issues, the chart's
 // self-signed fallback, and ones that several Ingresses compete for. Each cause is reported once.
 func checkCertificates(r *review) []finding.Fault {
-	if https, _ := r.Settings.Written(
-		"global.hosts.https",
-	); https == false ||
-		r.hasUnknownSwitch(certificateSwitches()) {
+	https, _ := r.Settings.Written("global.hosts.https")
+	if https == false || r.hasUnknownSwitch(certificateSwitches()) {
 		return nil
 	}
 

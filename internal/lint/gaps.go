@@ -75,13 +75,14 @@ func (x *Index) addGap(gap *references.Gap, owner *Owner) {
 	x.gapOwners[gap] = owner
 }
 
-// hasIncompleteRelease reports whether an entry's release was not rendered, or was rendered without some values.
+// hasIncompleteRelease reports whether an entry's release was not rendered, or was rendered without values
+// that can change its objects.
 func hasIncompleteRelease(entry *Entry) bool {
 	if entry.Release == nil {
 		return false
 	}
 
-	return entry.Release.Rendered == nil || len(entry.Release.Missing) > 0
+	return entry.Release.Rendered == nil || len(entry.Release.DecisiveSources) > 0
 }
 
 // isUnreadableManifest reports whether a document is meant for the cluster and could not be understood.

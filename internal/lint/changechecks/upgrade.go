@@ -169,7 +169,7 @@ func asUpgradeFailures(
 ) []finding.Fault {
 	if len(release.DecisiveSources) > 0 {
 		certainty = compare.CertainUnless(unknownSourceCondition(release.DecisiveSources[0]))
-	} else if hasPlaceholderValue(release) {
+	} else if inspectsPlaceholder(release) {
 		certainty = compare.CertainUnless(unknownValueCondition)
 	}
 
@@ -190,11 +190,12 @@ func asUpgradeFailures(
 	return failures
 }
 
-// hasPlaceholderValue reports whether a value of a release has an unresolved variable or is encrypted.
+// inspectsPlaceholder reports whether the chart decides by a value that has an unresolved variable or is encrypted.
 // The stand-in for an unknown targetPath does not count, because DecisiveSources lists its source if it matters.
-func hasPlaceholderValue(release *compare.ReleaseNode) bool {
+func inspectsPlaceholder(release *compare.ReleaseNode) bool {
 	return slices.ContainsFunc(release.Effective.Leaves(), func(leaf values.Leaf) bool {
-		return leaf.Value != values.UnknownText && release.Resource.HasPlaceholder(leaf.Value)
+		isPlaceholder := leaf.Value != values.UnknownText && release.Resource.HasPlaceholder(leaf.Value)
+		return isPlaceholder && chartcheck.UseOf(release.Tools, release.Chart, leaf.Path).Inspected
 	})
 }
 

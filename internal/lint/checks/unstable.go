@@ -49,7 +49,7 @@ func checkRandomOutput(ctx context.Context, entry *lint.Entry) ([]finding.Fault,
 	release := entry.Release
 
 	// Only randomness or the clock can change the output, and values that are missing here may replace them.
-	if !release.Rendered.Volatile || len(release.Missing) > 0 {
+	if !release.Rendered.Volatile || len(release.DecisiveSources) > 0 {
 		return nil, nil
 	}
 
