@@ -13,7 +13,7 @@ func TestDelete(t *testing.T) {
 		inFolder, deleted bool
 	}{
 		"template":       {deleted: true},
-		"kept":           {annotations: "helm.sh/resource-policy: ' Keep'"},
+		"kept":           {annotations: "helm.sh/resource-policy: keep"},
 		"another policy": {annotations: "helm.sh/resource-policy: delete", deleted: true},
 		"hook":           {annotations: "helm.sh/hook: pre-install"},
 		"crds folder":    {inFolder: true},
@@ -24,5 +24,14 @@ func TestDelete(t *testing.T) {
 		if got := (Release{}).Delete(o, deploy.OwnerState{}); got != want {
 			t.Errorf("%s: got %+v, want %+v", name, got, want)
 		}
+	}
+}
+
+func TestOnlyAnUninstallAcceptsAnotherSpellingOfKeep(t *testing.T) {
+	o := deploy.Object{Unstructured: manifest.Of(t, manifest.Annotated("helm.sh/resource-policy: ' Keep'"))}
+
+	got := (Release{}).Delete(o, deploy.OwnerState{})
+	if !got.Prunes || got.Cascades {
+		t.Errorf("got %+v, want a deletion only by an upgrade", got)
 	}
 }
