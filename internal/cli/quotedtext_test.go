@@ -53,7 +53,7 @@ func everyOutput(t *testing.T, chartValues string) map[string]string {
 }
 
 func TestThePasswordOfAHostIsInNoOutput(t *testing.T) {
-	for _, password := range []string{"Vk7q2Lx9Tz4w", "q7Z", "sunrise", "p@ss/W0rd:x"} {
+	for _, password := range []string{"Vk7q2Lx9Tz4w", "q7Z", "sunrise", "p@ss/W0rd:x", "7/Vk2Lx9+Q", "<Vk2Lx9Tz"} {
 		for _, strict := range []string{"false", "true"} {
 			outputs := everyOutput(t, "{strict: "+strict+", host: 'default:"+password+"@redis.example.com:6379'}")
 			for line, output := range outputs {
@@ -66,6 +66,16 @@ func TestThePasswordOfAHostIsInNoOutput(t *testing.T) {
 			if !strings.Contains(rendered, "@redis.example.com") || strict == "false" && !strings.Contains(rendered, "user:alice@") {
 				t.Errorf("render masks more than the password:\n%s", rendered)
 			}
+		}
+	}
+}
+
+func TestAnAddressWithoutALoginIsNotMasked(t *testing.T) {
+	for _, address := range []string{"git@git.example.com:team/platform.git@v2", "npm.example.com:4873/@team/web"} {
+		files := tree{"new/settings.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {url: '" + address + "'}}\n"}
+
+		if got := files.run(t, "build new"); !strings.Contains(got.stdout, address) {
+			t.Errorf("%s is not printed as it is:\n%s%s", address, got.stdout, got.stderr)
 		}
 	}
 }

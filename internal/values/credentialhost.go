@@ -9,9 +9,11 @@ import (
 var (
 	// hostWithLogin captures the password of an address without a scheme, as in user:SECRET@db:5432.
 	hostWithLogin = regexp.MustCompile(`^\s*[^\s:/]*:(.+)@[^\s@]*\s*$`)
-	// noLogin matches the other texts of that form: a URL, a port with a path, an image with a digest, a mail address,
-	// and a placeholder for the password.
-	noLogin = regexp.MustCompile(`^[^:]*:(?://|\d+/|\$[{(]|\{\{|<)|@sha256:|^mailto:`)
+	// noLogin matches the other texts of that form: a URL, a placeholder for the password, an image with a digest,
+	// a mail address, and a Git repository with a revision.
+	noLogin = regexp.MustCompile(`^[^:]*:(?://|\$[{(]|\{\{|<[^>]*>@)|@sha256:|^mailto:|^git@`)
+	// portWithPath matches the start of an address such as registry:5000/@scope.
+	portWithPath = regexp.MustCompile(`^[^:]*:\d+/`)
 )
 
 // holdsHost reports whether the name of a value shows that it is the address of a server, as REDIS_HOST does.
@@ -27,10 +29,17 @@ func (p place) holdsHost() bool {
 }
 
 // findInHost returns the password in an address without a scheme.
-func findInHost(address string) []span {
+func (p place) findInHost(address string) []span {
 	if !strings.Contains(address, "@") || noLogin.MatchString(address) {
 		return nil
 	}
+
+	// A host has no path, so "7/" is the start of its password.
+	mayHavePath := !strings.HasPrefix(p.lastWord, "host")
+	if mayHavePath && portWithPath.MatchString(address) {
+		return nil
+	}
+
 	match := hostWithLogin.FindStringSubmatchIndex(address)
 	if match == nil {
 		return nil

@@ -32,7 +32,7 @@ func (p place) findInText(text string) []span {
 		spans = append(spans, findInWebhookAddress(text)...)
 	}
 	if p.holdsHost() {
-		spans = append(spans, findInHost(text)...)
+		spans = append(spans, p.findInHost(text)...)
 	}
 
 	spans = appendKnownFormats(spans, text)
