@@ -2,6 +2,7 @@ package build
 
 import (
 	"errors"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -45,15 +46,27 @@ func (r *run) patchesPathOf(parent *startPoint, written *fluxKustomization) bool
 	}
 
 	keepsTopPath := func(output built) bool {
-		if !isFluxKustomization(output.object) {
-			return false
-		}
-
-		// The parent may add a prefix or a suffix to the name.
-		hasName := strings.Contains(values.StringAt(output.object, "metadata", "name"), written.Metadata.Name)
-		return hasName && isTopPath(values.StringAt(output.object, "spec", "path"))
+		return isTopPath(values.StringAt(output.object, "spec", "path"))
 	}
-	return !slices.ContainsFunc(build.resources, keepsTopPath)
+	return !slices.ContainsFunc(findBuiltKustomizations(build.resources, written.Metadata.Name), keepsTopPath)
+}
+
+// findBuiltKustomizations returns the Flux Kustomizations of a build that were written with a name. The build may have
+// added a prefix or a suffix, so the shortest match wins: "shop" is built as "east-shop", not as "east-shop-themes".
+func findBuiltKustomizations(resources []built, writtenName string) []built {
+	byLength := map[int][]built{}
+	for _, output := range resources {
+		name := values.StringAt(output.object, "metadata", "name")
+		if isFluxKustomization(output.object) && strings.Contains(name, writtenName) {
+			byLength[len(name)] = append(byLength[len(name)], output)
+		}
+	}
+	if len(byLength) == 0 {
+		return nil
+	}
+
+	shortest := slices.Min(slices.Collect(maps.Keys(byLength)))
+	return byLength[shortest]
 }
 
 // runKustomizeFor builds the folder of an overlay or of a Flux Kustomization, and adds nothing to the result.
