@@ -100,7 +100,7 @@ func readValuesFile(file io.Reader, name string) ([]byte, error) {
 
 	text = build.UTF8(text) // Windows PowerShell redirects output as UTF-16.
 	if len(bytes.TrimSpace(text)) == 0 {
-		return nil, fmt.Errorf("%s is empty; did helm get values fail?", name)
+		return nil, fmt.Errorf("%s is empty; did helm get values fail? Otherwise leave it out", name)
 	}
 	return text, nil
 }

@@ -126,7 +126,8 @@ func (r *HelmRun) baseValues() ([]chart.File, error) {
 		}
 		output = build.UTF8(output) // Windows PowerShell redirects output as UTF-16.
 		if len(bytes.TrimSpace(output)) == 0 {
-			return nil, fmt.Errorf("--base-values: %s is empty; did helm get values fail?", displayName(argument))
+			const advice = "did helm get values fail? Otherwise leave it out"
+			return nil, fmt.Errorf("--base-values: %s is empty; %s", displayName(argument), advice)
 		}
 
 		text, _ := values.WithoutHelmHeading(output)
