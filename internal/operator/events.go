@@ -93,8 +93,7 @@ type noteRemovingSink struct {
 func (s noteRemovingSink) Create(ctx context.Context, event *eventsv1.Event) (*eventsv1.Event, error) {
 	event = event.DeepCopy()
 	event.Action, _, _ = strings.Cut(event.Action, noteSeparator)
-	return s.EventSink.Create(
-		ctx,
-		event,
-	) //nolint:wrapcheck // The broadcaster decides by the error's type whether to retry.
+
+	//nolint:wrapcheck // The broadcaster decides by the error's type whether to retry.
+	return s.EventSink.Create(ctx, event)
 }
