@@ -13,6 +13,11 @@ const missingMountAdvice = ". Until then, webservice or Sidekiq cannot get the n
 
 // hasPostponedRails reports whether the update of webservice or Sidekiq waits for a Secret or a ConfigMap.
 func (d decider) hasPostponedRails() bool {
+	// Values that came with the version may no longer need the mount. CheckMountsBeforeHop sees those values.
+	if d.mustPostponeValues() {
+		return false
+	}
+
 	return slices.ContainsFunc(d.unhealthyAmong(upgrade.Components()), func(c Component) bool { return c.Postponed })
 }
 
