@@ -50,6 +50,7 @@ func (e *Engine) keepConfigMaps(
 
 			kept[name] = earlier
 			if rendered != nil && !haveSameContent(rendered, earlier) {
+				mounts.outdatedConfigMaps = append(mounts.outdatedConfigMaps, name)
 				queue = append(queue, e.postponeReaders(ctx, inst, facts, name, workload, mounts)...)
 			}
 		}

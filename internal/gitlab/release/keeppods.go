@@ -29,6 +29,8 @@ type missingMounts struct {
 	configMapVersions map[string]string
 	// keptConfigMaps holds the ConfigMaps that the kept pods read, as they were before the change.
 	keptConfigMaps []*unstructured.Unstructured
+	// outdatedConfigMaps names the kept ConfigMaps that are rendered with another content.
+	outdatedConfigMaps []string
 }
 
 // postponedWorkload is a Deployment or StatefulSet that keeps its pod template for now.
@@ -78,8 +80,8 @@ func (e *Engine) checkMounts(
 	return mountCheck{missingMounts: mounts}
 }
 
-// applyStartable applies a rendering, except for the postponed workloads. All other objects are applied,
-// because any of them may create the missing Secret or ConfigMap.
+// applyStartable applies a rendering, except for the postponed workloads and the Jobs that share their ConfigMaps.
+// All other objects are applied, because any of them may create the missing Secret or ConfigMap.
 func (e *Engine) applyStartable(ctx context.Context, inst Instance, rendering Rendering, check mountCheck) Applied {
 	withheld := check.withhold(inst, rendering.Objects)
 
@@ -96,26 +98,38 @@ func (e *Engine) applyStartable(ctx context.Context, inst Instance, rendering Re
 	return Applied{Changes: slices.Concat(changes, withheld), Outcome: result, mounts: check.missingMounts}
 }
 
-// withhold returns a change for each object that must not be applied. If the check did not finish, no workload
-// and no ConfigMap in the namespace of the release can be updated safely.
+// withhold returns a change for each object that must not be applied. If the check did not finish, no ConfigMap
+// and nothing with pods in the namespace of the release can be updated safely.
 func (c mountCheck) withhold(inst Instance, objects []*unstructured.Unstructured) apply.ChangeSet {
 	var withheld apply.ChangeSet
 	for _, obj := range objects {
 		ref := inst.namespacedRef(obj)
 		workload, isPostponed := c.postponed[ref]
-		isOwnWorkload := health.Object{Ref: ref}.IsWorkload() && ref.Namespace == inst.Owner.Release.Namespace
+		_, hasPods := references.PodOf(obj)
+		hasOwnPods := hasPods && ref.Namespace == inst.Owner.Release.Namespace
+		isWorkload := health.Object{Ref: ref}.IsWorkload()
 
 		switch {
 		case isPostponed:
 			const reason = "it waits for a Secret, a ConfigMap or a key"
 			change := apply.Change{Ref: ref, Action: apply.Skipped, Live: workload.live, Reason: reason}
 			withheld = append(withheld, change)
-		case c.err != nil && (isOwnWorkload || isOwnConfigMap(inst, obj)):
+		case c.err != nil && (hasOwnPods || isOwnConfigMap(inst, obj)):
 			withheld = append(withheld, apply.Change{Ref: ref, Action: apply.Failed, Err: c.err, Transient: true})
+		case hasOwnPods && !isWorkload && c.readsOutdatedConfigMap(obj):
+			// A Job runs only once, so it must not migrate a database with the earlier configuration.
+			const reason = "it waits for the new content of a ConfigMap"
+			withheld = append(withheld, apply.Change{Ref: ref, Action: apply.Skipped, Reason: reason})
 		}
 	}
 
 	return withheld
+}
+
+func (m missingMounts) readsOutdatedConfigMap(obj *unstructured.Unstructured) bool {
+	return slices.ContainsFunc(m.outdatedConfigMaps, func(name string) bool {
+		return slices.Contains(configMapNames(obj), name)
+	})
 }
 
 // findUnstartable postpones the workloads whose new pods would miss a Secret, a ConfigMap or a key.

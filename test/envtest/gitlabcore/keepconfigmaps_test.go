@@ -9,6 +9,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -159,6 +160,26 @@ var _ = Describe("The ConfigMaps of a workload that keeps its pods", func() {
 		Expect(i.textOf(ctx, "settings")).To(Equal("first"))
 	})
 
+	It("are not given to a new Job", func(ctx context.Context) {
+		const job = `{"apiVersion":"batch/v1","kind":"Job","metadata":{"name":"migrate"},"spec":{"template":{"spec":{"restartPolicy":"Never",
+			"containers":[{"name":"main","image":"migrate:1","envFrom":[{"configMapRef":{"name":"settings"}}]}]}}}}`
+		i := withSettings(ctx)
+		i.declareStorage(ctx, settingsWithPartner, settingsOf("settings", "second"), job)
+		Expect(i.textOf(ctx, "settings")).To(Equal("first"))
+		Expect(i.missedMount(ctx)).To(HavePrefix("Secret partner does not exist"))
+		writes := i.counts.Writes.Load()
+		i.pass(ctx)
+		Expect(i.counts.Writes.Load()).To(Equal(writes))
+
+		i.restart()
+		i.pass(ctx)
+		Expect(i.exists(ctx, &batchv1.Job{}, "migrate")).To(BeFalse())
+
+		i.createPartnerSecret(ctx, "ca")
+		Expect(i.textOf(ctx, "settings")).To(Equal("second"))
+		Expect(i.exists(ctx, &batchv1.Job{}, "migrate")).To(BeTrue())
+	})
+
 	It("keep the pods of another workload only if they would change", func(ctx context.Context) {
 		i := old(ctx)
 		declare := func(volume, shared, own string) int {
@@ -286,6 +307,24 @@ var _ = Describe("An upgrade while webservice needs a missing Secret", func() {
 
 		i.setValues(ctx, `{"global":{"email":null}}`)
 		Expect(i.upgraded(ctx).Status.Version).To(Equal("10.4.1"))
+	})
+
+	It("begins if the edit that asks for it also drops the mount", func(ctx context.Context) {
+		i.setValues(ctx, partnerSigner)
+		Expect(i.missedMount(ctx)).To(HavePrefix("Secret partner does not exist"))
+
+		i.setValues(ctx, `{"global":{"email":null}}`)
+		i.asks(ctx, "10.4.1")
+		Expect(i.upgraded(ctx).Status.Version).To(Equal("10.4.1"))
+	})
+
+	It("waits if the edit that asks for it changes other values", func(ctx context.Context) {
+		i.setValues(ctx, partnerSigner)
+		i.pass(ctx)
+
+		i.setValues(ctx, `{"global":{"time_zone":"Europe/Berlin"}}`)
+		i.asks(ctx, "10.4.1")
+		i.staysCancelable(ctx)
 	})
 
 	It("begins if it brings the source of the Secret", func(ctx context.Context) {
