@@ -11,9 +11,11 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/values"
 	"github.com/portcullis-operator/portcullis/test/flux"
 )
 
@@ -83,4 +85,46 @@ var _ = Describe("Stored defaults", func() {
 		Expect(cluster.Get(ctx, client.ObjectKey{Namespace: ns, Name: "events"}, siphon)).To(Succeed())
 		Expect(siphon.Spec.Queue.TLS).To(BeNil())
 	}, NodeTimeout(6*time.Minute))
+
+	It("are no drift for Argo CD, however it applies and compares", Label("argocd"), func(ctx context.Context) {
+		if os.Getenv("ARGOCD") == "" {
+			Skip("ARGOCD names that program (bash scripts/judge.sh journey)")
+		}
+		startArgoCD(ctx)
+		serveWebhooks(ctx, os.Getenv("HELM_CHARTS"), namespace(ctx))
+
+		server, err := flux.NewServer(cluster, GinkgoT().TempDir())
+		Expect(err).NotTo(HaveOccurred())
+		DeferCleanup(server.Close)
+		remote, err := server.NewRemote(ctx, "fleet")
+		Expect(err).NotTo(HaveOccurred())
+		revision, err := remote.Push(ctx, resourcesWithoutDefaults())
+		Expect(err).NotTo(HaveOccurred())
+
+		for _, mode := range []struct{ apply, compare string }{
+			{"ServerSideApply=false", "ServerSideDiff=false"},
+			{"ServerSideApply=true", "ServerSideDiff=false"},
+			{"ServerSideApply=true", "ServerSideDiff=true"},
+			{"ServerSideApply=true", "ServerSideDiff=true,IncludeMutationWebhook=true"},
+		} {
+			By(mode.apply + " and " + mode.compare)
+			git := argoRepository{remote, namespace(ctx)}
+			awaitWebhooks(ctx, git.namespace)
+
+			manifest := strings.Replace(git.manifest("apps", git.folder("apps")), "ServerSideApply=true", mode.apply, 1)
+			content, err := values.Decode([]byte(manifest))
+			Expect(err).NotTo(HaveOccurred())
+			app := &unstructured.Unstructured{Object: content}
+			app.SetAnnotations(map[string]string{"argocd.argoproj.io/compare-options": mode.compare})
+			Expect(cluster.Create(ctx, app)).To(Succeed())
+
+			phase, message := git.syncs(ctx, "apps", revision)
+			Expect(phase).To(Equal("Succeeded"), message)
+			eventually(ctx, func(g Gomega) {
+				g.Expect(cluster.Get(ctx, client.ObjectKeyFromObject(app), app)).To(Succeed())
+				g.Expect(values.At(app.Object, "status", "resources")).To(And(HaveLen(3), HaveEach(HaveKeyWithValue("status", "Synced"))))
+			}).Should(Succeed())
+			expectStoredDefaults(ctx, git.namespace)
+		}
+	}, NodeTimeout(10*time.Minute))
 })
