@@ -57,7 +57,7 @@ type Handler struct {
 	// Verdicts remembers recent verdicts; both entries share one.
 	Verdicts *Verdicts
 	// Warn marks the entry that is asked first, the mutating one. It passes warnings on, which people would otherwise
-	// read twice, and it always checks anew, so that a ConfigMap mended a second ago counts. It also adds the defaults.
+	// read twice, and it always checks again, so that a ConfigMap fixed a second ago counts. It also adds the defaults.
 	Warn bool
 }
 

@@ -35,7 +35,7 @@ func (k block) set(field string, value any, keys ...string) {
 // A default that only the webhook stored is the operator's too, so that no finding names its field.
 func orDefault[T comparable](k block, owned ownedFields, field string, written, absent T, key string) {
 	var none T
-	isStoredDefault := written == absent && owned.lacks(field)
+	isStoredDefault := written == absent && owned.isUnowned(field)
 	if written == none || isStoredDefault {
 		k.set(operatorOwn, absent, key)
 		return

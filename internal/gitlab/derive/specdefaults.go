@@ -39,7 +39,7 @@ func AsWritten(resource *unstructured.Unstructured) *unstructured.Unstructured {
 	owned := ownedFieldsOf(resource)
 
 	for _, d := range specDefaults(resource.GroupVersionKind()) {
-		if parent, key := d.locate(written); parent[key] == d.value && owned.lacks(d.field) {
+		if parent, key := d.locate(written); parent[key] == d.value && owned.isUnowned(d.field) {
 			delete(parent, key)
 		}
 	}
@@ -95,9 +95,9 @@ func ownedFieldsOf(resource metav1.Object) ownedFields {
 	return ownedFields{spec}
 }
 
-// lacks reports whether a field such as spec.edition is known to have no owner.
+// isUnowned reports whether a field such as spec.edition is known to have no owner.
 // A file records no owners, so all its fields count as written.
-func (o ownedFields) lacks(field string) bool {
+func (o ownedFields) isUnowned(field string) bool {
 	var path fieldpath.Path
 	for key := range strings.SplitSeq(strings.TrimPrefix(field, "spec."), ".") {
 		path = append(path, fieldpath.FieldNameElement(key))

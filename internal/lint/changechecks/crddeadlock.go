@@ -31,7 +31,7 @@ type crdRefusal struct {
 	// path is the refused field. It is kind or apiVersion if the resource is not served at all.
 	path   values.Path
 	reason string
-	// isNotServed is true if the cluster lacks the kind or its version, and false if a schema refuses the resource.
+	// isNotServed is true if the kind or its version is not served, and false if a schema refuses the resource.
 	isNotServed bool
 }
 
