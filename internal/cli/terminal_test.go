@@ -35,6 +35,7 @@ func TestATerminalShowsTheSourceLine(t *testing.T) {
   Source: chart web 1.0.0
 
 1 passed, 0 failed, 1 warning, 0 skipped
+To look up a code, run: portcullis explain UnknownValue
 `
 	for path, name := range map[string]string{".": "a.yaml", "-": "stdin"} {
 		if got := files.onTerminal(t, nil, "validate "+path); got != name+want {

@@ -57,7 +57,7 @@ func testArguments(t *testing.T, command string) {
 		"a missing file":             {validate + "-f none.yaml", 2, `read none.yaml: no such file`},
 		"a flag":                     {validate + "--set tier=1", 1, `^command line:1:1: error: .* --set \(tier\): .*--set-string`},
 		"a number of --set is whole": {validate + "--set migration.enabled=true,migration.tag=20260101", 0, `^1 passed, 0 failed, 0 warnings`},
-		"no general fix":             {onTerminal + validate + "--set memory=4GB", 1, `^  For help: portcullis explain ObjectInvalid$`},
+		"the help comes last":        {onTerminal + validate + "--set memory=4GB", 1, `skipped\nTo look up a code, run: portcullis explain ObjectInvalid\n\z`},
 		"a malformed flag":           {validate + "--set password=x,hunter2", 2, `--set number 1 is not valid`},
 		"a variable is text":         {validate + "--set-literal 'tier=${TIER}'", 1, `ObjectInvalid`},
 		"a missing dependency":       {"echo 'dependencies: [{name: db, version: 1.0.0}]' >>shop/Chart.yaml;" + validate, 2, `helm dependency build`},

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -68,16 +69,24 @@ func (r *report) writeExplanation(w io.Writer, result Line) {
 		printf(w, "* %s\n", r.styled(bold, oneLine(result.Field)))
 	}
 
-	explanation := result.explanation
-	if len(explanation.Fixes) == 0 {
-		// Refer to the manual instead of quoting it, because its general fix may not suit this finding.
-		explanation.Fixes = []finding.Fix{{When: "for help", Do: "portcullis explain " + string(result.Code)}}
-	}
-
 	styleLabel := func(label string) string { return r.styled(cyan, label) }
-	for _, line := range explanation.StyledLayout(styleLabel) {
+	for _, line := range result.explanation.StyledLayout(styleLabel) {
 		printf(w, "%s\n", escapeCICommands(line))
 	}
+}
+
+// writeExplainHint names the command that explains a code. Its example is the first error, or else the first warning.
+func (r *report) writeExplainHint(w io.Writer) {
+	if len(r.results) == 0 {
+		return
+	}
+
+	example := r.results[0]
+	isError := func(result Line) bool { return result.Severity == finding.Error.String() }
+	if i := slices.IndexFunc(r.results, isError); i >= 0 {
+		example = r.results[i]
+	}
+	printf(w, "To look up a code, run: portcullis explain %s\n", example.Code)
 }
 
 // styled applies a style to text if the report allows colours.

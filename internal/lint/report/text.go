@@ -32,6 +32,9 @@ func writeText(r *report, w io.Writer) error {
 	summary.Warnings -= mergedWarnings
 	writeTotals(w, summary)
 
+	if r.Terminal {
+		r.writeExplainHint(w)
+	}
 	return nil
 }
 
