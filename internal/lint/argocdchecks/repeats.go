@@ -124,7 +124,7 @@ func (f duplicateFinder) add(key objectKey, obj lint.Object) {
 	if !f.reportedPairs[owners] {
 		f.reportedPairs[owners] = true
 		obj.Entry.State = lint.Checked
-		obj.Entry.Add(ownerConflictFault(key.id, first.Owner, obj.Owner))
+		obj.Entry.Add(ownerConflictFault(key.id, obj.Unstructured, first.Owner, obj.Owner))
 	}
 }
 
@@ -163,7 +163,7 @@ func duplicateInSourceFault(id object.ID, first lint.Object) finding.Fault {
 }
 
 // ownerConflictFault describes an object with two owners. It is an error if one of them certainly fails.
-func ownerConflictFault(id object.ID, firstOwner, secondOwner *unstructured.Unstructured) finding.Fault {
+func ownerConflictFault(id object.ID, shared, firstOwner, secondOwner *unstructured.Unstructured) finding.Fault {
 	first := object.RefOf(firstOwner)
 	second := object.RefOf(secondOwner)
 
@@ -200,7 +200,11 @@ func ownerConflictFault(id object.ID, firstOwner, secondOwner *unstructured.Unst
 		fault.Field = "spec.template.metadata.name"
 	}
 
-	return fault.Advise("keep it in one of the two")
+	// No annotation keeps an ApplicationSet from deleting an Application that it no longer generates.
+	if isGenerated || deploy.KindOf(firstOwner) == argocd.KindApplicationSet {
+		return fault.Advise("keep it in one of the two")
+	}
+	return fault.WithFix(lint.SingleOwnerFix(shared, firstOwner, secondOwner))
 }
 
 func failsOnSharedResource(application *unstructured.Unstructured) bool {
