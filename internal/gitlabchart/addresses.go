@@ -176,6 +176,10 @@ func (c publicComponent) noRouteMessage() string {
 
 // enableRouteRemedy suggests an HTTPRoute if GitLab's hostname has one, and otherwise an Ingress.
 func (c publicComponent) enableRouteRemedy(r *review) string {
+	if c.routeName == routePages && hasPagesCustomDomains(r) {
+		return "set " + c.valuesPath + ".service.customDomains.type: LoadBalancer, " +
+			"because the chart renders no route for Pages with externalHttp or externalHttps"
+	}
 	if slices.Contains(r.routes().HTTP, "HTTPRoute") {
 		return enableGatewayRouteRemedy(r, c.valuesPath)
 	}
@@ -185,6 +189,13 @@ func (c publicComponent) enableRouteRemedy(r *review) string {
 		remedy += ", and name the class of your controller in global.ingress.class"
 	}
 	return remedy
+}
+
+// hasPagesCustomDomains reports whether Pages listens on addresses of its own, which custom domains point to.
+func hasPagesCustomDomains(r *review) bool {
+	httpAddresses, _ := r.Settings.Value("global.pages.externalHttp").([]any)
+	httpsAddresses, _ := r.Settings.Value("global.pages.externalHttps").([]any)
+	return len(httpAddresses) > 0 || len(httpsAddresses) > 0
 }
 
 // hasKASExternalURL reports whether the rendered gitlab.yml has an external_url, which GitLab gives to agents.

@@ -16,6 +16,9 @@ const (
 		"and name a connection there or in global.appConfig.object_store"
 )
 
+// defaultWebservice is the Service, without the release prefix, that other components use to reach GitLab's API.
+const defaultWebservice = "webservice-default"
+
 // gapAdvice explains a gap to the user. A gap is a Service, file, store or server that a GitLab component needs and
 // that its release does not provide.
 type gapAdvice struct {
@@ -58,6 +61,18 @@ func (g gap) missingServiceAdvice(releaseName string, choices Choices) gapAdvice
 	}
 
 	return advice
+}
+
+// forNamedWebservice adapts the advice to a release in which webservice is on, but has no deployment named "default".
+// service is one of the Services that webservice has instead.
+func (a gapAdvice) forNamedWebservice(releaseName, service string) gapAdvice {
+	shortName, hasReleasePrefix := strings.CutPrefix(service, releaseName+"-")
+	if hasReleasePrefix {
+		a.remedies = []string{"set global.workhorse.serviceName: " + shortName}
+	} else {
+		a.remedies = []string{"set global.workhorse.host: " + service}
+	}
+	return a
 }
 
 func (g gap) missingFileAdvice() gapAdvice {
@@ -104,7 +119,7 @@ func bundledServiceAdvice() map[string]gapAdvice {
 			remedies: []string{"use only global.kas.enabled to turn KAS on or off"},
 			causes:   []string{"global.appConfig.gitlab_kas.enabled", "gitlab.kas.enabled", "global.kas.enabled"},
 		},
-		"webservice-default": {
+		defaultWebservice: {
 			remedies: []string{"turn webservice on", "name another one in global.workhorse.host"},
 			causes:   []string{"gitlab.webservice.enabled", "gitlab.webservice.deployments"},
 		},

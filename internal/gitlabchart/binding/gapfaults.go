@@ -36,7 +36,8 @@ func (f *Files) NotProvided(
 	hasUnknownSwitch func(paths []string) bool,
 	fallbackField string,
 ) []finding.Fault {
-	isKnownChart := slices.ContainsFunc(objects, isWebserviceService)
+	webserviceIndex := slices.IndexFunc(objects, isWebserviceService)
+	isKnownChart := webserviceIndex >= 0
 
 	var faults []finding.Fault
 	reported := map[string]bool{} // Several components can have the same gap.
@@ -51,6 +52,9 @@ func (f *Files) NotProvided(
 		advice := g.adviceFor(release.Name, choices)
 		if hasUnknownSwitch(g.switches(advice)) {
 			continue
+		}
+		if isKnownChart && g.name == release.Name+"-"+defaultWebservice {
+			advice = advice.forNamedWebservice(release.Name, objects[webserviceIndex].GetName())
 		}
 
 		origin, hasCause := choices.FirstSet(advice.causes...)
