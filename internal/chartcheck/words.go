@@ -93,6 +93,16 @@ func (r rating) with(w wording, text string) (rating, bool) {
 	return out, true
 }
 
+// withNameOf counts the name of a list item for all keys of the item, as if it were a key on the way to them.
+// In "the topics of pod mail", the name only says which item has the wrong topics.
+func (r rating) withNameOf(w wording, item any) rating {
+	name, _ := values.At(item, "name").(string)
+	if named, found := r.with(w, name); found {
+		return named
+	}
+	return r
+}
+
 func (w wording) collect(value any, at values.Path, so rating, out *[]mention) {
 	switch v := value.(type) {
 	case map[string]any:
@@ -113,7 +123,7 @@ func (w wording) collect(value any, at values.Path, so rating, out *[]mention) {
 		}
 	case []any:
 		for i, item := range v {
-			w.collect(item, append(slices.Clip(at), strconv.Itoa(i)), so, out)
+			w.collect(item, append(slices.Clip(at), strconv.Itoa(i)), so.withNameOf(w, item), out)
 		}
 	}
 }
