@@ -62,7 +62,7 @@ func (t *trace) bisectMalformed(ctx context.Context, broken problem, suspects []
 	}
 
 	// The chart may need the value, so correct its type instead of removing it.
-	if t.isFixedByUnwrapping(ctx, broken, path) {
+	if t.isFixedByRightType(ctx, broken, path) {
 		t.replaced = true // Stop tracing, since further renders without the value would only miss it.
 		return path
 	}
@@ -76,11 +76,15 @@ func failsInSamePhase(err error, original *render.Error) bool {
 	return isRenderError && failure.Kind == original.Kind && isInOutput(failure) == isInOutput(original)
 }
 
-// isFixedByUnwrapping reports whether the problem disappears once a value loses its quotes or its list brackets.
-func (t *trace) isFixedByUnwrapping(ctx context.Context, broken problem, path values.Path) bool {
+// isFixedByRightType reports whether the problem disappears once a value loses its quotes or its list brackets,
+// or once a reference to a Secret takes its place.
+func (t *trace) isFixedByRightType(ctx context.Context, broken problem, path values.Path) bool {
 	remaining := t.release.Effective.Without(t.removed...)
 	value, _ := remaining.Lookup(path)
 	corrected := unwrapValue(value)
+	if t.mismatched[path.String()].wantsSecret {
+		corrected = map[string]any{"secret": "example", "key": "example"}
+	}
 	if corrected == nil {
 		return false
 	}

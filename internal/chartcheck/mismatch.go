@@ -16,6 +16,8 @@ type mismatch struct {
 	defaults map[string]any
 	// guessed says that the chart has no default, and only a template seems to read below the value.
 	guessed bool
+	// wantsSecret says that a scalar, such as a password, stands where the chart reads the name and key of a Secret.
+	wantsSecret bool
 }
 
 // The types of values as a person knows them.
@@ -44,8 +46,15 @@ func (m mismatch) minor(reason string) finding.Fault {
 
 // warning returns the finding for a mismatch. The effect continues its sentence.
 func (m mismatch) warning(effect string) finding.Fault {
-	return Fault(finding.Warning, finding.TableReplaced, "", m.String()+effect).
-		Advise("write " + m.wants + ", as in the chart's values.yaml")
+	return Fault(finding.Warning, finding.TableReplaced, "", m.String()+effect).Advise(m.remedy())
+}
+
+// remedy says how to write the value.
+func (m mismatch) remedy() string {
+	if m.wantsSecret {
+		return "store the value in a Secret, and write {secret: NAME, key: KEY} here with that Secret's name and key"
+	}
+	return "write " + m.wants + ", as in the chart's values.yaml"
 }
 
 // mismatches compares written values with the defaults of the chart and with what its templates read, by their paths. A default
@@ -63,7 +72,9 @@ func (r Release) compare(tools Tools, written, fallback any, at values.Path, out
 		wants = aMap
 	}
 	if wrote != "" && wants != "" && wrote != wants {
-		out[at.String()] = mismatch{at, wrote, wants, defaults, fallback == nil}
+		isTextOrNumber := values.IsScalar(written) && wrote != aBoolean
+		wantsSecret := isTextOrNumber && tools.Schemas.TakesSecretReference(r.Chart, at)
+		out[at.String()] = mismatch{at, wrote, wants, defaults, fallback == nil, wantsSecret}
 		return
 	}
 	switch v := written.(type) {

@@ -93,8 +93,12 @@ func (t *trace) locate(ctx context.Context, problems []problem) bool {
 			t.add(one)
 			continue
 		}
-		if m, ok := t.mismatched[culprit.String()]; ok && m.explains(one) {
+		m, isMismatched := t.mismatched[culprit.String()]
+		if isMismatched && m.explains(one) {
 			one.text = m.String() + ": " + cmp.Or(one.noMapAt, one.text)
+		}
+		if m.wantsSecret {
+			one.fixes = []finding.Fix{{Do: m.remedy()}}
 		}
 		t.faults = append(t.faults, one.fault(t.release, t.release.Effective.Origin(culprit)))
 		culprits = append(culprits, culprit)
