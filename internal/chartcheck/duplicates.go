@@ -1,8 +1,13 @@
 package chartcheck
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"slices"
+	"strconv"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -33,18 +38,62 @@ func DuplicateMessage(chartRef chart.Ref, text string) string {
 
 // duplicateKeys warns about the keys that the templates print twice in one map, such as a label.
 // One helper template can put the same duplicate into every object, so each key is reported only for the first object.
-func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
+func (r Release) duplicateKeys(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
 	groups := groupDuplicates(duplicateKeyWarnings(rendered))
 	if len(groups) == 0 {
 		return nil
 	}
 
+	ctx, cancel := tracingContext(ctx)
+	defer cancel()
+
+	search := trace{release: r, tools: tools, left: maxTrials}
 	faults := make([]finding.Fault, len(groups))
 	for i, group := range groups {
-		faults[i] = r.newDuplicateFault(group)
+		faults[i] = search.moveToRepeatedKey(ctx, r.newDuplicateFault(group), group)
 	}
 
 	return faults
+}
+
+// moveToRepeatedKey moves a finding to the user's key that repeats a key of the template, if there is such a key.
+func (t *trace) moveToRepeatedKey(ctx context.Context, fault finding.Fault, group *duplicateGroup) finding.Fault {
+	for _, written := range listWrittenValues(t.release.Effective) {
+		key := lastKey(written.path)
+		quotedKey := strconv.Quote(key)
+		if !values.IsScalar(written.value) || !slices.Contains(group.keys, quotedKey) {
+			continue
+		}
+
+		trial, err := t.without(ctx, written.path)
+		if err != nil {
+			continue
+		}
+
+		isStillRepeated := slices.ContainsFunc(trial.Warnings, func(warning render.Warning) bool {
+			return warning.Object == group.first.Object && slices.Contains(warning.Keys, quotedKey)
+		})
+		obj := findObject(trial, group.first.Object)
+		if isStillRepeated || obj == nil {
+			continue
+		}
+
+		fault.Remedy = cmp.Or(t.adviseOnOwnEntry(ctx, written.path, trial, newKeyReader(obj, key)), fault.Remedy)
+		fault.FormerField = fault.Field
+		return fault.At(t.release.Effective.Origin(written.path))
+	}
+
+	return fault
+}
+
+// findObject returns an object or hook of a render, or nil.
+func findObject(rendered render.Result, ref object.Ref) *unstructured.Unstructured {
+	for _, obj := range rendered.WithHooks() {
+		if object.RefOf(obj) == ref {
+			return obj
+		}
+	}
+	return nil
 }
 
 // duplicateGroup holds the duplicate keys that first occur in the same object. It becomes one finding.

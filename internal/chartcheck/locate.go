@@ -43,8 +43,14 @@ type Symptom struct {
 // It ranks the values by their similarity to the field, and confirms a cause by rendering the chart without it.
 // These trial renders are limited in number and time.
 func (r Release) Locate(ctx context.Context, tools Tools, symptoms []Symptom) []values.Path {
+	causes, _ := r.locateInTime(ctx, tools, symptoms)
+	return causes
+}
+
+// locateInTime is like Locate, and also reports whether the search ran out of time.
+func (r Release) locateInTime(ctx context.Context, tools Tools, symptoms []Symptom) ([]values.Path, bool) {
 	if len(symptoms) == 0 {
-		return nil
+		return nil, false
 	}
 
 	ctx, cancel := tracingContext(ctx)
@@ -66,7 +72,7 @@ func (r Release) Locate(ctx context.Context, tools Tools, symptoms []Symptom) []
 		}
 	}
 
-	return causes
+	return causes, ctx.Err() != nil
 }
 
 // originOfCause returns the field that sets a value found by Locate, or the release as a whole for a nil cause.

@@ -34,6 +34,8 @@ type objectProblem struct {
 	template string
 	// cause is the path of the user's value that causes the problem, or nil if it is not known.
 	cause values.Path
+	// isSearchUnfinished is true if the cause is not known because the search for it ran out of time.
+	isSearchUnfinished bool
 }
 
 func newObjectProblem(obj *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result) objectProblem {

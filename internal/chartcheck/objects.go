@@ -51,8 +51,14 @@ func (r Release) CheckObjects(
 	unlistedCount := len(problems) - maxProblems
 	problems = problems[:min(len(problems), maxProblems)]
 
-	for i, cause := range r.Locate(ctx, tools, newObjectSymptoms(problems, check)) {
+	causes, timedOut := r.locateInTime(ctx, tools, newObjectSymptoms(problems, check))
+	for i, cause := range causes {
 		problems[i].cause = cause
+	}
+	if timedOut {
+		shareCauses(problems)
+	} else {
+		r.addRemediesForRepeatedItems(ctx, tools, problems)
 	}
 
 	faults := r.reportObjectProblems(problems, rendered)
@@ -189,6 +195,48 @@ func (c cachedCheck) hasProblem(obj *unstructured.Unstructured, identity string)
 	return slices.Contains(identities, identity)
 }
 
+// shareCauses completes a search that ran out of time. A problem without a cause gets the cause of a problem with the
+// same violation, or else is marked, so that one mistake is not reported once for every object.
+func shareCauses(problems []objectProblem) {
+	causeByViolation := map[string]values.Path{}
+	for _, p := range problems {
+		if p.cause != nil {
+			causeByViolation[p.violation()] = p.cause
+		}
+	}
+
+	for i, p := range problems {
+		if p.cause == nil {
+			problems[i].cause = causeByViolation[p.violation()]
+			problems[i].isSearchUnfinished = problems[i].cause == nil
+		}
+	}
+}
+
+// violation is equal for problems in which the same key and value break the same rule, in any kind of object.
+func (p objectProblem) violation() string {
+	key := p.Path[len(parentPath(p.Path)):]
+	value := scalarText(values.At(p.object.Object, p.Path...))
+	return fmt.Sprintf("%s %q %q %q", p.Code, p.Rule, key, value)
+}
+
+// addRemediesForRepeatedItems sets the remedy where a user's value repeats a list item that the chart writes itself.
+func (r Release) addRemediesForRepeatedItems(ctx context.Context, tools Tools, problems []objectProblem) {
+	ctx, cancel := tracingContext(ctx)
+	defer cancel()
+
+	search := trace{release: r, tools: tools, left: maxTrials}
+	isReported := map[string]bool{}
+	for i, p := range problems {
+		if !p.Repeated || p.cause == nil || isReported[p.groupKey()] {
+			continue
+		}
+
+		isReported[p.groupKey()] = true
+		problems[i].Remedy = cmp.Or(search.adviseOnRepeatedItem(ctx, p), p.Remedy)
+	}
+}
+
 // reportObjectProblems returns one finding for each group of problems, which counts the rest of its group.
 func (r Release) reportObjectProblems(problems []objectProblem, rendered render.Result) []finding.Fault {
 	hasSecretValues := slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool {
@@ -223,6 +271,9 @@ func (p objectProblem) groupKey() string {
 	if cause := p.cause.String(); cause != "" {
 		return cause
 	}
+	if p.isSearchUnfinished {
+		return p.violation()
+	}
 
 	return p.template + p.Identity(p.object)
 }
@@ -247,6 +298,12 @@ func (r Release) reportAtCause(p objectProblem, rendered render.Result, hasSecre
 	p.Minor = !hasCause && r.isPublishersUnknownField(p)
 
 	fault := r.newObjectFault(p).At(origin)
+	if p.isSearchUnfinished && fault.Severity == finding.Error {
+		fault = fault.WithFix(finding.Fix{
+			When: "to see the chart value behind it, which was not found in time",
+			Do:   "try again",
+		})
+	}
 	if !hasCause && fault.Code == finding.ObjectInvalid && fault.RemedyText() == "" {
 		fault = fault.Advise("correct the template, or the value that it reads for this field")
 	}

@@ -152,7 +152,7 @@ func (r Release) Render(ctx context.Context, tools Tools) (*render.Result, []fin
 
 // objectFaults says what the rendered objects show, whichever program applies them.
 func (r Release) objectFaults(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
-	out := r.duplicateKeys(rendered)
+	out := r.duplicateKeys(ctx, tools, rendered)
 	out = append(out, r.removalNotices(rendered.Notes)...)
 	out = append(out, r.scaledTwice(ctx, tools, rendered.Objects)...)
 	for _, ref := range rendered.DuplicateObjects(r.Key.Namespace) {

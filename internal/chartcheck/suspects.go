@@ -156,13 +156,16 @@ func (f wrongField) rateContent(written writtenValue, commonKeys int) rankedValu
 	isSearchable := text != "" && !isBool
 	// "enabled: true" is everywhere, so it only counts as equal if the key of its map matches too.
 	isCommonFlag := isBool && key == "enabled" && commonKeys <= 1
+	// A short key such as TZ is only convincing as a name. Elsewhere, a list index can equal any small number.
+	isNameField := len(f.path) > 0 && lastKey(f.path) == "name"
+	isKeyAsName := key == fieldText && (len(key) >= minMatchLength || isNameField && !written.isInList)
 
 	switch {
 	case isLooselyEqual(written.value, f.value) && !isCommonFlag:
 		return f.rateEqualValue(written, commonKeys)
 	case isSearchable && len(text) >= minMatchLength && strings.Contains(fieldText, text):
 		return rankedValue{score: scoreSubstring + bonusFullCoverage*len(text)/len(fieldText), isCopied: true}
-	case len(key) >= minMatchLength && key == fieldText:
+	case isKeyAsName:
 		return rankedValue{score: scoreKeyAsName, isCopied: true}
 	case isSearchable && f.hasNearby(text):
 		return rankedValue{score: scoreNearby}

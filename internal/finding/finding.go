@@ -55,6 +55,9 @@ type Fault struct {
 
 	// Source locates a value that comes from a referenced file or object. At sets it together with Field.
 	Source values.Source
+	// FormerField is the Field at which earlier versions reported the finding, if that differs.
+	// It keeps the fingerprint the same, and lets existing ignores match. It is never printed.
+	FormerField string
 	// Object is the rendered object that the finding is about, if any.
 	Object Object
 

@@ -46,7 +46,6 @@ func (r Release) escalateDuplicateKey(helmChart *chart.Chart, checked Checked, f
 	}
 
 	fault.Severity = finding.Error
-	fault.Remedy = "set it only once"
 	fault.Message = chartcheck.DuplicateMessage(helmChart.Ref, warning.WithEffect("which Flux refuses"))
 	fault = fault.AndOthers(fault.Others)
 

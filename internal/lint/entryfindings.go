@@ -104,7 +104,7 @@ func defaultUncheckedCause(code finding.Code) finding.Cause {
 
 // fingerprint computes Finding.Fingerprint. Fingerprints are a released interface, so their input must not change.
 func (e *Entry) fingerprint(code finding.Code, fault finding.Fault) string {
-	subject := faultPath(fault)
+	subject := cmp.Or(fault.FormerField, faultPath(fault))
 	obj := fault.Object
 	if code == finding.PolicyViolated {
 		offender := finding.ParseOffender(fault.Value)

@@ -236,10 +236,11 @@ func (t Target) appendDuplicateKeys(problems []Problem, obj *unstructured.Unstru
 		}
 
 		duplicate := Problem{
-			Code:  finding.FieldInvalid,
-			Path:  path,
-			Rule:  "occurs twice in its list",
-			Found: printableValue(obj, path),
+			Code:     finding.FieldInvalid,
+			Path:     path,
+			Rule:     "occurs twice in its list",
+			Repeated: true,
+			Found:    printableValue(obj, path),
 		}
 		problems = append(problems, t.warnUnlessServerSide(duplicate, "a later patch can lose one or both entries"))
 	}

@@ -44,6 +44,8 @@ type Problem struct {
 	Local bool
 	// OfKey is true if the last key of Path is wrong, rather than its value.
 	OfKey bool
+	// Repeated is true if the field identifies a list item, and an earlier item has the same value.
+	Repeated bool
 	// Missing is true if the field is absent, or is required and empty.
 	Missing bool
 	// Unchecked is the cause if the check itself failed.

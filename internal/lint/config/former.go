@@ -6,6 +6,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -38,6 +39,9 @@ func formerCodes(entry *lint.Entry, f lint.Finding) []finding.Code {
 // formerFields returns the fields at which earlier versions reported a finding. A GitLabCore that omits
 // object storage, PostgreSQL or Redis used to be reported at the corresponding chart values.
 func formerFields(f lint.Finding) []string {
+	if f.FormerField != "" {
+		return []string{f.FormerField}
+	}
 	if f.Code != finding.RenderFailed {
 		return nil
 	}
@@ -65,11 +69,20 @@ func formerKeys(f lint.Finding) []string {
 	return keys
 }
 
+// formerPositions returns the positions at which a finding used to be reported.
+func formerPositions(entry *lint.Entry, f lint.Finding) []repo.Position {
+	fields := formerFields(f)
+	positions := make([]repo.Position, len(fields))
+	for i, field := range fields {
+		positions[i] = entry.Locate(finding.Fault{Field: field})
+	}
+	return positions
+}
+
 // formerComments returns the ignore comments for the lines at which a finding used to be reported.
 func formerComments(entry *lint.Entry, f lint.Finding, comments rulesByLine) []*ignoreRule {
 	var rules []*ignoreRule
-	for _, field := range formerFields(f) {
-		position := entry.Locate(finding.Fault{Field: field})
+	for _, position := range formerPositions(entry, f) {
 		rules = slices.Concat(rules, comments.forLine(position))
 	}
 	return rules

@@ -97,13 +97,17 @@ func (c *Config) compileSelector(ignore Ignore, location repo.Location) func(*li
 	resourceParts := strings.Fields(applicationset.Pattern(ignore.Resource))
 	resource := textPattern(strings.Join(resourceParts, "/"), endOfText)
 
+	isInFile := func(position repo.Position) bool {
+		fileName, _ := location.Inside(position.File)
+		return file.MatchString(fileName)
+	}
+
 	return func(entry *lint.Entry, f lint.Finding) bool {
 		if ignore.Route != "" && ignore.Route != gitlabchart.RouteOf(f.OriginalFault()) {
 			return false
 		}
 
-		fileName, _ := location.Inside(f.File)
-		if ignore.File != "" && !file.MatchString(fileName) {
+		if ignore.File != "" && !isInFile(f.Position) && !slices.ContainsFunc(formerPositions(entry, f), isInFile) {
 			return false
 		}
 		if !cluster.MatchString(entry.Cluster) && !entry.Document.StartsFrom(ignore.Cluster) {
