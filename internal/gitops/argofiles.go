@@ -72,6 +72,7 @@ func (v argoValues) addFile(stack *layers, field string, file valueFile) {
 	tree, err := stack.cache.valuesFile(file.text, ArgoCDOf(v.facts).ArgoCDHasHelm3())
 	if err != nil {
 		stack.invalidFile(field, file.name, err)
+		stack.markUnparsed(file.text)
 		return
 	}
 

@@ -74,6 +74,7 @@ func (v argoValues) addInline(out *layers) {
 	if err != nil {
 		out.fault(finding.Error, finding.ValuesReferenceInvalid, v.field+".values", problemOf(err))
 		out.advise(remedyInvalidValues)
+		out.markUnparsed([]byte(text))
 		text = ""
 	}
 	out.addText(values.Tree(values.FreeForm, v.field+".values", tree), []byte(text))

@@ -179,6 +179,7 @@ func (r Release) cacheKey(req Request, vals Values) memo.Digest {
 		vals.Missing,
 		vals.Concealed,
 		vals.AnyKey,
+		vals.hasUnparsedFile,
 		vals.Faults,
 		vals.Unknown,
 	})

@@ -54,6 +54,9 @@ type Checked struct {
 // the check itself could not be made.
 func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	out := Checked{Values: r.Values(req.Chart)}
+	if out.hasUnparsedFile {
+		req.NoRender = true // The templates would ask for values that the file sets.
+	}
 	if req.ForOwner {
 		out.Effective = out.Effective.ForOwner()
 	}
@@ -95,6 +98,10 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		out.Input.StrictTypes = len(judged.standIns) == 0 // A stand-in for an unknown number may be a text.
 		gitlab.Current.Rendered = out.Rendered
 		found = append(found, gitlabchart.Check(gitlab, gitlabchart.OfValues, gitlabchart.OfVersions, gitlabchart.OfObjects)...)
+		found = finding.WithoutRepeatedRenderErrors(found)
+	}
+	if out.hasUnparsedFile {
+		found = slices.DeleteFunc(found, finding.Fault.NeedsMoreValues)
 	}
 	out.Faults = append(out.Faults, chartcheck.Masked(found, out.Effective, r.Key.Name, r.Key.Namespace, req.Chart.Ref.Name)...)
 	out.Effective, out.standIns = judged.release.Effective, judged.standIns

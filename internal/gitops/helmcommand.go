@@ -113,6 +113,7 @@ func (c HelmCommand) decodeValuesFiles(files []chart.File) layers {
 		if err != nil {
 			stack.faults = append(stack.faults, invalidValuesFileFault(noField, file.Name, "the file "+problemOf(err)))
 			stack.lacks("the invalid file")
+			stack.markUnparsed(file.Data)
 			continue
 		}
 

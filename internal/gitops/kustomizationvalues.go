@@ -80,6 +80,7 @@ func (k kustomizedChart) read(out *layers, field, name string) valuesFile {
 	tree, err := out.cache.valuesFile(text, false)
 	if err != nil {
 		out.invalidFile(field, k.tree.Label(full), err)
+		out.markUnparsed(text)
 		return valuesFile{}
 	}
 	delete(tree, "sops") // What decrypts the file before the build removes it.

@@ -138,6 +138,8 @@ type Values struct {
 
 	// defaultsTooLarge says that one of the Faults is about the aliases in the values.yaml of the chart.
 	defaultsTooLarge bool
+	// hasUnparsedFile says that one of the Faults is about a text that cannot be parsed as values.
+	hasUnparsedFile bool
 }
 
 // layers are values before they are merged, the lowest first.
@@ -148,6 +150,8 @@ type layers struct {
 	faults    []finding.Fault
 	// anyKey says that what is missing may set any key, and not only those that have a stand-in.
 	anyKey bool
+	// hasUnparsedFile is set by markUnparsed.
+	hasUnparsedFile bool
 	// unknown says which values each missing source can set.
 	unknown values.UnknownSources
 	// readsFiles is set while sources are read that each later layer wins over.
@@ -203,6 +207,14 @@ func (l *layers) invalidFile(field, file string, err error) {
 	l.lacks("file " + file)
 }
 
+// markUnparsed records a text that cannot be parsed as values, so that the release is not rendered without it.
+// A file that git-crypt has encrypted is no mistake, and only counts as an unknown source.
+func (l *layers) markUnparsed(text []byte) {
+	if !values.IsLocked(text) {
+		l.hasUnparsedFile = true
+	}
+}
+
 // unreadFile reports a values file that is not available here.
 func (l *layers) unreadFile(field, file, reason, remedy string) {
 	l.lacks("file " + file)
@@ -231,7 +243,7 @@ func (r Release) values(c *chart.Chart, cache *Cache) Values {
 	_, tooLarge := errors.AsType[*values.ExpansionError](err)
 	return Values{
 		Effective: values.Merge(l.list...), Missing: l.missing, Unknown: l.unknown, Concealed: l.concealed,
-		AnyKey: l.anyKey, Faults: l.faults, defaultsTooLarge: tooLarge,
+		AnyKey: l.anyKey, Faults: l.faults, defaultsTooLarge: tooLarge, hasUnparsedFile: l.hasUnparsedFile,
 	}
 }
 

@@ -121,7 +121,7 @@ func (d *Document) DuplicateKeyFindings() []Located {
 				Code:    finding.FieldDuplicate,
 				Field:   key.Path.String(),
 				Message: fmt.Sprintf("duplicate key, first set on line %d", d.offset+key.FirstLine),
-				Remedy:  "remove one",
+				Remedy:  "merge the two, or remove the wrong one",
 				Notes:   []string{"kubectl silently uses the last one"},
 			},
 		})

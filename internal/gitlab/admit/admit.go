@@ -127,6 +127,15 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 // listed puts a verdict into the form every door prints.
 func (r Review) listed() Review {
 	r.Verdict = capped(r.Verdict.Sorted())
+	if len(r.Verdict.Faults) > 1 {
+		// Errors and warnings are printed separately.
+		r.Verdict.Faults = finding.CausesFirst(
+			r.Verdict.Faults,
+			func(f finding.Fault) (finding.Fault, finding.Severity) {
+				return f, f.Severity
+			},
+		)
+	}
 	if r.Plan.Chart != nil && r.Plan.Chart.StandIn {
 		for i := range r.Verdict.Faults {
 			r.Verdict.Faults[i].StandIn = true
@@ -156,7 +165,9 @@ func capped(v finding.Verdict) finding.Verdict {
 	if rest > maxCounted {
 		message = fmt.Sprintf("more than %d more findings are not listed", maxCounted)
 	}
-	return finding.Verdict{Faults: append(faults, finding.Fault{Severity: severity, Code: finding.TooManyFaults, Message: message})}
+	return finding.Verdict{
+		Faults: append(faults, finding.Fault{Severity: severity, Code: finding.TooManyFaults, Message: message}),
+	}
 }
 
 // clip shortens a text to maxText bytes.

@@ -122,6 +122,7 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 	}
 
 	verdict.Faults = withoutRepeatedRemovals(verdict.Faults)
+	verdict.Faults = finding.WithoutRepeatedRenderErrors(verdict.Faults)
 	verdict.Faults = s.plan.WithLostKeys(ctx, s.Tools, verdict.Faults)
 
 	return Review{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -54,7 +55,7 @@ type Affected struct {
 	Release     string         `json:"release,omitempty"`
 }
 
-// Lines returns the findings of the entries, sorted by position.
+// Lines returns the findings of the entries, sorted by position, except that a cause precedes its consequences.
 // If several entries report the same problem at one position, it becomes a single line.
 func Lines(entries ...*lint.Entry) []Line {
 	return maskerCache{}.lines(entries, mergeAcrossResources)
@@ -83,17 +84,25 @@ func (m maskerCache) lines(entries []*lint.Entry, mode groupingMode) []Line {
 	}
 
 	groups := groupFindings(entries, mode)
-	lines := make([]Line, len(groups))
-	for i, group := range groups {
+	lineOf := make(map[*findingGroup]Line, len(groups))
+	for _, group := range groups {
 		group.entries = slices.Compact(group.entries)
 		group.mentionOtherPositions()
 
 		line := m.newLine(group)
 		releaseCount := releaseCounts[group.entries[0].Resource]
-		lines[i] = m.withOccurrences(line, group.entries, releaseCount)
+		lineOf[group] = m.withOccurrences(line, group.entries, releaseCount)
 	}
 
-	slices.SortStableFunc(lines, compareLines)
+	slices.SortStableFunc(groups, func(a, b *findingGroup) int { return compareLines(lineOf[a], lineOf[b]) })
+	groups = finding.CausesFirst(groups, func(group *findingGroup) (finding.Fault, *repo.Document) {
+		return group.Fault, group.entries[0].Document
+	})
+
+	lines := make([]Line, len(groups))
+	for i, group := range groups {
+		lines[i] = lineOf[group]
+	}
 	return lines
 }
 
