@@ -53,8 +53,8 @@ var (
 	stepNumber = regexp.MustCompile(`(^|[:;] )\(\d+\) `)
 	// trimmings are the purpose before a remedy, and the explanation after it.
 	trimmings = regexp.MustCompile(`^(to \w+ (it|them)|\w+ it by hand)?(, |\n)|(; |, because | \(a sync wave ).*`)
-	// needsNoRun matches the advice to take the edit back, which leads to the old revision, to tell the command more, and to restore a backup.
-	needsNoRun = regexp.MustCompile(`^(keep|revert|mount|correct|list the clusters|restore the data) `)
+	// needsNoRun matches the advice to take the edit back, which leads to the old revision, to tell the command more, and to restore or move data.
+	needsNoRun = regexp.MustCompile(`^(keep|revert|mount|correct|list the clusters|(restore|move) the data) `)
 )
 
 // Advises says whether a finding is about what a change does to a running cluster. Other remedies correct a mistake in a file.

@@ -114,7 +114,7 @@ func (p *Plan) checkUpdate(
 		}
 
 		untraced = append(untraced, untracedFault{
-			fault:   p.updateRefusedFault(desired, refusal, causedByEdit),
+			fault:   p.updateRefusedFault(live, desired, refusal, causedByEdit),
 			symptom: chartcheck.Symptom{Object: desired, Field: refusal.Changed[0].Path},
 		})
 	}
@@ -124,7 +124,7 @@ func (p *Plan) checkUpdate(
 // updateRefusedFault returns the finding for a refusal.
 // It is a warning if the refusal is uncertain or predates the edit.
 func (p *Plan) updateRefusedFault(
-	desired *unstructured.Unstructured,
+	live, desired *unstructured.Unstructured,
 	refusal hazard.Refusal,
 	causedByEdit bool,
 ) finding.Fault {
@@ -137,7 +137,7 @@ func (p *Plan) updateRefusedFault(
 		Remedy:  refusal.Remedy,
 	}
 	if refusal.Remedy == "" {
-		fault = fault.Advise("revert the change").WithFix(replacementFix(namespaced, refusal))
+		fault = adviseReplacement(fault, hazard.ReplacementOf(live, namespaced))
 	}
 
 	switch {
@@ -150,16 +150,24 @@ func (p *Plan) updateRefusedFault(
 	}
 }
 
-// replacementFix returns the steps to replace an object that cannot be updated.
-func replacementFix(obj *unstructured.Unstructured, refusal hazard.Refusal) finding.Fix {
-	return finding.Fix{
-		Do: "replace it by hand",
-		Steps: slices.Concat(
-			[]finding.Step{{Do: "set spec.suspend: true"}},
-			hazard.ReplacementSteps(obj, refusal),
-			[]finding.Step{{Do: "apply the change, and set spec.suspend: false"}},
-		),
+// adviseReplacement adds the fixes for an object that cannot be updated.
+func adviseReplacement(fault finding.Fault, replacement hazard.Replacement) finding.Fault {
+	const revert = "revert the change"
+
+	if replacement.Command == "" {
+		if replacement.Effect == "" {
+			return fault.Advise(revert).Advise(replacement.Alternative)
+		}
+		// As a note, the effect would become a part of the finding's identity.
+		return fault.Advise(revert + " (" + replacement.Effect + ")").Advise(replacement.Alternative)
 	}
+
+	steps := slices.Concat(
+		[]finding.Step{{Do: "set spec.suspend: true"}},
+		replacement.ClaimSteps,
+		[]finding.Step{replacement.DeletionStep(), {Do: "apply the change, and set spec.suspend: false"}},
+	)
+	return fault.Advise(revert).WithFix(finding.Fix{Do: "replace it by hand", Steps: steps})
 }
 
 // checkStatefulSetRename reports a removed StatefulSet that the chart now renders under another name.

@@ -5,19 +5,31 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
-	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Replacement is the advice for an object whose update the API server refuses: how to delete the object, so that
-// Flux, Argo CD or Helm can create it again in its new state.
+// Flux, Argo CD, Helm or the operator can create it again in its new state.
 type Replacement struct {
-	// Command is the kubectl command that deletes the object. It is empty if a deletion could harm data.
+	// Command is the kubectl command that deletes the object.
+	// It is empty if a deletion could harm data, or would not achieve the change.
 	Command string
 	// Effect says how the command affects pods and claims, or why there is no command. It may be empty.
 	Effect string
-	// ResizesClaims is true if a StatefulSet requests another size, which its existing claims do not get by themselves.
-	ResizesClaims bool
+	// ClaimSteps enlarge the existing claims of a StatefulSet, which do not get a new size by themselves.
+	ClaimSteps []finding.Step
+	// Alternative says how to achieve the change if there is no command. It may be empty.
+	Alternative string
+}
+
+// DeletionStep returns the step that runs the command.
+func (r Replacement) DeletionStep() finding.Step {
+	if r.Effect == "" {
+		return finding.Step{Do: "delete the object:", Copy: r.Command}
+	}
+	return finding.Step{Do: "delete the object (" + r.Effect + "):", Copy: r.Command}
 }
 
 // ReplacementOf returns the way to replace an object that keeps its data in use, if there is such a way.
@@ -26,7 +38,11 @@ func ReplacementOf(before, after *unstructured.Unstructured) Replacement {
 		return statefulSetReplacement(before, after)
 	}
 	if lostData := DescribeData(before); lostData != "" {
-		return Replacement{Effect: "replacing it deletes " + lostData}
+		replacement := Replacement{Effect: "replacing it deletes " + lostData}
+		if isKind(after, kindClaim) {
+			replacement.Alternative = "move the data to a new PersistentVolumeClaim with another name"
+		}
+		return replacement
 	}
 
 	// A controller may delete data together with a volume or a custom resource, so no command is known to be safe.
@@ -47,31 +63,91 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 		return Replacement{Effect: "a new StatefulSet would not mount the existing claims"}
 	}
 
-	// With another selector, the new StatefulSet neither adopts the old pods nor can create pods with their names.
-	canAdoptPods := len(ChangesAfterDefaulting(before, after, "spec.selector")) == 0
-	lostData := DescribeData(before)
-
-	var replacement Replacement
-	switch {
-	case canAdoptPods:
-		replacement = Replacement{Command: deleteCommand(after) + " --cascade=orphan", Effect: "its pods keep running"}
-	case lostData != "":
+	keepsPods := canKeepPods(before, after)
+	if lostData := DescribeData(before); lostData != "" && !keepsPods {
 		return Replacement{Effect: "replacing it deletes " + lostData}
-	default:
-		replacement = Replacement{Command: deleteCommand(after), Effect: "its pods stop in between"}
-	}
-	if !HasClaimTemplates(before) {
-		return replacement
 	}
 
-	templateChanges := ChangesAfterDefaulting(before, after, "spec.volumeClaimTemplates")
-	if changesStorageSize(templateChanges) {
+	claims := pairClaimTemplates(before, after)
+	for _, claim := range claims {
+		if obstacle := claim.describeObstacle(); obstacle != "" {
+			return Replacement{Alternative: "move the data to new volumes, because the existing volumes " + obstacle +
+				", even if the StatefulSet is replaced"}
+		}
+	}
+
+	replacement := Replacement{Command: deleteCommand(after), Effect: "its pods stop in between"}
+	if keepsPods {
+		// This orphans the claims too, so they outlast "whenDeleted: Delete".
+		replacement = Replacement{Command: deleteCommand(after) + " --cascade=orphan", Effect: "its pods keep running"}
+	}
+
+	switch {
+	case slices.ContainsFunc(claims, claimUpdate.changesSize):
 		replacement.Effect += ", and its existing claims keep their size"
-		replacement.ResizesClaims = true
-	} else {
+		replacement.ClaimSteps = []finding.Step{{
+			Do: "expand each of its PersistentVolumeClaims to the new size, which their StorageClass must allow",
+		}}
+	case len(claims) > 0:
 		replacement.Effect += ", and its existing claims stay as they are"
 	}
 	return replacement
+}
+
+// canKeepPods reports whether a new StatefulSet works with the running pods of the old StatefulSet.
+func canKeepPods(before, after *unstructured.Unstructured) bool {
+	// With another selector, the new StatefulSet neither adopts the old pods nor can create pods with their names.
+	changesSelector := len(ChangesAfterDefaulting(before, after, "spec.selector")) > 0
+	// An adopted pod keeps its DNS name under the old Service.
+	changesService := len(ChangesAfterDefaulting(before, after, "spec.serviceName")) > 0
+	// The controller tries to add the volume to an adopted pod, which the API server refuses.
+	addsClaim := len(claimTemplateNames(after)) > len(claimTemplateNames(before))
+
+	return !changesSelector && !changesService && !addsClaim
+}
+
+// claimUpdate holds the claims that one volume claim template creates before and after an update.
+type claimUpdate struct {
+	before *unstructured.Unstructured
+	after  *unstructured.Unstructured
+}
+
+// pairClaimTemplates matches the volume claim templates of two states of a StatefulSet by their names.
+func pairClaimTemplates(before, after *unstructured.Unstructured) []claimUpdate {
+	oldTemplates := values.MapsAt(before.Object, "spec", "volumeClaimTemplates")
+	oldNames := claimTemplateNames(before)
+
+	var updates []claimUpdate
+	for _, template := range values.MapsAt(after.Object, "spec", "volumeClaimTemplates") {
+		if i := slices.Index(oldNames, values.StringAt(template, "metadata", "name")); i >= 0 {
+			updates = append(updates, claimUpdate{before: claimOf(oldTemplates[i]), after: claimOf(template)})
+		}
+	}
+	return updates
+}
+
+func claimOf(template map[string]any) *unstructured.Unstructured {
+	claim := map[string]any{"apiVersion": "v1", "kind": kindClaim, "spec": template["spec"]}
+	return &unstructured.Unstructured{Object: claim}
+}
+
+// describeObstacle says why existing volumes cannot follow the update, such as "cannot shrink". It returns "" if
+// they can.
+func (u claimUpdate) describeObstacle() string {
+	for _, field := range []string{"storageClassName", "accessModes", "volumeMode", "volumeName", "selector"} {
+		if len(ChangesAfterDefaulting(u.before, u.after, "spec."+field)) > 0 {
+			return "keep their " + field
+		}
+	}
+
+	if shrinks := RequestsMoreStorage(u.after, u.before); shrinks {
+		return "cannot shrink"
+	}
+	return ""
+}
+
+func (u claimUpdate) changesSize() bool {
+	return len(ChangesAfterDefaulting(u.before, u.after, "spec.resources.requests.storage")) > 0
 }
 
 // removesClaimTemplate reports whether an update removes or renames a volume claim template.
@@ -83,10 +159,6 @@ func removesClaimTemplate(before, after *unstructured.Unstructured) bool {
 		}
 	}
 	return false
-}
-
-func changesStorageSize(changes []diff.Field) bool {
-	return slices.ContainsFunc(changes, func(field diff.Field) bool { return field.Key() == "storage" })
 }
 
 func deleteCommand(obj *unstructured.Unstructured) string {

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -246,39 +245,6 @@ func rollingUpdateRefusal(workload *unstructured.Unstructured, strategyField, ne
 		Remedy:         "first run: " + command,
 		Command:        command,
 	}
-}
-
-// ReplacementSteps returns the manual steps that replace an object whose update is refused.
-// The steps assume that the controller which applies the object is suspended.
-func ReplacementSteps(obj *unstructured.Unstructured, refusal Refusal) []finding.Step {
-	switch {
-	case isKind(obj, kindStatefulSet):
-		return statefulSetReplacementSteps(obj, refusal)
-	case DescribeData(obj) != "" || isKind(obj, "PersistentVolume"):
-		return []finding.Step{{Do: "create one with another name and move the data"}}
-	default:
-		return []finding.Step{{Do: "delete the object, so that it is created again:", Copy: deleteCommand(obj)}}
-	}
-}
-
-func statefulSetReplacementSteps(statefulSet *unstructured.Unstructured, refusal Refusal) []finding.Step {
-	// A StatefulSet with another selector would not adopt orphaned pods.
-	if refusal.Field == "spec.selector" && DescribeData(statefulSet) == "" {
-		return []finding.Step{{
-			Do:   "delete the StatefulSet, which stops its pods and keeps its volumes:",
-			Copy: deleteCommand(statefulSet),
-		}}
-	}
-
-	orphanPods := finding.Step{
-		Do:   "delete the StatefulSet, but keep its pods and volumes:",
-		Copy: deleteCommand(statefulSet) + " --cascade=orphan",
-	}
-	if changesStorageSize(refusal.Changed) {
-		expandClaims := finding.Step{Do: "expand each of the StatefulSet's PersistentVolumeClaims (none can shrink)"}
-		return []finding.Step{expandClaims, orphanPods}
-	}
-	return []finding.Step{orphanPods}
 }
 
 // KubectlTarget returns the kubectl arguments that select an object, such as "deployment web -n shop".

@@ -45,19 +45,11 @@ func refusalWithFixes(change *compare.Change, refusal hazard.Refusal, preparatio
 
 	replacement := hazard.ReplacementOf(change.Before.Unstructured, change.After.Unstructured)
 	if replacement.Command == "" {
-		return fault.WithNote(replacement.Effect)
+		return fault.WithNote(replacement.Effect).Advise(replacement.Alternative)
 	}
 
-	deletion := finding.Step{Do: "delete the object:", Copy: replacement.Command}
-	if replacement.Effect != "" {
-		deletion.Do = "delete the object (" + replacement.Effect + "):"
-	}
-
-	steps := slices.Concat(preparation, manualCommandSteps(change.After, deletion))
-	if replacement.ResizesClaims {
-		steps = append(steps, finding.Step{Do: "expand each of its PersistentVolumeClaims too (none can shrink)"})
-	}
-
+	deletion := manualCommandSteps(change.After, replacement.DeletionStep())
+	steps := slices.Concat(preparation, deletion, replacement.ClaimSteps)
 	return fault.WithFix(finding.Fix{Do: "replace it by hand", Steps: steps})
 }
 

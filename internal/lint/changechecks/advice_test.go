@@ -27,9 +27,10 @@ func TestAdviceDeletesNoData(t *testing.T) {
 	const refused, deletes = "error UpdateRefused", "persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}"
 	set := func(size, spec string) string { return Database("a, namespace: web", "pg", size, spec) }
 	expectOutcomes(t, map[string]outcome{
-		"claim":          {plain(Claim("data, namespace: web", "1Gi", "storageClassName: <<a|b>>"), "prune: true"), refused, "replacing it deletes the data on its volume; revert the change ["},
+		"claim":          {plain(Claim("data, namespace: web", "1Gi", "storageClassName: <<a|b>>"), "prune: true"), refused, "replacing it deletes the data on its volume; revert the change, or move the data"},
 		"larger volumes": {plain(set("<<1|2>>Gi", deletes), "prune: true"), refused, `statefulset a -n web --cascade=orphan;`},
 		"their claims":   {plain(set("<<1|2>>Gi", ""), "prune: true"), refused, "expand each of its PersistentVolumeClaims"},
+		"smaller":        {plain(set("<<2|1>>Gi", ""), "prune: true"), refused, "or move the data to new volumes, because the existing volumes cannot shrink"},
 		"forced":         {plain(set("<<1|2>>Gi", deletes), "prune: true, force: true"), "error DataLoss", "; revert the change; to accept"},
 		"renamed claim template": {
 			plain(strings.Replace(set("1Gi", ""), "{metadata: {name: data}", "{metadata: {name: <<data|files>>}", 1), "prune: true"), refused, "would not mount the existing claims",

@@ -42,6 +42,11 @@ var _ = Describe("An update that changes immutable fields", func() {
 		gitaly := running(ctx, "resized")
 		Expect(change(ctx, "resized", rehost)).To(Succeed())
 		Expect(webhookSuite.warned.take()).NotTo(ContainElement(refusal))
+		changeClass := func(core *v2alpha1.GitLabCore) {
+			*core = *with(core, `gitlab: {gitaly: {persistence: {size: 900Gi, storageClass: fast}}}`)
+		}
+		Expect(change(ctx, "resized", changeClass)).To(MatchError(And(refusal,
+			ContainSubstring("move the data"), Not(ContainSubstring("kubectl delete")))))
 		Expect(change(ctx, "resized", grow)).To(MatchError(And(refusal,
 			ContainSubstring("spec.chart.values.gitlab.gitaly.persistence.size"),
 			ContainSubstring("kubectl delete statefulset gitlab-gitaly -n resized --cascade=orphan"))))
