@@ -35,7 +35,7 @@ func detailConditions(inst Instance, evidence Evidence, report Report) []metav1.
 	if !inst.Owner.AdoptHelm {
 		obsoleteTypes = append(obsoleteTypes, v2alpha1.ConditionAdopted)
 	}
-	if evidence.Restart.checked && evidence.Restart.required == nil {
+	if evidence.Restart.supersedes(inst.OldStatus.Conditions) {
 		obsoleteTypes = append(obsoleteTypes, v2alpha1.ConditionRestartRequired)
 	}
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -49,6 +50,18 @@ type RestartResult struct {
 	checked bool
 	// required is the new condition, or nil if no restart is required.
 	required *metav1.Condition
+	// changedAt is the time of the latest change of a Secret that a pod has missed.
+	changedAt time.Time
+}
+
+// supersedes reports whether the RestartRequired condition among the old conditions is obsolete.
+// A further change of a Secret starts a new condition, because its transition time tells which pods are stale.
+func (r RestartResult) supersedes(oldConditions []metav1.Condition) bool {
+	old := apimeta.FindStatusCondition(oldConditions, v2alpha1.ConditionRestartRequired)
+	if !r.checked || old == nil {
+		return false
+	}
+	return r.required == nil || r.changedAt.After(old.LastTransitionTime.Time)
 }
 
 // RestartPods finds the workloads with stale pods, and restarts them if the request says so.
@@ -64,36 +77,39 @@ func (e *Engine) RestartPods(ctx context.Context, inst Instance, req RestartRequ
 		return RestartResult{checked: true}
 	}
 
-	required, err := e.handleStalePods(ctx, inst, req)
+	result, err := e.handleStalePods(ctx, inst, req)
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "condition RestartRequired is unchanged")
 		return RestartResult{}
 	}
 
-	return RestartResult{checked: true, required: required}
+	return result
 }
 
-// handleStalePods carries out the request, and returns the RestartRequired condition or nil.
-func (e *Engine) handleStalePods(ctx context.Context, inst Instance, req RestartRequest) (*metav1.Condition, error) {
+// handleStalePods carries out the request, and returns the update of the RestartRequired condition.
+func (e *Engine) handleStalePods(ctx context.Context, inst Instance, req RestartRequest) (RestartResult, error) {
 	stale, err := e.findStaleWorkloads(ctx, inst, req)
 	if err != nil {
-		return nil, err
+		return RestartResult{}, err
 	}
 
 	restarts := planRestarts(stale, req)
 	if req.Action == decision.RestartPods {
 		if err := e.restartWorkloads(ctx, inst, restarts.restartable); err != nil {
-			return nil, err
+			return RestartResult{}, err
 		}
 	}
 
-	return restarts.toCondition(req.Action, inst.Owner.Release.Namespace), nil
+	required := restarts.toCondition(req.Action, inst.Owner.Release.Namespace)
+	return RestartResult{checked: true, required: required, changedAt: restarts.changedAt}, nil
 }
 
 // restartPlan groups the workloads with stale pods by how those pods can be replaced.
 type restartPlan struct {
 	// changedSecrets names the Secrets whose change a pod has missed.
 	changedSecrets []string
+	// changedAt is the time of the latest of those changes.
+	changedAt time.Time
 	// restartable workloads need a restart.
 	restartable []staleWorkload
 	// leftToUpgrade workloads get new pods from the upgrade that is under way.
@@ -108,6 +124,9 @@ func planRestarts(stale []staleWorkload, req RestartRequest) restartPlan {
 	var restarts restartPlan
 	for _, workload := range stale {
 		restarts.changedSecrets = sortedUnion(restarts.changedSecrets, workload.changedSecrets)
+		if workload.changedAt.After(restarts.changedAt) {
+			restarts.changedAt = workload.changedAt
+		}
 
 		switch {
 		case req.AtRisk != nil && req.AtRisk(workload.live):

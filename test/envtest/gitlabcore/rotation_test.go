@@ -74,6 +74,27 @@ var _ = Describe("A Secret that running pods use", func() {
 		Expect(i.webservice(ctx).Generation).To(Equal(generation + 1))
 	})
 
+	It("dates RestartRequired from its last change, so that a pod from between two changes counts as stale", func(ctx context.Context) {
+		i := old(ctx)
+		i.now = time.Now().Add(time.Minute)
+		i.webservicePod(ctx, i.now.Add(-time.Hour))
+		requiredSince := func() time.Time {
+			return apimeta.FindStatusCondition(i.pass(ctx).Status.Conditions, v2alpha1.ConditionRestartRequired).LastTransitionTime.Time
+		}
+		i.pass(ctx)
+
+		// Without managed fields, the time of a change comes from the test's clock.
+		for _, password := range []string{"mistyped", "corrected"} {
+			i.patchSecret(ctx, "postgresql", `{"stringData":{"password":"`+password+`"}}`)
+			i.patchSecret(ctx, "postgresql", `{"metadata":{"managedFields":[{}]}}`)
+			changedAt := i.now.Truncate(time.Second)
+			for range 2 {
+				Expect(requiredSince()).To(BeTemporally("==", changedAt))
+				i.now = i.now.Add(time.Minute)
+			}
+		}
+	})
+
 	It("is missed in the next reconcile after its deletion", func(ctx context.Context) {
 		i := old(ctx)
 		known := i.reconciler.Reviewer.Facts.(facts.WithSecrets) //nolint:forcetypeassert // it is built so
