@@ -179,7 +179,7 @@ func (p preparation) healthMessage() string {
 		if p.mustPostponeValues() {
 			fix = "a later patch" // Further changes of the values would be postponed too.
 		}
-		message += fmt.Sprintf(". Fix that first, for example with %s of chart %s", fix, runningVersion)
+		message += fmt.Sprintf(". Fix that first; you can still apply %s of chart %s", fix, runningVersion)
 	}
 
 	return message + ". To begin anyway: " + p.ignoreHealthCommand(v2alpha1.UpgradePreflight)

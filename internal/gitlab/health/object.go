@@ -93,7 +93,7 @@ func (o Object) displayName() string {
 // withCause combines a message about the object's progress with its Cause.
 func (o Object) withCause(progress string) string {
 	// The Ready condition shows only the start of a message, so the failure of a pod comes first.
-	isPodFailure := o.Cause != "" && len(o.Pods) > 0 && readiness.Refused(o.Live) == ""
+	isPodFailure := o.Cause != "" && len(o.Pods) > 0 && readiness.Refused(o.Live).Cause == ""
 	if isPodFailure {
 		return o.Cause + ". " + progress
 	}

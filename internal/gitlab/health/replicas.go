@@ -43,7 +43,7 @@ func (o Object) isWaitingForAddedPods(now time.Time) bool {
 	if !o.IsWorkload() || !o.Unfinished() || !o.PodsKnown {
 		return false
 	}
-	if refusal := readiness.Refused(o.Live); refusal != "" {
+	if refusal := readiness.Refused(o.Live); refusal.Cause != "" {
 		return false // The pods cannot be created, for example because of a quota.
 	}
 

@@ -19,6 +19,7 @@ const (
 	priorityChangedSecret
 	priorityReadyReason // The error has the same reason as the Ready condition.
 	priorityOtherError
+	prioritySymptom // The error only repeats another error, which has the fix.
 	priorityWarning
 	priorityFinding // The warning is about the configuration and blocks nothing.
 )
@@ -52,6 +53,8 @@ func (in *Instance) priorityOf(problem Problem) priority {
 		return priorityMissingMountedSecret
 	case isCoreError && problem.Reason == v2alpha1.ReasonSecretChanged:
 		return priorityChangedSecret
+	case isCoreError && problem.Reason == v2alpha1.ReasonInstanceUnhealthy && in.hasWorkloadRemedy():
+		return prioritySymptom
 	case isCoreError && problem.Reason == in.Reason:
 		return priorityReadyReason
 	case problem.Severity == severityError:
@@ -61,6 +64,11 @@ func (in *Instance) priorityOf(problem Problem) priority {
 	default:
 		return priorityWarning
 	}
+}
+
+// hasWorkloadRemedy reports whether the fix for a stuck workload is known.
+func (in *Instance) hasWorkloadRemedy() bool {
+	return slices.ContainsFunc(in.Problems, func(p Problem) bool { return p.isAboutWorkload() && p.Remedy != "" })
 }
 
 // dropRestartAdvice removes the problems that could lead the user to restart pods while that would destroy data.

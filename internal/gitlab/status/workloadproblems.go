@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -57,8 +58,11 @@ func (r *reader) workloadProblem(row health.Row) (problem Problem, found bool) {
 	case state == componentUnavailable:
 		problem.Severity = severityWarning // The pods may only be starting.
 		problem.Commands = []string{r.inspectCommand(row)}
-	case state == componentFailed, state == componentStuck:
+	case state == componentFailed:
 		problem.Commands = []string{r.inspectCommand(row)}
+	case state == componentStuck:
+		problem.Remedy = r.diagnoses[row.Ref].Remedy
+		problem.Commands = []string{r.nextCommand(row)}
 	default:
 		return Problem{}, false
 	}
@@ -67,7 +71,7 @@ func (r *reader) workloadProblem(row health.Row) (problem Problem, found bool) {
 }
 
 // mergeJobProblem adds the problem of a Job to a list. If a condition already reports that Job, the condition's
-// problem only gains the command that inspects the Job.
+// problem only gains the command that inspects the Job, and the remedy for the Job's cause if that is known.
 func mergeJobProblem(problems []Problem, job Problem) []Problem {
 	index := slices.IndexFunc(problems, func(other Problem) bool {
 		isFromCondition := other.workload.Name == ""
@@ -82,6 +86,7 @@ func mergeJobProblem(problems []Problem, job Problem) []Problem {
 	}
 
 	existing := &problems[index]
+	existing.Remedy = cmp.Or(job.Remedy, existing.Remedy)
 	if !slices.ContainsFunc(existing.Commands, isLogsCommand) {
 		existing.Commands = slices.Concat(job.Commands, existing.Commands)
 	}
@@ -92,12 +97,22 @@ func isLogsCommand(command string) bool {
 	return strings.Contains(command, " logs ")
 }
 
+// nextCommand returns the kubectl command that frees a stuck workload or Job, or else shows why it is stuck.
+func (r *reader) nextCommand(row health.Row) string {
+	if pods := r.diagnoses[row.Ref].BlockingPods; len(pods) > 0 {
+		return r.kubectl(slices.Concat([]string{"delete", "pod", "-n", row.Ref.Namespace}, pods)...)
+	}
+	return r.inspectCommand(row)
+}
+
 // inspectCommand returns the kubectl command that best shows why a workload or Job is unhealthy.
 func (r *reader) inspectCommand(row health.Row) string {
 	namespace := row.Ref.Namespace
 	diagnosis := r.diagnoses[row.Ref]
 
 	switch {
+	case diagnosis.Resource != "":
+		return r.kubectl("describe", diagnosis.Resource, "-n", namespace)
 	case diagnosis.LostNode != "":
 		return r.kubectl("describe", "node", diagnosis.LostNode)
 	case diagnosis.PreviousLog:

@@ -24,6 +24,12 @@ type Diagnosis struct {
 	OutOfMemory bool
 	// LostNode is the name of a node that has stopped reporting.
 	LostNode string
+	// Remedy is set if the cause is known well enough to say how to fix it.
+	Remedy string
+	// Resource names the objects of the namespace that show the cause better than a pod does, such as "limitranges".
+	Resource string
+	// BlockingPods are the ended pods that have to be deleted before a rollout continues.
+	BlockingPods []string
 }
 
 // MaxEvents limits how many events are read for one object.
@@ -50,11 +56,14 @@ func Cause(pods []corev1.Pod) string {
 
 // Diagnose finds out why a Deployment, StatefulSet, Job or Pod is stuck.
 func (f PodFacts) Diagnose(workload *unstructured.Unstructured) Diagnosis {
-	if cause := Refused(workload); cause != "" {
-		return Diagnosis{Cause: cause}
+	if diagnosis := Refused(workload); diagnosis.Cause != "" {
+		return diagnosis
 	}
 	if cause := StuckTerminating(workload, f.Pods, f.Now); cause != "" {
 		return Diagnosis{Cause: cause}
+	}
+	if diagnosis := diagnoseBlockedRecreate(workload, f.Pods); diagnosis.Cause != "" {
+		return diagnosis
 	}
 	if diagnosis := f.DiagnosePods(); diagnosis.Cause != "" {
 		return diagnosis
@@ -70,7 +79,7 @@ func (f PodFacts) Diagnose(workload *unstructured.Unstructured) Diagnosis {
 		"reason":             "FailedCreate",
 		"type":               corev1.EventTypeWarning,
 	})
-	return Diagnosis{Cause: RefusedPods(refusals)}
+	return RefusedPods(refusals)
 }
 
 // DiagnosePods returns the most likely root cause among the failures of the pods.
@@ -82,6 +91,7 @@ func (f PodFacts) DiagnosePods() Diagnosis {
 		inAnyPod(f.diagnoseContainers),
 		f.diagnoseSetup,
 		f.diagnoseEviction,
+		f.diagnoseUnboundClaim,
 		inAnyPod(diagnoseScheduling),
 		inAnyPod(f.diagnoseReadiness),
 		f.diagnoseFailedJobPod,

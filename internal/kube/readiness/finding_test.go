@@ -45,10 +45,10 @@ func TestADeploymentSaysWhyItsPodsCannotBeCreated(t *testing.T) {
 		}}
 	}
 	want := "cannot create pods: exceeded quota: small, requested: pods=1, used: pods=2, limited: pods=2"
-	if got := Refused(workload("Deployment", nil, failure("True"))); got != want {
+	if got := Refused(workload("Deployment", nil, failure("True"))).Cause; got != want {
 		t.Errorf("got %q", got)
 	}
-	if got := Refused(workload("Deployment", nil, failure("False"))); got != "" {
+	if got := Refused(workload("Deployment", nil, failure("False"))).Cause; got != "" {
 		t.Errorf("a failure that is over is still told: %q", got)
 	}
 }
@@ -57,14 +57,14 @@ func TestTheLastEventSaysWhyPodsCannotBeCreated(t *testing.T) {
 	at := func(second int64, message string) corev1.Event {
 		return corev1.Event{LastTimestamp: metav1.NewTime(time.Unix(second, 0)), Message: message}
 	}
-	if got := RefusedPods(nil); got != "" {
+	if got := RefusedPods(nil).Cause; got != "" {
 		t.Errorf("without an event it says %q", got)
 	}
-	got := RefusedPods([]corev1.Event{at(1, "old"), at(3, "Error creating: "+quota), at(2, "older")})
+	got := RefusedPods([]corev1.Event{at(1, "old"), at(3, "Error creating: "+quota), at(2, "older")}).Cause
 	if got != "cannot create pods: exceeded quota: small, requested: pods=1, used: pods=2, limited: pods=2" {
 		t.Errorf("got %q", got)
 	}
-	if got := RefusedPods([]corev1.Event{at(1, strings.Repeat("é", 500))}); len([]rune(got)) > 230 {
+	if got := RefusedPods([]corev1.Event{at(1, strings.Repeat("é", 500))}).Cause; len([]rune(got)) > 230 {
 		t.Errorf("a long refusal is repeated whole: %d characters", len([]rune(got)))
 	}
 }

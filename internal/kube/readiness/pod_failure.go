@@ -58,6 +58,10 @@ func (f PodFacts) diagnoseEviction(active []corev1.Pod) Diagnosis {
 		return Diagnosis{}
 	}
 
+	// The evicted pod had a successor, which a later rollout is stopping.
+	if len(active) == 0 && slices.ContainsFunc(f.Pods, isTerminating) {
+		return Diagnosis{}
+	}
 	if len(active) > 0 && !hasStartingReplacement(pod, active) {
 		return Diagnosis{}
 	}

@@ -21,6 +21,7 @@ func mayReadText() map[string]string {
 		"kube/definition/duration.go":   foreign + "the CEL expression of a CRD",
 		"kube/objectcheck/custom.go":    foreign + "the API server's",
 		"kube/objectcheck/problem.go":   foreign + "the API server's",
+		"kube/readiness":                foreign + "those of the scheduler and the controllers of Kubernetes",
 		"kube/references/provides.go":   foreign + "the When of a provider, which is a field path",
 		"lint/checks/numbers.go":        foreign + "the Text of a value",
 		"lint/workspace/policytest.go":  foreign + "the user's policy and its test",
