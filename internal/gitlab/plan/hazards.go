@@ -163,7 +163,7 @@ func adviseReplacement(fault finding.Fault, replacement hazard.Replacement) find
 	}
 
 	steps := slices.Concat(
-		[]finding.Step{{Do: "set spec.suspend: true"}},
+		[]finding.Step{{Do: "set spec.suspend: true, and wait for the condition Suspended"}},
 		replacement.ClaimSteps,
 		[]finding.Step{replacement.DeletionStep(), {Do: "apply the change, and set spec.suspend: false"}},
 	)

@@ -9,6 +9,11 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 )
 
+// changeClassAdvice is needed because neither a claim nor the claim template of a StatefulSet can change its class.
+const changeClassAdvice = "To name another class instead, set `spec.suspend: true`, " +
+	"wait for the condition Suspended, and delete this workload and its Pending PVC. " +
+	"Then set the class in the chart values, and `spec.suspend: false`"
+
 // unknownStorageClass matches the event of a claim whose class does not exist.
 var unknownStorageClass = regexp.MustCompile(`^storageclass\S* "[^"]+" not found`)
 
@@ -33,10 +38,10 @@ func (f PodFacts) diagnoseUnboundClaim(active []corev1.Pod) Diagnosis {
 	switch {
 	case strings.HasSuffix(failure.Message, "no storage class is set"):
 		diagnosis.Remedy = "Make a StorageClass the default, with the annotation " +
-			"`storageclass.kubernetes.io/is-default-class=true`, or create a PersistentVolume that fits the PVC"
+			"`storageclass.kubernetes.io/is-default-class=true`, or create a PersistentVolume that fits the PVC. " +
+			changeClassAdvice
 	case unknownStorageClass.MatchString(failure.Message):
-		diagnosis.Remedy = "Create that StorageClass. If its name is wrong, set `spec.suspend: true`, " +
-			"delete this workload and its Pending PVC, then correct the name and set `spec.suspend: false`"
+		diagnosis.Remedy = "Create that StorageClass. " + changeClassAdvice
 	}
 	return diagnosis
 }

@@ -58,7 +58,7 @@ func manualCommandSteps(node *compare.Node, command finding.Step) []finding.Step
 	release := node.Release
 	if release != nil && release.Applier == chartcheck.Operator {
 		return []finding.Step{
-			{Do: "set spec.suspend: true on " + release.Resource.String()},
+			{Do: "set spec.suspend: true on " + release.Resource.String() + ", and wait for the condition Suspended"},
 			command,
 			{Do: "apply the change, and set spec.suspend: false"},
 		}
