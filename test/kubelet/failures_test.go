@@ -18,13 +18,18 @@ const (
 func TestFailures(t *testing.T) {
 	connect(t).installOperator()
 
-	// The scenarios run side by side. The steps of a scenario share an instance, which saves installations.
+	// This scenario runs alone, because it takes the default StorageClass from the whole cluster.
+	t.Run("storage", func(t *testing.T) { installWithoutStorageClass(newInstance(t)) })
+
+	// The other scenarios run side by side. The steps of a scenario share an instance, which saves installations.
 	for name, steps := range map[string][]func(instance){
 		"pods":      {failFirstMigrations, failReadinessProbe, evictSidekiq},
 		"upgrade":   {install, evictBackup, exceedMigrationsDeadline},
 		"postponed": {install, fixBackupWhileValuesArePostponed},
 		"secrets":   {install, mountMissingSecret, removeMountedKey},
 		"kept":      {install, mountMissingConfigMap, restartKeptPods, upgradeWithKeptPods},
+		"password":  {correctMistypedPassword},
+		"limits":    {installUnderQuota, lowerDefaultLimit, blockToolboxRollout},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

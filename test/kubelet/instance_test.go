@@ -82,13 +82,19 @@ func (i instance) write(args ...string) {
 	}, "2m").Should(Succeed())
 }
 
-func (i instance) create(version string) {
+// create applies the GitLabCore. The edits are pairs of an old and a new text in its manifest.
+func (i instance) create(version string, edits ...string) {
 	i.t.Helper()
 	template, err := os.ReadFile("testdata/gitlab.yaml")
 	i.Expect(err).NotTo(HaveOccurred())
 
 	manifest := strings.NewReplacer("VERSION", version, "NAMESPACE", i.namespace).Replace(string(template))
-	file := filepath.Join(i.t.TempDir(), "gitlab.yaml")
+	i.apply(strings.NewReplacer(edits...).Replace(manifest))
+}
+
+func (i instance) apply(manifest string) {
+	i.t.Helper()
+	file := filepath.Join(i.t.TempDir(), "manifest.yaml")
 	i.Expect(os.WriteFile(file, []byte(manifest), 0o600)).To(Succeed())
 	i.write("apply", "-f", file)
 }
