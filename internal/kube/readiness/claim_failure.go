@@ -10,8 +10,8 @@ import (
 )
 
 // changeClassAdvice is needed because neither a claim nor the claim template of a StatefulSet can change its class.
-const changeClassAdvice = "To name another class instead, set `spec.suspend: true`, " +
-	"wait for the condition Suspended, and delete this workload and its Pending PVC. " +
+const changeClassAdvice = "If this workload has no data yet, you can name another class instead: " +
+	"set `spec.suspend: true`, wait for the condition Suspended, and delete this workload and its Pending PVC. " +
 	"Then set the class in the chart values, and `spec.suspend: false`"
 
 // unknownStorageClass matches the event of a claim whose class does not exist.
