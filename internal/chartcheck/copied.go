@@ -70,7 +70,7 @@ func (r Release) findLostKeys(ctx context.Context, tools Tools) []schema.Suspect
 func selectLostKeys(keys []markedKey, renderedMarks map[string]bool) []schema.Suspect {
 	var lost []schema.Suspect
 	for _, key := range keys {
-		isMapUsed := renderedMarks[key.siblingMark]
+		isMapUsed := key.InMapOfSettings || renderedMarks[key.siblingMark]
 		if !isMapUsed || renderedMarks[key.ownMark] {
 			continue
 		}

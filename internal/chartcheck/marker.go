@@ -70,9 +70,16 @@ func (m *valueMarker) markSuspects(suspects []schema.Suspect) []markedKey {
 	var markedKeys []markedKey
 	for _, suspect := range suspects {
 		parent := parentMap(m.request.Values, suspect.Path)
-		marked := markedKey{Suspect: suspect, siblingMark: m.markSiblings(parent, suspect)}
-		if marked.siblingMark == "" {
+		if parent == nil {
 			continue
+		}
+
+		marked := markedKey{Suspect: suspect}
+		if !suspect.InMapOfSettings {
+			marked.siblingMark = m.markSiblings(parent, suspect)
+			if marked.siblingMark == "" {
+				continue
+			}
 		}
 
 		// The suggestion goes first, because it copies the key's unmarked value.
@@ -90,9 +97,6 @@ func (m *valueMarker) markSiblings(parent map[string]any, suspect schema.Suspect
 	mapPath := parentPath(suspect.Path).String()
 	if mark, isMarked := m.siblingMarks[mapPath]; isMarked {
 		return mark
-	}
-	if parent == nil {
-		return ""
 	}
 
 	siblings := m.markableStrings(suspect)
@@ -162,14 +166,15 @@ func (m *valueMarker) mayBeLoopCount(path values.Path) bool {
 }
 
 // markSuggestion sets the suggested key to a marked copy of the suspect's value, and returns the mark.
-// The result is "" unless the suggested key is still unset and the value is a string or a number.
+// The result is "" unless the suggested key is still unset and the value is a string. A marked number could be out
+// of the chart's range, which would hide all lost keys.
 func (m *valueMarker) markSuggestion(parent map[string]any, suspect schema.Suspect) string {
 	if suspect.Suggested == "" || parent[suspect.Suggested] != nil {
 		return ""
 	}
 
-	value := parent[lastKey(suspect.Path)]
-	if _, isBool := value.(bool); isBool || scalarText(value) == "" {
+	value, _ := parent[lastKey(suspect.Path)].(string)
+	if value == "" {
 		return ""
 	}
 

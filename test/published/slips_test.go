@@ -184,14 +184,19 @@ func (b slipBench) checkSuggestion(s slip, f reported, slipped judgement) {
 	}
 }
 
+func correctValues(t *testing.T) []byte {
+	t.Helper()
+	if *slipChart != "" {
+		return []byte(testfile.Text(t, "testdata/published.yaml"))
+	}
+	return []byte(testfile.Text(t, "testdata/stand-in.yaml"))
+}
+
 // Law G14. The judge is Helm's render, and the command runs as a program.
 func TestASlipIsReportedAtItsLine(t *testing.T) {
 	log.SetOutput(io.Discard) // Helm logs values that it ignores.
 	b := newSlipBench(t)
-	correct := []byte(testfile.Text(t, "testdata/stand-in.yaml"))
-	if *slipChart != "" {
-		correct = []byte(testfile.Text(t, "testdata/published.yaml"))
-	}
+	correct := correctValues(t)
 	intended := b.install(correct)
 	if intended.refusal != "" || b.install(correct) != intended {
 		t.Fatalf("the correct values do not render, or not always alike: %s", intended.refusal)

@@ -49,7 +49,7 @@ func (p *plan) check(ctx context.Context, e values.Effective) ([]finding.Fault, 
 	r.faults = slices.CompactFunc(r.faults, func(a, b pendingFault) bool {
 		return a.Severity == b.Severity && a.Field == b.Field && a.Message == b.Message && a.Code == b.Code && a.hint == nil && b.hint == nil
 	})
-	return slices.CompactFunc(complete(r.faults), func(a, b finding.Fault) bool {
+	return slices.CompactFunc(r.complete(), func(a, b finding.Fault) bool {
 		return a.Field == b.Field && a.Code == b.Code && a.Text() == b.Text()
 	}), nil
 }

@@ -213,6 +213,7 @@ func (k *Checker) build(c *chart.Chart) (*plan, error) {
 	p.defaults = sync.OnceValue(func() map[string]any { return values.DeepCopy(p.root.defaults()) })
 	p.known = sync.OnceValue(func() *known { return newKnown(p) })
 	p.reads = sync.OnceValue(func() *reads.Tree { return readsOf(c) })
+	p.index = sync.OnceValue(func() *keyIndex { return newKeyIndex(p) })
 	return p, nil
 }
 

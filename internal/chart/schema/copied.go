@@ -6,7 +6,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -85,13 +84,26 @@ func (s *unknownFinder) isOnlyCopied(path values.Path) bool {
 	return !s.isChart(mapPath) && s.plan.reads().Of(path) == reads.AsAny
 }
 
+// isMapOfSettings reports whether templates parse a printed copy of a map, and then read single values from it.
+// That excludes a map such as "resources", of which they name at most further maps.
+func (s *unknownFinder) isMapOfSettings(mapPath values.Path) bool {
+	if !s.plan.reads().Reparsed(mapPath) {
+		return false
+	}
+
+	defaults := s.defaultsAt(mapPath)
+	return slices.ContainsFunc(s.keysReadByName(mapPath), func(key string) bool { return !isMap(defaults[key]) })
+}
+
 // reportCopiedKey adds a suspect, with the details that the caller needs to confirm it by rendering.
 func (s *unknownFinder) reportCopiedKey(path values.Path, siblings []string) {
-	suspect := s.newUnknownKeySuspect(path, func() []string { return siblings })
+	suspect := s.newUnknownKeySuspect(path)
 	suspect.Siblings = siblings
+	mapPath, _ := splitPath(path)
+	suspect.InMapOfSettings = s.isMapOfSettings(mapPath)
 	// The map is in use, so the key is seldom a harmless leftover from an older chart.
 	suspect.Fault.Minor = false
-	suspect.WithoutSuggestion = s.newWarning(finding.UnknownValue, path, noEffectMessage, unknownKeyRemedy)
+	suspect.WithoutSuggestion = s.newWarningWithoutSuggestion(path, noEffectMessage)
 
 	s.suspects = append(s.suspects, suspect)
 }

@@ -57,7 +57,7 @@ func (s keyRules) hint(name string) (note, remedy string) {
 		return "", remedy
 	}
 	if len(s.names) > 0 && len(s.names) <= listed {
-		return "known keys: " + strings.Join(s.names, ", "), unknownKeyRemedy
+		return "known keys: " + strings.Join(s.names, ", "), ""
 	}
-	return "", unknownKeyRemedy
+	return "", ""
 }

@@ -5,75 +5,111 @@ import (
 
 	"helm.sh/helm/v3/pkg/chartutil"
 
+	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // This file infers the layout of a chart's values from its defaults and templates: where its components are, and which
-// values fit at a path. The search for the right place of a misplaced key, in depth.go, builds on it.
+// values fit at a path. The rules in rightkey.go build on it.
 
-// acceptsValue reports whether the chart knows a path, and expects a value of this shape there.
-// For example, "smtp: false" does not fit global.smtp, whose default is a map.
-func (s *unknownFinder) acceptsValue(path values.Path, value any) bool {
-	defaultValue, hasDefault := values.Lookup(s.known.defaults, path)
-	if written, valueIsMap := value.(map[string]any); valueIsMap {
-		// A map needs a default, because templates also read maps that were removed, only to reject them.
-		return hasDefault && s.acceptsMap(path, written, defaultValue)
-	}
-
-	if !hasDefault {
-		parent, key := splitPath(path)
-		return slices.Contains(s.plan.reads().Keys(parent), key)
-	}
-
-	bothScalars := values.IsScalar(defaultValue) && values.IsScalar(value)
-	return defaultValue == nil || bothScalars || values.TypeName(defaultValue) == values.TypeName(value)
+// accepting returns the targets at which the chart would read a wrong key's value.
+func (s *unknownFinder) accepting(wrong wrongKey, targets []values.Path) []values.Path {
+	return slices.DeleteFunc(slices.Clone(targets), func(target values.Path) bool { return !s.accepts(wrong, target) })
 }
 
-// acceptsMap reports whether the user's map fits at a path.
-// The chart must know at least half of the map's keys there, unless it takes any key.
-func (s *unknownFinder) acceptsMap(path values.Path, written map[string]any, defaultValue any) bool {
-	defaults, _ := defaultValue.(map[string]any)
-	if defaultValue != nil && defaults == nil { // The default is a scalar or a list.
+// accepts reports whether the chart would read a wrong key's value at another path.
+func (s *unknownFinder) accepts(wrong wrongKey, target values.Path) bool {
+	unknownKey := wrong.path[:wrong.knownDepth+1]
+	if target.Within(unknownKey) || wrong.path.Within(target) {
 		return false
 	}
 
-	_, mapName := splitPath(path)
-	knownKeys := append(sortedKeys(defaults), s.plan.reads().Keys(path)...)
-	if len(knownKeys) == 0 || isFreeFormKey(mapName) {
-		return true
+	// A map needs a default, because templates also read maps that were removed, only to reject them.
+	if isMap(wrong.value) && !s.hasDefault(target) && !s.plan.reads().Prints(target) {
+		return false
 	}
 
-	matches := 0
-	for key := range written {
-		if slices.Contains(knownKeys, key) {
-			matches++
-		}
-	}
-
-	return 2*matches >= len(written)
+	return s.readsValue(target, wrong.value)
 }
 
-// defaultMapsBelow returns the paths of the default maps that are exactly the given number of levels below parent.
-// It skips free-form maps, nested copies of the globals, and "metrics", which repeats the keys of its component.
-func (s *unknownFinder) defaultMapsBelow(parent values.Path, levels int) []values.Path {
-	if levels == 0 {
-		return []values.Path{parent}
+// readsValue reports whether the chart would read a value at a known path, with every entry if the value is a map.
+func (s *unknownFinder) readsValue(path values.Path, value any) bool {
+	tree := s.plan.reads()
+	if !s.hasShapeOf(path, value) || tree.Of(path) == reads.Never {
+		return false
 	}
 
-	defaults := s.defaultsAt(parent)
+	entries, valueIsMap := value.(map[string]any)
+	if !valueIsMap {
+		// Templates also test for keys that were removed, only to reject them.
+		_, isBool := value.(bool)
+		isUsed := tree.Prints(path) || tree.Converts(path) || isBool && tree.Tests(path)
+		return s.hasDefault(path) || isUsed
+	}
 
-	var paths []values.Path
-	for _, key := range sortedKeys(defaults) {
-		isCopyOfGlobals := key == chartutil.GlobalKey && len(parent) > 0
-		if isCopyOfGlobals || key == "metrics" {
-			continue
-		}
-		if isMap(defaults[key]) && !isFreeFormKey(key) {
-			paths = append(paths, s.defaultMapsBelow(join(parent, key), levels-1)...)
+	namedKeys := tree.Keys(path)
+	_, name := splitPath(path)
+	takesAnyKey := len(namedKeys) == 0 || isFreeFormKey(name)
+	for key, entry := range entries {
+		entryPath := join(path, key)
+		if s.hasDefault(entryPath) || slices.Contains(namedKeys, key) {
+			if !s.readsValue(entryPath, entry) {
+				return false
+			}
+		} else if !takesAnyKey || tree.Of(entryPath) == reads.Never {
+			return false
 		}
 	}
 
-	return paths
+	return true
+}
+
+// hasShapeOf reports whether the chart expects a value of this shape at a path.
+// For example, "smtp: false" does not fit global.smtp, whose default is a map.
+func (s *unknownFinder) hasShapeOf(path values.Path, value any) bool {
+	defaultValue := values.At(s.known.defaults, path...)
+	entries, defaultIsMap := defaultValue.(map[string]any)
+
+	switch {
+	case value == nil:
+		return true
+	case defaultValue == nil, defaultIsMap && len(entries) == 0: // Charts also write {} for an unset text or list.
+		return isMap(value) || len(s.plan.reads().Keys(path)) == 0
+	case values.IsScalar(defaultValue):
+		return values.IsScalar(value)
+	default:
+		return values.TypeName(defaultValue) == values.TypeName(value)
+	}
+}
+
+// siblingKeys returns the keys that the chart knows in the map of a wrong key.
+func (s *unknownFinder) siblingKeys(wrong wrongKey) []string {
+	parent, _ := splitPath(wrong.path)
+	if len(parent) > wrong.knownDepth {
+		return nil
+	}
+	if keys, isCached := s.keysOfMaps[parent.String()]; isCached {
+		return keys
+	}
+
+	schemaKeys := keyRulesOf(s.schemasAt(parent))
+	keys := slices.Concat(sortedKeys(s.defaultsAt(parent)), schemaKeys.names)
+	if !schemaKeys.closed {
+		keys = append(keys, s.keysReadByName(parent)...)
+	}
+
+	// The declared keys stay in front, because Nearest takes the first of equally near keys.
+	var distinct []string
+	seen := map[string]bool{}
+	for _, key := range keys {
+		if !seen[key] {
+			seen[key] = true
+			distinct = append(distinct, key)
+		}
+	}
+
+	s.keysOfMaps[parent.String()] = distinct
+	return distinct
 }
 
 // isChart reports whether a path leads to the values of a subchart, or is the empty path of the chart itself.
@@ -82,16 +118,47 @@ func (s *unknownFinder) isChart(path values.Path) bool {
 	return found
 }
 
-// isUmbrellaChart reports whether a path leads to a chart that only groups subcharts, and has no image of its own.
+// onlyGroups reports whether a path leads to a map that is about all components: the top, global or an umbrella chart.
+func (s *unknownFinder) onlyGroups(path values.Path) bool {
+	return len(path) == 0 || len(path) == 1 && path[0] == chartutil.GlobalKey || s.isUmbrellaChart(path)
+}
+
 func (s *unknownFinder) isUmbrellaChart(path values.Path) bool {
-	hasImage := s.defaultsAt(path)["image"] != nil
-	return !hasImage && slices.ContainsFunc(s.defaultMapsBelow(path, 1), s.isChart)
+	return slices.ContainsFunc(s.plan.index().umbrellas, func(other values.Path) bool {
+		return slices.Equal(other, path)
+	})
+}
+
+// isWrappedChart reports whether a path leads to the only subchart of a chart that has no workload of its own.
+func (s *unknownFinder) isWrappedChart(path values.Path) bool {
+	return len(path) == 1 && len(s.plan.root.subcharts) == 1 && s.isUmbrellaChart(nil)
+}
+
+// isNamedAfterSubchart reports whether a map is about one subchart, as both registry and global.registry are.
+func (s *unknownFinder) isNamedAfterSubchart(path values.Path) bool {
+	_, name := splitPath(path)
+	return len(s.plan.index().subcharts[withoutSeparators(name)]) > 0
 }
 
 // isComponent reports whether a path leads to a chart, or to a map that configures pods of its own.
 func (s *unknownFinder) isComponent(path values.Path) bool {
 	defaults := s.defaultsAt(path)
 	return s.isChart(path) || defaults["image"] != nil || defaults["resources"] != nil
+}
+
+// isInEnabledMap reports whether the map that holds a path lacks "enabled: false", from the user or by default.
+func (s *unknownFinder) isInEnabledMap(path values.Path) bool {
+	parent, _ := splitPath(path)
+	return s.valueOrDefault(join(parent, "enabled")) != false
+}
+
+// valueOrDefault returns the value that the release sets at a path, or else the chart's default.
+func (s *unknownFinder) valueOrDefault(path values.Path) any {
+	if value, isSet := s.effective.Lookup(path); isSet {
+		return value
+	}
+
+	return values.At(s.known.defaults, path...)
 }
 
 // hasDefault reports whether the chart declares a value at a path, even if that value is null.

@@ -23,6 +23,7 @@ type plan struct {
 	fetchAdvice string             // that of the Checker
 	known       func() *known      // built when an unknown key is first looked for
 	reads       func() *reads.Tree // likewise, where the defaults do not have the key
+	index       func() *keyIndex   // built when an unknown key first needs advice
 
 	defaults func() map[string]any // built when they are first asked for
 

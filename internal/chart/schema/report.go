@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"helm.sh/helm/v3/pkg/chartutil"
 
@@ -35,28 +36,48 @@ type hint func() (note, remedy string)
 type pendingFault struct {
 	finding.Fault
 	hint hint // nil without one
+	// unknownKey is the path of a key that the schema does not know. It is nil for other faults.
+	unknownKey values.Path
 }
 
-// complete returns faults with their hints.
-func complete(faults []pendingFault) []finding.Fault {
-	out := make([]finding.Fault, 0, len(faults))
+// complete returns the faults with their hints.
+func (r *reporter) complete() []finding.Fault {
+	finder := sync.OnceValue(func() *unknownFinder { return r.plan.newUnknownFinder(r.effective) })
+
+	out := make([]finding.Fault, 0, len(r.faults))
 	hints := 0
-	for _, f := range faults {
+	for _, f := range r.faults {
 		if f.hint != nil && hints < maxHints {
 			hints++
-			note, remedy := f.hint()
-			f.Fault = f.WithNote(note)
-
-			isUsersValue := f.Remedy == "" && f.Code != finding.ChartFault
-			if isUsersValue {
-				f.Remedy = remedy
-			} else if remedy != unknownKeyRemedy { // The user cannot remove a key of the chart or the operator.
-				f.Fault = f.WithNote(remedy)
-			}
+			f.Fault = f.withHint(finder)
 		}
 		out = append(out, f.Fault)
 	}
 	return out
+}
+
+// withHint returns the fault with what was probably meant.
+func (f pendingFault) withHint(finder func() *unknownFinder) finding.Fault {
+	note, remedy := f.hint()
+
+	isUsersValue := f.Remedy == "" && f.Code != finding.ChartFault
+	if !isUsersValue {
+		return f.WithNote(note).WithNote(remedy)
+	}
+	if f.unknownKey == nil {
+		return f.WithNote(note).Advise(remedy)
+	}
+
+	if moves := finder().findMoves(f.unknownKey); len(moves) > 0 {
+		return finder().adviseMoves(f.Fault, moves)
+	}
+	if remedy != "" { // The rules do not see the schema of a list item.
+		return f.Advise(remedy)
+	}
+
+	listKeys := finder().plan.listKeysFix(f.unknownKey)
+	removeKey := finding.Fix{When: "to do without the setting", Do: "remove the key"}
+	return f.WithNote(note).WithNote(noSuggestionNote).WithFix(listKeys, removeKey)
 }
 
 // report adds the fault of one finding in the values of the chart at a path.
@@ -102,7 +123,11 @@ func (r *reporter) report(f violation, given map[string]any, at []string) {
 		fault = fault.Advise("set " + r.effective.FieldFor(path) + " to override it")
 	}
 
-	r.faults = append(r.faults, pendingFault{Fault: fault.WithSource(r.source(at, f.where)), hint: f.hint})
+	pending := pendingFault{Fault: fault.WithSource(r.source(at, f.where)), hint: f.hint}
+	if f.unknown {
+		pending.unknownKey = path
+	}
+	r.faults = append(r.faults, pending)
 }
 
 // refuseGlobal reports a subchart whose schema does not take the global that Helm adds to its values. No value can correct that.

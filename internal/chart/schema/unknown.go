@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 
 	"helm.sh/helm/v3/pkg/chartutil"
@@ -26,6 +25,9 @@ type Suspect struct {
 	Suggested string
 	// Siblings are the keys that the chart knows in the same map. Only InCopiedMaps sets them.
 	Siblings []string
+	// InMapOfSettings is true if the templates copy the key's map only to read single settings from the copy, so that
+	// no render has to show that the map is in use. Only InCopiedMaps sets it.
+	InMapOfSettings bool
 	// WithoutSuggestion replaces Fault if the suggested key has no effect either. Only InCopiedMaps sets it.
 	WithoutSuggestion finding.Fault
 }
@@ -111,6 +113,10 @@ type unknownFinder struct {
 	confirmedByRender bool
 	// suspects is the result of the walk.
 	suspects []Suspect
+	// searches counts the keys that the rules have been tried on.
+	searches int
+	// keysOfMaps holds the results of siblingKeys by the path of the map.
+	keysOfMaps map[string][]string
 }
 
 func (k *Checker) newUnknownFinder(c *chart.Chart, effective values.Effective) (*unknownFinder, error) {
@@ -119,13 +125,18 @@ func (k *Checker) newUnknownFinder(c *chart.Chart, effective values.Effective) (
 		return nil, err
 	}
 
+	return chartPlan.newUnknownFinder(effective), nil
+}
+
+func (p *plan) newUnknownFinder(effective values.Effective) *unknownFinder {
 	written := effective.Written()
 	return &unknownFinder{
-		reporter:      reporter{plan: chartPlan, effective: effective},
-		known:         chartPlan.known(),
+		reporter:      reporter{plan: p, effective: effective},
+		known:         p.known(),
 		written:       written,
 		userTemplates: findUserTemplates(written),
-	}, nil
+		keysOfMaps:    map[string][]string{},
+	}
 }
 
 // mapDeclaration is the chart's description of one map in the values.
@@ -193,7 +204,7 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 		if hasFixedKeys || s.isReadOnlyByName(path) {
 			return s.checkMap(ctx, writtenMap, defaults, path)
 		}
-	case s.confirmedByRender:
+	case s.confirmedByRender || len(values.MapsAt(defaultValue)) > 0:
 		s.checkListItems(value, path)
 	}
 
@@ -202,12 +213,8 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 
 // checkUndeclaredKey returns a suspect for a key without a default or a schema, unless a template uses the key.
 func (s *unknownFinder) checkUndeclaredKey(parent mapDeclaration, path values.Path, value any) (Suspect, bool) {
-	knownKeys := func() []string {
-		return slices.Concat(sortedKeys(parent.defaults), parent.schemaKeys().names, s.keysReadByName(parent.path))
-	}
-
 	if !s.isRead(path, parent.defaults) {
-		suspect := s.newUnknownKeySuspect(path, knownKeys)
+		suspect := s.newUnknownKeySuspect(path)
 		suspect.Likely = true
 		return suspect, true
 	}
@@ -216,13 +223,13 @@ func (s *unknownFinder) checkUndeclaredKey(parent mapDeclaration, path values.Pa
 	_, key := splitPath(path)
 	isTopLevelSetting := parent.isChart && !isMap(value)
 	if s.confirmedByRender && isTopLevelSetting && !s.isMentioned(key) {
-		return s.newUnknownKeySuspect(path, knownKeys), true
+		return s.newUnknownKeySuspect(path), true
 	}
 
 	return Suspect{}, false
 }
 
-// checkListItems looks for misspelled keys at any depth inside a list.
+// checkListItems looks for unknown keys at any depth inside a list.
 // Defaults rarely show a list item, so the keys are compared with the keys that templates read.
 func (s *unknownFinder) checkListItems(value any, path values.Path) {
 	items, _ := value.([]any)
@@ -242,21 +249,12 @@ func (s *unknownFinder) checkListItems(value any, path values.Path) {
 			continue
 		}
 
-		similarKey := nearestItemKey(key, s.keysReadByName(path))
-		if similarKey != "" && fields[similarKey] == nil {
-			suspect := s.newUnknownKeySuspect(keyPath, func() []string { return []string{similarKey} })
-			s.suspects = append(s.suspects, suspect)
+		// People label their items, whether or not the chart reads the label.
+		isLabel := slices.Contains([]string{"name", "comment", "description"}, key)
+		if isLabel || isAnchorHolder(key) || len(s.keysReadByName(path)) == 0 {
+			continue
 		}
-	}
-}
 
-// nearestItemKey returns the known key that the user probably meant in a list item, or "".
-// Besides spelling mistakes, it matches "secretName" to "secret", because charts differ in which form they use.
-func nearestItemKey(key string, knownKeys []string) string {
-	shortKey, hasSuffix := strings.CutSuffix(key, "Name")
-	if hasSuffix && slices.Contains(knownKeys, shortKey) {
-		return shortKey
+		s.suspects = append(s.suspects, s.newUnknownKeySuspect(keyPath))
 	}
-
-	return Nearest(key, knownKeys)
 }

@@ -10,6 +10,8 @@ import (
 )
 
 func TestWhatHasNoEffectIsNamed(t *testing.T) {
+	const noSuggestion = "unknown key, so the setting is probably not applied; no similar key was found, and removing this key changes nothing; " +
+		"look for the setting among the chart's keys: helm show values CHART"
 	for name, tc := range map[string]struct {
 		values string
 		more   []values.Layer
@@ -28,7 +30,7 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		},
 		"a key that is like no other": {
 			values: "somethingElse: 1",
-			want:   []string{"warning: spec.chart.values.somethingElse: unknown key; it may have no effect; check its spelling and indentation (chart gitlab 10.4.1) [UnknownValue]"},
+			want:   []string{"warning: spec.chart.values.somethingElse: " + noSuggestion + " (chart gitlab 10.4.1) [UnknownValue]"},
 		},
 		"a key the schema alone knows is suggested": {
 			values: "edtion: ee",
@@ -53,8 +55,8 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		"a key that is read one level deeper, and one in a URL": {
 			values: "{fromTemplate: {domain: 1}, size: 1, example: 1}",
 			want: []string{
-				"warning: spec.chart.values.example: unknown key; it may have no effect; check its spelling and indentation (chart gitlab 10.4.1) [UnknownValue]",
-				"warning: spec.chart.values.size: unknown key; it may have no effect; check its spelling and indentation (chart gitlab 10.4.1) [UnknownValue]",
+				"warning: spec.chart.values.example: " + noSuggestion + " (chart gitlab 10.4.1) [UnknownValue]",
+				"warning: spec.chart.values.size: " + noSuggestion + " (chart gitlab 10.4.1) [UnknownValue]",
 			},
 		},
 		"a key of a map without defaults that templates read by name": {
@@ -74,7 +76,7 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		"a null that removes nothing": {
 			values: "{store: null, global: {gatewayApi: {other: null}}}",
 			want: []string{
-				"warning: spec.chart.values.global.gatewayApi.other: unknown key; it may have no effect; check its spelling and indentation (chart gitlab 10.4.1) [UnknownValue]",
+				"warning: spec.chart.values.global.gatewayApi.other: " + noSuggestion + " --jsonpath '{.global.gatewayApi}' (chart gitlab 10.4.1) [UnknownValue]",
 				"warning: spec.chart.values.store: null has no effect, since the chart has no default here; remove it (chart gitlab 10.4.1) [NullWithoutEffect]",
 			},
 		},

@@ -11,97 +11,63 @@ import (
 // The messages of the warnings about values that a chart ignores.
 const (
 	unknownKeyMessage    = "unknown key"
-	noEffectMessage      = "unknown key; it has no effect"
-	maybeNoEffectMessage = "unknown key; it may have no effect"
-	unreadKeyMessage     = "the chart declares this key, but no template reads it, so it has no effect"
+	noEffectMessage      = "unknown key, so the setting is not applied"
+	maybeNoEffectMessage = "unknown key, so the setting is probably not applied"
+	unreadKeyMessage     = "the chart declares this key, but no template reads it, so the setting is not applied"
 	uselessNullMessage   = "null has no effect, since the chart has no default here"
 )
 
-// unknownKeyRemedy is the advice for a key that resembles no key of the chart.
-const unknownKeyRemedy = "correct its spelling or indentation, or remove it"
+// noSuggestionNote is said of a key for which no rule has a suggestion.
+const noSuggestionNote = "no similar key was found"
 
-// newUnknownKeySuspect builds the warning about a key that the chart does not know. If possible, the warning suggests
-// a similar key of the same map, such as "replicas" for "replica", or the same key at another depth.
-// That search is slow, so it stops after maxHints suspects, and knownKeys is then no longer called.
-func (s *unknownFinder) newUnknownKeySuspect(path values.Path, knownKeys func() []string) Suspect {
+// newUnknownKeySuspect builds the warning about a key that the chart does not know. If possible, the warning names the
+// key that does the job. That search is slow, so it stops after maxHints suspects.
+func (s *unknownFinder) newUnknownKeySuspect(path values.Path) Suspect {
+	suspect := Suspect{Path: path, Fault: s.newWarning(finding.UnknownValue, path, unknownKeyMessage, "")}
 	if len(s.suspects) >= maxHints {
-		return s.newSuspect(path, unknownKeyMessage, "")
+		return suspect
 	}
 
-	parent, key := splitPath(path)
-	similarKey := Nearest(key, knownKeys())
-	isTypo := similarKey != "" && misspelled(key, similarKey)
-
-	var intendedPaths []values.Path
-	if !isTypo {
-		intendedPaths = s.findIntendedPaths(path)
-	}
-	pathAdvice := suggestPaths(parent, intendedPaths)
-
-	var suspect Suspect
+	moves := s.findMoves(path)
 	switch {
-	case pathAdvice != "":
-		suspect = s.newSuspect(path, unknownKeyMessage, pathAdvice)
-	case similarKey != "":
-		suspect = s.newSuspect(path, unknownKeyMessage, finding.DidYouMean(similarKey))
-		suspect.Suggested = similarKey
+	case len(moves) > 0:
+		suspect.Fault = s.adviseMoves(suspect.Fault, moves)
+		if moves[0].isRename() {
+			_, suspect.Suggested = splitPath(moves[0].targets[0])
+		}
 	case s.confirmedByRender:
-		suspect = s.newSuspect(path, noEffectMessage, unknownKeyRemedy)
+		suspect.Fault = s.newWarningWithoutSuggestion(path, noEffectMessage)
 	default:
-		suspect = s.newSuspect(path, maybeNoEffectMessage, "check its spelling and indentation")
+		suspect.Fault = s.newWarningWithoutSuggestion(path, maybeNoEffectMessage)
 	}
 
 	// A key that resembles nothing is usually left over from an older version of the chart.
-	isLeftover := similarKey == "" && len(intendedPaths) == 0
-	suspect.Fault.Minor = isLeftover || s.isAlreadyInEffect(path, intendedPaths)
+	suspect.Fault.Minor = suspect.Suggested == "" && !slices.ContainsFunc(moves, s.changesValue)
 	return suspect
 }
 
-// isAlreadyInEffect reports whether moving a misplaced key would change nothing, because all intended paths already
-// have its value.
-func (s *unknownFinder) isAlreadyInEffect(path values.Path, intendedPaths []values.Path) bool {
-	if len(intendedPaths) == 0 {
-		return false
-	}
-
-	value, _ := s.effective.Lookup(path)
-	hasDifference := values.Any(value, nil, func(subPath values.Path, wanted any) bool {
+// changesValue reports whether a move would give a target a value that the target does not have yet.
+func (s *unknownFinder) changesValue(m move) bool {
+	return values.Any(m.value, nil, func(subPath values.Path, wanted any) bool {
 		if entries, _ := wanted.(map[string]any); len(entries) > 0 {
 			return false // Maps are merged, so only their entries are compared.
 		}
 
-		return slices.ContainsFunc(intendedPaths, func(intended values.Path) bool {
-			actual := s.valueOrDefault(slices.Concat(intended, subPath))
+		return slices.ContainsFunc(m.targets, func(target values.Path) bool {
+			actual := s.valueOrDefault(slices.Concat(target, subPath))
 			return !reflect.DeepEqual(actual, wanted)
 		})
 	})
-
-	return !hasDifference
-}
-
-// valueOrDefault returns the value that the release sets at a path, or else the chart's default.
-func (s *unknownFinder) valueOrDefault(path values.Path) any {
-	if value, isSet := s.effective.Lookup(path); isSet {
-		return value
-	}
-
-	defaultValue, _ := values.Lookup(s.known.defaults, path)
-	return defaultValue
 }
 
 // reportUnreadKey reports a key that the chart declares, but that no template reads.
 func (s *unknownFinder) reportUnreadKey(path values.Path) {
-	// The condition of a nested subchart also declares the subchart's name at the top level.
-	// Values under that name are misplaced, so the user should move them and not remove them.
-	subchartPaths := s.pathsInSubchart(path)
-	if len(subchartPaths) > 0 && !s.isChart(path) {
-		parent, _ := splitPath(path)
-		advice := suggestPaths(parent, subchartPaths)
-		s.suspects = append(s.suspects, s.newSuspect(path, unknownKeyMessage, advice))
-		return
+	warning := s.newWarningWithoutSuggestion(path, unreadKeyMessage)
+	if moves := s.findMoves(path); len(moves) > 0 {
+		warning = s.adviseMoves(s.newWarning(finding.UnknownValue, path, "no template reads this key", ""), moves)
 	}
 
-	s.suspects = append(s.suspects, s.newSuspect(path, unreadKeyMessage, "remove it"))
+	s.suspects = append(s.suspects, Suspect{Path: path, Fault: warning})
 }
 
 // reportNullWithoutEffect reports a null at a path where the chart has no default to delete.
@@ -115,8 +81,10 @@ func (s *unknownFinder) reportNullWithoutEffect(path values.Path) {
 	s.suspects = append(s.suspects, Suspect{Path: path, Fault: warning, Likely: true})
 }
 
-func (s *unknownFinder) newSuspect(path values.Path, message, remedy string) Suspect {
-	return Suspect{Path: path, Fault: s.newWarning(finding.UnknownValue, path, message, remedy)}
+func (s *unknownFinder) newWarningWithoutSuggestion(path values.Path, message string) finding.Fault {
+	warning := s.newWarning(finding.UnknownValue, path, message, "")
+	warning = warning.WithNote(noSuggestionNote + ", and removing this key changes nothing")
+	return warning.WithFix(s.plan.listKeysFix(path))
 }
 
 // newWarning returns a warning that points to the field where the user wrote the value at a path.

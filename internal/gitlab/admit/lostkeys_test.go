@@ -57,7 +57,7 @@ func TestLostKeysCostOneRender(t *testing.T) {
 		"pool: {size: 3}":                                 {2, ""},
 		"database: {usernam: a}":                          {2, `database.usernam did you mean "username"?`},
 		"database: {sslmode: all}":                        {2, "database.sslmode"},
-		"database: {tls: true, user: a}, pool: {size: 3}": {2, "database.tls database.user"},
+		"database: {tls: true, user: a}, pool: {size: 3}": {2, `database.tls database.user did you mean "username"?`},
 		"server: {port: 2}":                               {1, ""},
 		"server: {forks: 2}":                              {2, "server.forks"},
 		"cache: {size: 3}":                                {2, ""},
@@ -77,8 +77,7 @@ func TestLostKeysCostOneRender(t *testing.T) {
 		var found []string
 		for _, f := range review.Verdict.Faults {
 			if f.Code == finding.UnknownValue {
-				suggestion := strings.TrimPrefix(f.Remedy, "correct its spelling or indentation, or remove it")
-				found = append(found, strings.TrimSpace(strings.TrimPrefix(f.Field, "spec.chart.values.")+" "+suggestion))
+				found = append(found, strings.TrimSpace(strings.TrimPrefix(f.Field, "spec.chart.values.")+" "+f.Remedy))
 			}
 		}
 		if strings.Join(found, " ") != want.findings || renders != want.renders {

@@ -16,6 +16,10 @@ type frame struct {
 	out  value // what it prints
 	// assigned says that a variable got another value in the block that is gone through.
 	assigned bool
+	// section is the last top-level YAML key that the template has printed.
+	section []byte
+	// hasText is true once the template has printed literal text.
+	hasText bool
 }
 
 type variable struct {
@@ -83,8 +87,10 @@ func (r *reader) walk(f *frame, node parse.Node) {
 		}
 	case *parse.ActionNode:
 		if v := r.pipe(f, n.Pipe); len(n.Pipe.Decl) == 0 {
-			f.out = f.out.and(v)
+			f.out = f.out.and(r.inSection(f, n, v))
 		}
+	case *parse.TextNode:
+		f.noteSection(n.Text)
 	case *parse.TemplateNode:
 		f.out = f.out.and(r.call(n.Name, r.pipe(f, n.Pipe)))
 	case *parse.IfNode:

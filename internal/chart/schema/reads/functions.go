@@ -117,6 +117,11 @@ func (r *reader) set(args []value) value {
 		}
 	}
 	for _, p := range target.places {
+		// A loop that copies a document would make every section seem to hold all the others.
+		if p.isSection && len(nth(args, 1).texts) == 0 {
+			r.use(stored)
+			continue
+		}
 		r.putAt(p, nth(args, 1), stored)
 	}
 	return target

@@ -28,6 +28,8 @@ type place struct {
 	tested bool
 	// numeric says that a template converts it, or something made of it, to a number.
 	numeric bool
+	// reparsed says that a template reads it back from a printed YAML document.
+	reparsed bool
 	// inSubchart says that a subchart asks for it by name.
 	inSubchart bool
 	used       int // the pass in which that was seen last
@@ -36,6 +38,8 @@ type place struct {
 	made bool
 	held map[string]value // by key, or under anyKey
 	also value            // maps that were merged into it
+	// isSection says that the map is one section of a printed YAML document.
+	isSection bool
 	// readers have looked at held or also since those last changed.
 	readers scopeSet
 }
@@ -118,6 +122,7 @@ func (r *reader) field(v value, key string) value {
 		p.readers |= scopeBit(r.scope)
 		if p.made {
 			r.nameInOriginals(p, key)
+			p.markReparsed(key)
 			return p.held[key].and(p.held[anyKey])
 		}
 		child := r.child(p, key)

@@ -27,6 +27,7 @@ type read struct {
 	typed, tested bool
 	numeric       bool
 	inSubchart    bool
+	reparsed      bool
 }
 
 // summary turns places into what is kept of them, as long as the chart is. Equal ones with nothing below them are kept once.
@@ -38,12 +39,13 @@ func (s summary) of(p *place) *read {
 	}
 	id := any(p)
 	if len(p.keys) == 0 && p.each == nil {
-		id = [5]bool{p.whole, p.typed, p.tested, p.numeric, p.inSubchart}
+		id = [6]bool{p.whole, p.typed, p.tested, p.numeric, p.inSubchart, p.reparsed}
 	}
 	if s[id] != nil {
 		return s[id]
 	}
 	out := &read{whole: p.whole, typed: p.typed, tested: p.tested, numeric: p.numeric, inSubchart: p.inSubchart, each: s.of(p.each)}
+	out.reparsed = p.reparsed
 	s[id] = out
 	if len(p.keys) > 0 {
 		out.keys = make(map[string]*read, len(p.keys))

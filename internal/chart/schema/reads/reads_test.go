@@ -32,6 +32,7 @@ func TestHowTemplatesReadAValue(t *testing.T) {
 		"in a named template":               {`{{ define "t" }}{{ .x.b }}{{ end }}{{ include "t" (dict "x" .Values.a "y" .Values) }}`, []string{"a.b"}, nil, []string{"b", "x"}},
 		"in a template with a made name":    {`{{ define "t.b" }}{{ .b }}{{ end }}{{ include (printf "t.%s" "b") .Values.a }}`, []string{"a.b"}, nil, []string{"b"}},
 		"in what a named template gives":    {`{{ define "t" }}{{ toYaml .Values.a }}{{ end }}{{ (include "t" . | fromYaml).b }}`, []string{"a.b"}, nil, []string{"b", "a.c"}},
+		"in a section of a printed text":    {"{{ define `t` }}a:{{ toYaml .Values.a | nindent 2 }}\nc:\n{{ toYaml .Values.c | indent 2 }}{{ end }}{{ (include `t` . | fromYaml).a.b }}", []string{"a.b"}, nil, []string{"a.a", "c.a", "c.b"}},
 		"in merged maps":                    {`{{ $m := merge (dict) .Values.a .Values.b }}{{ $m.c }}`, []string{"a.c", "b.c"}, nil, []string{"c", "a.d"}},
 		"in a map it was merged into":       {`{{ $m := dict }}{{ $_ := merge $m .Values.a }}{{ $m.c }}`, []string{"a.c"}, nil, []string{"c"}},
 		"in the first of some":              {`{{ (pluck "c" .Values.a .Values.b | first).d }}`, []string{"a.c.d", "b.c.d"}, nil, []string{"c", "a.d"}},

@@ -1,0 +1,221 @@
+package schema
+
+import (
+	"slices"
+	"strings"
+
+	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// This file has the rules that find the key that does the job of a key that the chart does not read.
+// They use only what every chart has: its dependencies' conditions, its defaults, its schemas and its templates.
+
+const (
+	// maxTargets is how many equally likely keys a finding may suggest. More would only be a guess.
+	maxTargets = 3
+	// maxMoves is how many entries of one wrong map get advice. The next check advises on the remaining entries.
+	maxMoves = 5
+	// maxSearches is how many keys, with the entries of wrong maps, one check tries the rules on.
+	maxSearches = 10 * maxHints
+)
+
+// wrongKey is a value that the chart does not read.
+type wrongKey struct {
+	path  values.Path
+	value any
+	// knownDepth is the number of leading keys of the path that the chart knows.
+	knownDepth int
+}
+
+// move says where the chart reads a value that the user wrote elsewhere.
+type move struct {
+	wrongKey
+	// targets are equally likely.
+	targets []values.Path
+}
+
+// keyRule returns the paths where a value may belong.
+type keyRule func(wrongKey) []values.Path
+
+// rules returns the rules in the order in which they are tried.
+func (s *unknownFinder) rules() []keyRule {
+	return []keyRule{
+		s.misspelledSibling,
+		s.subchartSwitch,
+		s.siblingWithSameWords,
+		s.pathsWithSameWords,
+		s.sameKeysElsewhere,
+		s.similarSibling,
+	}
+}
+
+// findMoves returns the moves that make the chart read the value of an unknown key.
+func (s *unknownFinder) findMoves(path values.Path) []move {
+	value, _ := s.effective.Lookup(path)
+	moves := s.applyRules(wrongKey{path: path, value: value, knownDepth: len(path) - 1})
+	return moves[:min(len(moves), maxMoves)]
+}
+
+// applyRules returns the move of the first rule that knows a place for the whole value.
+// If a map has no such place, each of its entries is placed separately.
+func (s *unknownFinder) applyRules(wrong wrongKey) []move {
+	s.searches++
+	if s.searches > maxSearches {
+		return nil
+	}
+
+	for _, rule := range s.rules() {
+		if targets := rule(wrong); len(targets) > 0 && len(targets) <= maxTargets {
+			return []move{{wrongKey: wrong, targets: targets}}
+		}
+	}
+
+	// The entries of a map such as podLabels are data, and only resemble settings by chance.
+	if _, key := splitPath(wrong.path); isFreeFormKey(key) {
+		return nil
+	}
+
+	var moves []move
+	entries, _ := wrong.value.(map[string]any)
+	for _, key := range sortedKeys(entries) {
+		entry := wrongKey{path: join(wrong.path, key), value: entries[key], knownDepth: wrong.knownDepth}
+		moves = append(moves, s.applyRules(entry)...)
+	}
+	return moves
+}
+
+// misspelledSibling finds "replicas" for "replica". One letter is such strong evidence that the entries of a map need
+// not be right too.
+func (s *unknownFinder) misspelledSibling(wrong wrongKey) []values.Path {
+	parent, key := splitPath(wrong.path)
+	sibling := Nearest(key, s.siblingKeys(wrong))
+	target := join(parent, sibling)
+	if sibling == "" || !misspelled(key, sibling) || !s.hasShapeOf(target, wrong.value) {
+		return nil
+	}
+
+	return []values.Path{target}
+}
+
+// subchartSwitch finds the value that turns a subchart on and off, such as installCertmanager for certmanager.install.
+// That is the dependency's condition, or else the "enabled" that the templates test.
+func (s *unknownFinder) subchartSwitch(wrong wrongKey) []values.Path {
+	parent, key := splitPath(wrong.path)
+	if _, isBool := wrong.value.(bool); !isBool || !isSwitchWord(key) || len(parent) == 0 {
+		return nil
+	}
+
+	// In web.metrics.prometheus.enabled, "prometheus" is a feature of web, and not the subchart of that name.
+	above, name := splitPath(parent)
+	subchartPath := parent
+	if !s.isChart(parent) {
+		named := s.plan.index().subcharts[withoutSeparators(name)]
+		if len(named) != 1 || !s.onlyGroups(above) {
+			return nil
+		}
+		subchartPath = named[0]
+	}
+
+	if sub, _ := s.plan.find(subchartPath); len(sub.switches) > 0 {
+		condition := strings.Split(sub.switches[0], ".")
+		// A global condition of a nested subchart is set at the top.
+		start := max(0, slices.Index(condition, chartutil.GlobalKey))
+		return s.accepting(wrong, []values.Path{condition[start:]})
+	}
+
+	for _, guard := range []values.Path{join(subchartPath, "enabled"), {chartutil.GlobalKey, name, "enabled"}} {
+		if s.hasDefault(guard) && s.plan.reads().Tests(guard) {
+			return s.accepting(wrong, []values.Path{guard})
+		}
+	}
+	return nil
+}
+
+// siblingWithSameWords finds a longer or shorter name in the same map, such as storageClass for storageClassName, or
+// minReplicas and maxReplicas for replicas.
+func (s *unknownFinder) siblingWithSameWords(wrong wrongKey) []values.Path {
+	parent, key := splitPath(wrong.path)
+
+	// A key may repeat the name of its map, as ingress.ingressClassName does.
+	var mapName string
+	if len(parent) > 0 {
+		_, mapName = splitPath(parent)
+	}
+	subject := subjectOf(mapName, key)
+
+	var targets []values.Path
+	for _, sibling := range s.siblingKeys(wrong) {
+		if subjectOf(mapName, sibling) == subject && keepsBound(key, sibling) {
+			targets = append(targets, join(parent, sibling))
+		}
+	}
+
+	targets = preferPaths(s.accepting(wrong, targets), s.hasDefault)
+	return preferPaths(targets, func(target values.Path) bool { return boundOf(target[len(parent)]) == "" })
+}
+
+// pathsWithSameWords finds the same words in another nesting, such as global.gitlabVersion for global.gitlab.version.
+func (s *unknownFinder) pathsWithSameWords(wrong wrongKey) []values.Path {
+	targets := s.accepting(wrong, s.plan.index().byWords[wordSet(wrong.path...)])
+	return preferPaths(targets, s.hasDefault)
+}
+
+// sameKeysElsewhere finds the written keys at another depth, such as registry.hpa.minReplicas for
+// gitlab.registry.minReplicas. The shortest move that keeps the value's meaning wins.
+func (s *unknownFinder) sameKeysElsewhere(wrong wrongKey) []values.Path {
+	_, key := splitPath(wrong.path)
+
+	var best []relocation
+	for _, target := range s.plan.index().bySubject[subjectOf(key)] {
+		candidate := s.newRelocation(wrong, target)
+		if !s.keepsMeaning(candidate) || !s.accepts(wrong, target) {
+			continue
+		}
+
+		switch {
+		case len(best) == 0 || candidate.compare(best[0]) < 0:
+			best = []relocation{candidate}
+		case candidate.compare(best[0]) == 0:
+			best = append(best, candidate)
+		}
+	}
+
+	targets := make([]values.Path, len(best))
+	for i, candidate := range best {
+		if candidate.entersSubchart {
+			return nil // The user meant the whole release, and each subchart has a key of its own.
+		}
+		targets[i] = candidate.target
+	}
+
+	targets = preferPaths(targets, s.hasDefault)
+	targets = preferPaths(targets, s.isInEnabledMap)
+	return preferPaths(targets, isWorkloadSetting)
+}
+
+// similarSibling finds a key of the same map that differs in two letters.
+func (s *unknownFinder) similarSibling(wrong wrongKey) []values.Path {
+	parent, key := splitPath(wrong.path)
+	sibling := Nearest(key, s.siblingKeys(wrong))
+	if sibling == "" || !keepsBound(key, sibling) {
+		return nil
+	}
+
+	return s.accepting(wrong, []values.Path{join(parent, sibling)})
+}
+
+// preferPaths narrows the paths to the preferred paths, if there are any.
+func preferPaths(paths []values.Path, isPreferred func(values.Path) bool) []values.Path {
+	if !slices.ContainsFunc(paths, isPreferred) {
+		return paths
+	}
+
+	return slices.DeleteFunc(paths, func(path values.Path) bool { return !isPreferred(path) })
+}
+
+// splitPath splits a path, which must not be empty, before its last key.
+func splitPath(path values.Path) (parent values.Path, key string) {
+	return path[:len(path)-1], path[len(path)-1]
+}
