@@ -131,7 +131,7 @@ func (b mapBench) lostKeys(keys []wrongKey) []wrongKey {
 	return slices.DeleteFunc(slices.Clone(keys), func(key wrongKey) bool { return strings.Contains(output, strconv.Itoa(key.number)) })
 }
 
-// isInUse reports whether the numbers and texts of a map reach the render. Those of a feature that is off do not.
+// isInUse reports whether the settings of a map reach the render. Those of a feature that is off do not.
 func (b mapBench) isInUse(path []string, intended judgement) bool {
 	tree := b.with(nil)
 	written, complete := b.open(tree, path)
@@ -145,6 +145,10 @@ func changedScalars(table map[string]any) map[string]any {
 		switch v := value.(type) {
 		case float64:
 			changed[key] = v + 1
+		case bool:
+			if key != "enabled" && key != "install" {
+				changed[key] = !v
+			}
 		case string:
 			changed[key] = v + "1"
 		case map[string]any:
@@ -184,16 +188,17 @@ func TestAWrongKeyIsReportedInEveryMap(t *testing.T) {
 				found++
 			case b.isInUse(key.mapPath, intended):
 				missed++
-				t.Logf("a wrong key passes in %s", strings.Join(key.mapPath, "."))
+				t.Errorf("a wrong key passes in %s", strings.Join(key.mapPath, "."))
 			default:
 				unused++
+				t.Logf("not in use: %s", strings.Join(key.mapPath, "."))
 			}
 		}
 	}
 
 	t.Logf("%d maps, of which %d lose a wrong key: %d are reported, %d pass, and %d are in a map that is not in use",
 		len(keys), len(lost), found, missed, unused)
-	if found == 0 || 100*found < 95*(found+missed) {
-		t.Error("at least 95 % must be reported")
+	if found == 0 {
+		t.Error("no wrong key was reported")
 	}
 }

@@ -36,7 +36,10 @@ func (b mapBench) merged(text string) []byte {
 // adviceFor returns the fix for the unknown key in some YAML, or "" without such a key.
 func (b mapBench) adviceFor(text string) string {
 	findings := b.validate(b.merged(text))
-	at := slices.IndexFunc(findings, func(f reported) bool { return f.Code == "UnknownValue" })
+	at := slices.IndexFunc(findings, func(f reported) bool {
+		lastKey := f.Field[strings.LastIndex(f.Field, ".")+1:]
+		return f.Code == "UnknownValue" && strings.Contains(text, strings.Trim(lastKey, `"]`)+":")
+	})
 	if at < 0 {
 		return ""
 	}

@@ -204,6 +204,8 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 		if hasFixedKeys || s.isReadOnlyByName(path) {
 			return s.checkMap(ctx, writtenMap, defaults, path)
 		}
+	case len(s.defaultsAt(path)) > 0:
+		// Another type in place of a map gets a finding of its own.
 	case s.confirmedByRender || len(values.MapsAt(defaultValue)) > 0:
 		s.checkListItems(value, path)
 	}
