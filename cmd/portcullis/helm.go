@@ -154,7 +154,7 @@ func (h helmClient) downloadChart(reference, version string) ([]byte, error) {
 	if err != nil {
 		usesRepoAlias := h.flags.Repo == "" && !hasScheme(reference)
 		if usesRepoAlias {
-			return nil, fmt.Errorf(`%w; run "helm repo add" and "helm repo update", `+
+			return nil, fmt.Errorf(`%w; run "helm repo add NAME URL" and "helm repo update", `+
 				`or pass the chart's name with --repo URL`, err)
 		}
 		return nil, err

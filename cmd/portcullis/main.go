@@ -52,7 +52,7 @@ func environment() cli.Env {
 		StderrTerminal: isTerminal(os.Stderr), CreateFile: createFile, RemoveFile: os.Remove, Cache: resultCache,
 		WorkingDir: workingDir, DirFS: os.DirFS, Root: openRoot, Lookup: os.LookupEnv, Puller: puller, MergeBase: mergeBase, Clones: clones,
 		Branches: gitfs.Branches, Ignored: gitfs.Ignored, MakeDir: os.MkdirAll, Connect: connect, Now: time.Now,
-		Helm: newHelmClient, GitLabCharts: gitLabCharts,
+		Helm: newHelmClient, GitLabCharts: gitLabCharts, TerminalWidth: terminalWidth(os.Stdout),
 	}
 }
 
@@ -65,6 +65,15 @@ func openRoot(dir string) (fs.FS, error) {
 }
 
 func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
+
+// terminalWidth returns the number of columns of a terminal, or zero for a pipe or a file.
+func terminalWidth(f *os.File) int {
+	width, _, err := term.GetSize(int(f.Fd()))
+	if err != nil {
+		return 0
+	}
+	return width
+}
 
 // programName returns how the program was called; kubectl runs a plugin by its file name.
 func programName(file string) string {

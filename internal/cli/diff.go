@@ -28,7 +28,7 @@ func (c *command) diffCommand() *cobra.Command {
 
 	// A pipeline passes the same flags to validate and diff, so diff accepts all of them.
 	cmd.Flags().AddFlagSet(c.validateCommand().Flags())
-	for _, name := range []string{"no-render", "fail-on-warning", "shard", "report"} {
+	for _, name := range []string{"no-render", "fail-on-warning", "shard", "namespace", "report"} {
 		_ = cmd.Flags().MarkHidden(name)
 	}
 
@@ -63,7 +63,12 @@ func (c *command) diff(ctx context.Context, subject workspace.Subject, failOnDif
 		return ExitFailure, err
 	}
 
-	printOptions := diffreport.Options{Terminal: c.StdoutTerminal, Colour: c.colour(), MaxBytes: c.maxBytes}
+	printOptions := diffreport.Options{
+		Terminal: c.StdoutTerminal,
+		Width:    c.width(),
+		Colour:   c.colour(),
+		MaxBytes: c.maxBytes,
+	}
 	if err := diffreport.Write(c.Stdout, c.output, change, printOptions); err != nil {
 		return ExitFailure, err
 	}

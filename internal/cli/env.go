@@ -33,6 +33,8 @@ type Env struct {
 	Stderr io.Writer
 	// StdoutTerminal is true if Stdout is a terminal, which gets a layout and colours for people.
 	StdoutTerminal bool
+	// TerminalWidth is the number of columns of that terminal, or zero if it is unknown.
+	TerminalWidth int
 	// StderrTerminal is true if Stderr is a terminal, on which a long run shows its progress.
 	StderrTerminal bool
 

@@ -44,6 +44,11 @@ func (o *options) addClusterFlags(cmd *cobra.Command) {
 			"cert-manager.io/v1,monitoring.coreos.com/v1/ServiceMonitor")
 }
 
+func (o *options) addNamespaceFlag(cmd *cobra.Command) {
+	cmd.Flags().StringVarP(&o.Namespace, "namespace", "n", "",
+		"use this `NAMESPACE` for GitLab resources without metadata.namespace, and for their ConfigMaps and Secrets")
+}
+
 // outputFormats is the annotation of --output that lists the formats of a command.
 const outputFormats = "formats"
 
@@ -99,6 +104,12 @@ func (o *options) checkFlags(cmd *cobra.Command) error {
 	}
 	if o.Shard.Count > 0 && o.Base != "" {
 		invalid = append(invalid, errors.New("--shard cannot be combined with --base, which checks only what changed"))
+	}
+	if o.Namespace != "" {
+		invalid = append(invalid, validateNamespaceFlag(o.Namespace))
+	}
+	if o.Namespace != "" && o.Base != "" {
+		invalid = append(invalid, errors.New("--namespace cannot be combined with --base; set metadata.namespace"))
 	}
 	return errors.Join(invalid...)
 }

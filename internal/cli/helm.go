@@ -102,8 +102,8 @@ func (c *command) runHelm(flags *helmFlags, action helmAction) func(*cobra.Comma
 func helmBaseFlags() []string { return []string{"base", "base-values", "base-version", "base-chart"} }
 
 func checkHelmArguments(cmd *cobra.Command, args []string) error {
-	if len(args) != 2 {
-		return errors.New(`must specify the name of the release and its chart, as for "helm upgrade"`)
+	if err := checkReleaseAndChart(cmd, args); err != nil {
+		return err
 	}
 
 	// In a pipeline, --base "$UNSET" must not silently turn the comparison off.

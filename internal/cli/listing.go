@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
@@ -35,42 +34,30 @@ func (c *command) renderCommand() *cobra.Command {
 		Short: "Print only the objects that Helm charts render, in apply order",
 		Example: "  portcullis render --pull apps/production\n" +
 			"  portcullis render --rbac -n gitlab -f gitlab.yaml --charts charts | kubectl apply -f -",
+		RunE: c.run(c.printReleases),
 	}
 
 	c.addPaths(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	c.addShowSecretsFlag(cmd)
+	c.addNamespaceFlag(cmd)
 
-	flags := cmd.Flags()
-	namespace := flags.StringP("namespace", "n", "",
-		"use this `NAMESPACE` for GitLab resources without metadata.namespace, and for their ConfigMaps and Secrets")
-	flags.BoolVar(&c.listing.RBAC, "rbac", false,
+	cmd.Flags().BoolVar(&c.listing.RBAC, "rbac", false,
 		"print only the RBAC objects and CRDs that the operator leaves to an administrator")
-
-	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {
-		return c.printReleases(ctx, paths, *namespace)
-	})
 	return cmd
 }
 
 func (c *command) printValues(ctx context.Context, args []string) (int, error) {
 	c.work.NoRender = true
 	c.listing.OnlyValues = true
-	return c.printReleases(ctx, args, "")
+	return c.printReleases(ctx, args)
 }
 
 // printReleases checks the files, and prints the values or the objects of each release in them.
 // Findings go to standard error.
-func (c *command) printReleases(ctx context.Context, paths []string, namespace string) (int, error) {
-	if namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
-		return ExitFailure, fmt.Errorf(
-			"--namespace must be the name of a namespace, such as gitlab (found %q)",
-			namespace,
-		)
-	}
-
-	result, err := c.work.Releases(ctx, paths, namespace)
+func (c *command) printReleases(ctx context.Context, paths []string) (int, error) {
+	result, err := c.work.Releases(ctx, paths)
 	if err != nil {
 		return ExitFailure, err
 	}

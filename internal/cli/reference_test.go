@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // Reference returns the text of docs/reference/cli.md, and the commands that have no example.
@@ -21,7 +23,7 @@ func Reference() (text string, withoutExample []string) {
 		if !cmd.HasParent() {
 			fmt.Fprintf(&b, "\n%s.\n\n```text\n%s\n```\n", rootSummary, rootExamples)
 			fmt.Fprintf(&b, "\n%s See [output.md](output.md) for the formats.\n\n```text\n%s```\n",
-				rootExitCodes, cmd.PersistentFlags().FlagUsagesWrapped(helpWidth))
+				rootExitCodes, cmd.PersistentFlags().FlagUsagesWrapped(finding.Width))
 		} else if !cmd.HasSubCommands() {
 			if cmd.Example == "" {
 				withoutExample = append(withoutExample, cmd.CommandPath())
@@ -32,7 +34,7 @@ func Reference() (text string, withoutExample []string) {
 				fmt.Fprintf(&b, "\nAliases:\n  %s\n", cmd.NameAndAliases())
 			}
 			if cmd.HasAvailableLocalFlags() {
-				b.WriteString("\nFlags:\n" + cmd.LocalFlags().FlagUsagesWrapped(helpWidth))
+				b.WriteString("\nFlags:\n" + cmd.LocalFlags().FlagUsagesWrapped(finding.Width))
 			}
 			b.WriteString("```\n")
 		}

@@ -32,8 +32,8 @@ func (r reportFile) needsOldFindings() bool { return report.NeedsOldFindings(r.f
 func (r reportFile) isDiff() bool { return strings.HasPrefix(r.format, diffPrefix) }
 
 func (c *command) addReportFlags(cmd *cobra.Command) {
-	const reportUsage = "also save a report, given as `FORMAT=FILE`: sarif=out.sarif, diff-markdown=diff.md; " +
-		"takes the formats of validate, and those of diff after \"diff-\"; repeatable"
+	const reportUsage = "also save a report, given as `FORMAT=FILE`; repeatable; " +
+		"takes the formats of validate, and those of diff after \"diff-\": sarif=out.sarif, diff-markdown=diff.md"
 
 	cmd.Flags().Func("report", reportUsage, c.parseReportFlag)
 	cmd.Flags().IntVar(&c.maxBytes, "max-bytes", diffreport.DefaultMaxBytes,

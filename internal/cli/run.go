@@ -67,15 +67,15 @@ const (
 	rootSummary = "Run the checks of the Portcullis webhook on your files, before they reach a cluster"
 
 	rootExamples = `Examples:
-  portcullis validate --pull gitlab.yaml              # a GitLab or Harbor resource
-  portcullis validate --pull --base origin/main .     # a Flux or Argo CD repository
-  portcullis helm validate NAME CHART -f values.yaml  # any Helm release`
+  # A GitLab or Harbor resource
+  portcullis validate --pull gitlab.yaml
+  # A Flux or Argo CD repository
+  portcullis validate --pull --base origin/main .
+  # Any Helm release
+  portcullis helm validate NAME CHART -f values.yaml`
 
 	rootExitCodes = "Exit codes: 0 no errors, 1 at least one error, 2 the command failed or something was not checked."
 )
-
-// helpWidth is the column at which the help of a flag wraps.
-const helpWidth = 100
 
 // root returns the tree of commands.
 func (c *command) root() *cobra.Command {
@@ -99,8 +99,8 @@ func (c *command) root() *cobra.Command {
 	root.SetOut(c.Stdout)
 	root.SetErr(c.Stderr)
 
-	wrappedFlags := fmt.Sprintf(".FlagUsagesWrapped %d", helpWidth)
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", wrappedFlags))
+	root.SetFlagErrorFunc(explainFlagError)
+	wrapHelp(root, c.width())
 
 	addTask(root, "Check a release, a repository or a change:",
 		c.group("helm", "Check a plain Helm release, with the arguments of helm upgrade", c.helmValidateCommand(), c.helmDiffCommand()),
@@ -145,7 +145,7 @@ func (c *command) group(name, short string, below ...*cobra.Command) *cobra.Comm
 // listCommands answers a command line that ends before the command, or names one that does not exist.
 func (c *command) listCommands(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return fmt.Errorf("unknown command %q for %q", args[0], cmd.CommandPath())
+		return unknownCommandError(cmd, args[0])
 	}
 	c.code = ExitFailure
 	cmd.SetOut(c.Stderr)

@@ -27,7 +27,7 @@ func TestCommandLines(t *testing.T) {
 		"help prints the usage":                 {args: "help", code: cli.ExitOK, stdout: "Exit codes: 0 no errors, 1 at least one error, 2 the command failed or"},
 		"help of a command lists its flags":     {args: "validate --help", code: cli.ExitOK, stdout: "--fail-on-warning"},
 		"an unknown command":                    {args: "verify", code: cli.ExitFailure, stderr: `portcullis: unknown command "verify" for "portcullis"`},
-		"an unknown flag":                       {args: "validate --chart x in", code: cli.ExitFailure, stderr: "portcullis: unknown flag: --chart\nSee 'portcullis validate --help' for usage.\n"},
+		"an unknown flag":                       {args: "validate --chard x in", code: cli.ExitFailure, stderr: "portcullis: unknown flag: --chard\nSee 'portcullis validate --help' for usage.\n"},
 		"no path":                               {args: "validate", code: cli.ExitFailure, stderr: "portcullis: must specify a file or directory, or - for standard input\n"},
 		"every invalid flag at once":            {args: "validate --kube-version newest -o yaml in", code: cli.ExitFailure, stderr: "use a version such as 1.37.2\ninvalid --output"},
 		"completion of a shell":                 {args: "completion bash", code: cli.ExitOK, stdout: "bash completion V2 for portcullis "},

@@ -32,6 +32,7 @@ func (c *command) validateCommand() *cobra.Command {
 		"directory; `REV|DIR` is usually origin/main")
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
+	c.addNamespaceFlag(cmd)
 	cmd.Flags().StringArrayVar(&c.CRDs, "crds", nil,
 		"check custom resources against the CRDs in `PATH`, if your files do not install those CRDs; repeatable")
 	c.addOutputFlag(cmd, report.Formats()...)
@@ -59,25 +60,46 @@ func (c *command) validate(ctx context.Context, paths []string) (int, error) {
 	if readsStdin := slices.ContainsFunc(c.args, func(arg string) bool { return strings.HasSuffix(arg, "-") }); readsStdin || len(c.reports) > 0 {
 		return run(c.Stdout)
 	}
-	return c.work.Replay(ctx, fmt.Appendf(nil, "%q %q %q %t %t", c.Name, c.WorkingDir, c.args, c.StdoutTerminal, c.colour()), c.Stdout, run)
+	key := fmt.Appendf(nil, "%q %q %q %t %t %d", c.Name, c.WorkingDir, c.args, c.StdoutTerminal, c.colour(), c.width())
+	return c.work.Replay(ctx, key, c.Stdout, run)
+}
+
+// showProgress keeps a status line on a terminal during a long check. The returned function erases the line.
+func (c *command) showProgress(subject workspace.Subject) (erase func()) {
+	if !c.StderrTerminal {
+		return func() {}
+	}
+
+	progress := &report.Progress{Terminal: c.Stderr, Ticks: time.Tick(report.ProgressInterval)}
+	c.Stderr = progress
+
+	release, isRelease := subject.(*workspace.HelmRun)
+	if !isRelease {
+		c.work.Progress = progress.Step
+		return func() { printf(progress, "") }
+	}
+
+	stop := progress.ShowElapsed("checking release " + release.Name)
+	return func() {
+		stop()
+		printf(progress, "")
+	}
 }
 
 func (c *command) printFindings(ctx context.Context, subject workspace.Subject, out io.Writer) (int, error) {
-	progress := &report.Progress{Terminal: c.Stderr, Ticks: time.Tick(2 * time.Second)}
-	if c.StderrTerminal {
-		c.Stderr, c.work.Progress = progress, progress.Step
-	}
+	eraseProgress := c.showProgress(subject)
 	result, change, err := c.findings(ctx, subject)
 	var options report.Options
 	if err == nil {
 		options, err = c.reportOptions(ctx, subject)
 	}
-	printf(progress, "")
+	eraseProgress()
 	if err != nil {
 		return 0, err
 	}
 	printed := options
 	printed.Terminal, printed.Colour = c.StdoutTerminal, c.colour()
+	printed.Width = c.width()
 	summary, err := report.Write(out, c.output, result, printed)
 	if err == nil {
 		err = c.writeReports(result, change, options)

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// Width is the column at which prose is wrapped.
+// Width is the column at which prose is wrapped, unless a terminal is narrower.
 const Width = 100
 
 // Only the first line of a message, note, fix or detail starts at the margin. All other lines are indented
@@ -41,15 +42,20 @@ var startsLikeLabel = regexp.MustCompile(`^(?:Fix|Or|Note|Only a warning|(?:To|I
 //	Only a warning: the release is suspended
 //	Source: chart db 1.0.0
 func (e Explanation) Layout() []string {
-	return e.StyledLayout(func(label string) string { return label })
+	return e.StyledLayout(Style{})
 }
 
-// LabelStyle highlights a label such as "Fix:".
-type LabelStyle func(label string) string
+// Style adapts a layout to a terminal.
+type Style struct {
+	// Width is the column at which prose is wrapped. Zero selects the constant Width.
+	Width int
+	// Label highlights a label such as "Fix:". It may be nil.
+	Label func(label string) string
+}
 
-// StyledLayout is Layout with highlighted labels.
-func (e Explanation) StyledLayout(style LabelStyle) []string {
-	lines := layOutMessage(e.Message)
+// StyledLayout is Layout for a terminal.
+func (e Explanation) StyledLayout(style Style) []string {
+	lines := style.layOutMessage(e.Message)
 	for _, note := range e.Notes {
 		// The reason for a warning is printed after the fixes, under its own label.
 		if note != e.Lowered {
@@ -74,7 +80,7 @@ func (e Explanation) StyledLayout(style LabelStyle) []string {
 
 // layOutMessage wraps a message. Any lines after the first come from a quoted text, such as a template error,
 // so they stay separate and are marked as quoted.
-func layOutMessage(message string) []string {
+func (style Style) layOutMessage(message string) []string {
 	message = strings.TrimSpace(message)
 	first, rest, _ := strings.Cut(message, "\n")
 	if startsLikeLabel.MatchString(first) {
@@ -82,24 +88,26 @@ func layOutMessage(message string) []string {
 		rest = message
 	}
 
-	lines := wrap(margin, hangingIndent, first)
+	lines := style.Wrap(margin, hangingIndent, first)
 	for line := range strings.Lines(rest) {
-		lines = append(lines, wrap(quoteMargin, quoteMargin, line)...)
+		lines = append(lines, style.Wrap(quoteMargin, quoteMargin, line)...)
 	}
 	return lines
 }
 
-// paragraph wraps a text that follows a label. The style is applied after wrapping, because its escape
+// paragraph wraps a text that follows a label. The label is highlighted after wrapping, because escape
 // codes take no columns.
-func (style LabelStyle) paragraph(label, text string) []string {
+func (style Style) paragraph(label, text string) []string {
 	label += ":"
-	lines := wrap(margin, hangingIndent, label+" "+text)
-	lines[0] = strings.Replace(lines[0], label, style(label), 1)
+	lines := style.Wrap(margin, hangingIndent, label+" "+text)
+	if style.Label != nil {
+		lines[0] = strings.Replace(lines[0], label, style.Label(label), 1)
+	}
 	return lines
 }
 
 // layOut returns the lines of a fix: its action, the line to copy and the numbered steps.
-func (fix Fix) layOut(style LabelStyle, isFirst bool) []string {
+func (fix Fix) layOut(style Style, isFirst bool) []string {
 	action := fix.Do
 	if fix.Copy != "" || len(fix.Steps) > 0 {
 		action = withColon(action)
@@ -110,7 +118,7 @@ func (fix Fix) layOut(style LabelStyle, isFirst bool) []string {
 		lines = append(lines, hangingIndent+copyIndent+Escape(fix.Copy))
 	}
 	for i, step := range fix.Steps {
-		lines = append(lines, step.layOut(i+1)...)
+		lines = append(lines, step.layOut(style, i+1)...)
 	}
 	return lines
 }
@@ -128,22 +136,22 @@ func (fix Fix) label(isFirst bool) string {
 }
 
 // layOut returns the lines of a numbered step.
-func (s Step) layOut(number int) []string {
+func (s Step) layOut(style Style, number int) []string {
 	start := fmt.Sprintf("%s%d. ", hangingIndent, number)
 	switch {
 	case s.Copy == "":
-		return wrap(start, stepIndent, s.Do)
+		return style.Wrap(start, stepIndent, s.Do)
 	case s.Do == "":
 		return []string{start + Escape(s.Copy)}
 	}
 
-	lines := wrap(start, stepIndent, withColon(s.Do))
+	lines := style.Wrap(start, stepIndent, withColon(s.Do))
 	return append(lines, stepIndent+copyIndent+Escape(s.Copy))
 }
 
-// wrap breaks a text between words. The first line begins with start, and the others with indent.
+// Wrap breaks a text between words. The first line begins with start, and the others with indent.
 // A blank text gives no line.
-func wrap(start, indent, text string) []string {
+func (style Style) Wrap(start, indent, text string) []string {
 	text = Escape(strings.TrimRightFunc(text, unicode.IsSpace))
 	words := unbreakable.FindAllString(text, -1)
 	if len(words) == 0 {
@@ -153,7 +161,7 @@ func wrap(start, indent, text string) []string {
 	var lines []string
 	line := start + words[0]
 	for _, word := range words[1:] {
-		if utf8.RuneCountInString(line+word) <= Width {
+		if utf8.RuneCountInString(line+word) <= cmp.Or(style.Width, Width) {
 			line += word
 			continue
 		}

@@ -92,7 +92,12 @@ func oneLineDescription(hazard compare.Hazard) string {
 
 // fullDescription returns the lines of a finding's subject, message and fixes.
 func fullDescription(hazard compare.Hazard) []string {
-	lines := hazard.Explanation.Layout()
+	return wrappedDescription(hazard, finding.Width)
+}
+
+// wrappedDescription is fullDescription for a terminal of the given width.
+func wrappedDescription(hazard compare.Hazard, width int) []string {
+	lines := hazard.Explanation.StyledLayout(finding.Style{Width: width})
 	subject := formatSubject(hazard)
 	if subject == "" {
 		return lines

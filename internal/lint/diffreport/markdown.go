@@ -32,7 +32,7 @@ func formatMarkdown(change *compare.Diff, maxBytes int) string {
 		page.WriteString("\n**" + countNoun(omittedHazards, "more hazard") + " did not fit.**\n")
 	}
 	if page.shortened {
-		page.WriteString("\nShortened to fit. `portcullis diff -o html` shows everything.\n")
+		page.WriteString("\nShortened to fit. The same diff with `-o html` shows everything.\n")
 	}
 
 	return page.String()

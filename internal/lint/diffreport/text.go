@@ -32,7 +32,7 @@ func formatText(change *compare.Diff, options Options) string {
 
 	for _, hazard := range slices.Concat(hazards(change), notChecked(change)) {
 		if options.Terminal {
-			w.writeFullFinding(hazard)
+			w.writeFullFinding(hazard, options.Width)
 		} else {
 			w.writeCompactFinding(hazard)
 		}
@@ -58,11 +58,11 @@ type textWriter struct {
 }
 
 // writeFullFinding writes a finding over several lines, for a person at a terminal.
-func (w *textWriter) writeFullFinding(hazard compare.Hazard) {
+func (w *textWriter) writeFullFinding(hazard compare.Hazard, width int) {
 	heading := fmt.Sprintf("%s: %s: [%s]", formatPosition(hazard), hazard.Severity, hazard.Code)
 	w.writeLine(0, hazard.Severity, heading)
 
-	for _, line := range fullDescription(hazard) {
+	for _, line := range wrappedDescription(hazard, width) {
 		w.writeLine(0, styleNone, line)
 	}
 }

@@ -33,6 +33,8 @@ const (
 type Options struct {
 	// Terminal selects the text layout for people, in which a finding takes several lines.
 	Terminal bool
+	// Width is the column at which that layout wraps. Zero selects finding.Width.
+	Width int
 	// Colour adds ANSI colours to the text format.
 	Colour bool
 	// MaxBytes limits the size of the Markdown format. Zero means DefaultMaxBytes.

@@ -59,15 +59,16 @@ func TestALineEndsAtItsFirstSecret(t *testing.T) {
 }
 
 func TestTheMarkStaysUnderItsWord(t *testing.T) {
+	const textWidth = 70
 	long := strings.Repeat("x", 3*textWidth)
 	for written, column := range map[string]int{"  tag: v1": 3, "{a: \"\x1b\u202e\",\ttag: v1}": 11, "{a: " + long + ", tag: " + long + "}": len(long) + 7} {
-		got := newSourceLine(written, written, column)
+		got := newSourceLine(written, written, column, textWidth)
 		runes := []rune(got.text)
 		if got.word != "tag" || !strings.HasPrefix(string(runes[got.column:]), "tag") || len(runes) > textWidth+1 || Plain(got.text) != got.text {
 			t.Errorf("%q gives %+v", written, got)
 		}
 	}
-	if got := newSourceLine("{a: hunter2, tag: v1}", "{a: [masked], tag: v1}", 14); got != (sourceLine{text: "{a: [masked], tag: v1}"}) {
+	if got := newSourceLine("{a: hunter2, tag: v1}", "{a: [masked], tag: v1}", 14, textWidth); got != (sourceLine{text: "{a: [masked], tag: v1}"}) {
 		t.Errorf("a line that is masked before the column gives %+v", got)
 	}
 }

@@ -17,6 +17,8 @@ import (
 type report struct {
 	// Terminal selects the multi-line text layout with source lines.
 	Terminal bool
+	// Width is the column at which that layout wraps. Zero selects finding.Width.
+	Width int
 	// Colour allows ANSI colours.
 	Colour bool
 	// Version is the version of the program.
@@ -59,13 +61,14 @@ func newMaskedReport(result *lint.Result, options Options) *report {
 
 	masked := &report{
 		Terminal:           options.Terminal,
+		Width:              options.Width,
 		Colour:             options.Colour,
 		Version:            options.Version,
 		results:            maskers.lines(result.Entries, mergeAcrossResources),
 		summary:            maskers.summarize(result, options),
 		resultsPerResource: func() []Line { return maskers.lines(result.Entries, keepErrorsPerResource) },
 		verdicts:           func() []verdict { return maskers.verdicts(result.Entries, options) },
-		findSourceLine:     func(line Line) (sourceLine, bool) { return sources().find(line) },
+		findSourceLine:     func(line Line) (sourceLine, bool) { return sources().find(line, options.Width) },
 	}
 
 	// Some formats also need the findings that existed before the change.

@@ -9,6 +9,9 @@ import (
 // eraseLine is the ANSI sequence that moves the cursor to the start of the line and clears the line.
 const eraseLine = "\r\x1b[K"
 
+// ProgressInterval is the time between the Ticks of a Progress.
+const ProgressInterval = 2 * time.Second
+
 // Progress shows a status line such as "checked 7 of 50 resources" and updates it in place.
 // All other output for the terminal must go through Write, so that it does not mix with the status line.
 // Progress is safe for concurrent use.
@@ -37,6 +40,36 @@ func (p *Progress) Step(total int) {
 		p.lineVisible = true
 	default:
 	}
+}
+
+// ShowElapsed shows a status line such as "checking release shop (4s)" until stop is called.
+// It is for work that has no steps to count.
+func (p *Progress) ShowElapsed(activity string) (stop func()) {
+	stopped := make(chan struct{})
+	var updates sync.WaitGroup
+	updates.Go(func() {
+		for elapsed := ProgressInterval; ; elapsed += ProgressInterval {
+			select {
+			case <-stopped:
+				return
+			case <-p.Ticks:
+				p.showActivity(activity, elapsed)
+			}
+		}
+	})
+
+	return func() {
+		close(stopped)
+		updates.Wait()
+	}
+}
+
+func (p *Progress) showActivity(activity string, elapsed time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	printf(p.Terminal, "%s%s (%s)", eraseLine, activity, elapsed)
+	p.lineVisible = true
 }
 
 // Write erases the status line and writes text to the terminal. Pass empty text to only erase the line.

@@ -7,6 +7,22 @@ import (
 	"time"
 )
 
+func TestWorkWithoutStepsShowsItsElapsedTime(t *testing.T) {
+	var terminal strings.Builder
+	ticks := make(chan time.Time)
+	p := &Progress{Terminal: &terminal, Ticks: ticks}
+
+	stop := p.ShowElapsed("checking")
+	ticks <- time.Time{}
+	ticks <- time.Time{}
+	stop()
+	printf(p, "")
+
+	if want := eraseLine + "checking (2s)" + eraseLine + "checking (4s)" + eraseLine; terminal.String() != want {
+		t.Errorf("the terminal got %q, want %q", terminal.String(), want)
+	}
+}
+
 func TestProgressIsShownInOneLineThatMakesWayForOthers(t *testing.T) {
 	var terminal strings.Builder
 	ticks := make(chan time.Time, 1)

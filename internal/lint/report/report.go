@@ -16,6 +16,8 @@ type Options struct {
 	FailOnWarning bool
 	// Terminal selects the text layout for people, which quotes the source line of each finding.
 	Terminal bool
+	// Width is the column at which that layout wraps. Zero selects finding.Width.
+	Width int
 	// Colour allows ANSI colours in the text format.
 	Colour bool
 	// Version is the version of the program.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,8 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// textWidth is the number of characters to which a source line is shortened.
-const textWidth = finding.Width
+// sourceMargins is the number of columns that the line number before a source line and an ellipsis after it take.
+const sourceMargins = 10
 
 // leadingWord matches the YAML key or value at the start of a text, such as "tag" in "tag: v1}".
 var leadingWord = regexp.MustCompile(`^("[^"]*"|[^\s:,\]}]+)`)
@@ -94,8 +95,9 @@ func newSourceRedactor(entries []*lint.Entry) values.Redactor {
 	return lint.Secrets(entries...).With(lint.SecretValues(withFindings...))
 }
 
-// find returns the source line of a result, or false if the line is unknown or must not be shown.
-func (s *sourceIndex) find(result Line) (sourceLine, bool) {
+// find returns the source line of a result, shortened for a layout of the given width. It returns false if the line
+// is unknown or must not be shown.
+func (s *sourceIndex) find(result Line, width int) (sourceLine, bool) {
 	site, found := s.sites[repo.Position{File: result.File, Line: result.Line, Column: result.Column}]
 	if !found {
 		return sourceLine{}, false
@@ -106,7 +108,8 @@ func (s *sourceIndex) find(result Line) (sourceLine, bool) {
 		return sourceLine{}, false
 	}
 
-	line := newSourceLine(text, finding.WithoutCredentials(text), result.Column)
+	textWidth := cmp.Or(width, finding.Width) - sourceMargins
+	line := newSourceLine(text, finding.WithoutCredentials(text), result.Column, textWidth)
 	if !site.fault.Transition {
 		return line, true
 	}
@@ -138,7 +141,7 @@ func (s *sourceIndex) fileLines(name string, site findingSite) map[int]string {
 
 // newSourceLine escapes a masked line and shortens it around a column of the original line, counted from 1.
 // If masking has changed the text before that column, no word is marked.
-func newSourceLine(original, masked string, column int) sourceLine {
+func newSourceLine(original, masked string, column, textWidth int) sourceLine {
 	originalRunes := []rune(original)
 	offset := min(max(column-1, 0), len(originalRunes))
 
@@ -148,7 +151,7 @@ func newSourceLine(original, masked string, column int) sourceLine {
 		prefix = ""
 	}
 
-	const maxPrefixWidth = textWidth / 2
+	maxPrefixWidth := textWidth / 2
 	if runes := []rune(prefix); len(runes) > maxPrefixWidth {
 		prefix = ellipsis + string(runes[len(runes)-maxPrefixWidth:])
 	}

@@ -70,7 +70,7 @@ func (r *report) writeExplanation(w io.Writer, result Line) {
 	}
 
 	styleLabel := func(label string) string { return r.styled(cyan, label) }
-	for _, line := range result.explanation.StyledLayout(styleLabel) {
+	for _, line := range result.explanation.StyledLayout(finding.Style{Width: r.Width, Label: styleLabel}) {
 		printf(w, "%s\n", escapeCICommands(line))
 	}
 }

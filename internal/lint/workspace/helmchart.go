@@ -12,6 +12,7 @@ import (
 	helmchart "helm.sh/helm/v3/pkg/chart"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 )
 
@@ -127,7 +128,8 @@ func (r *HelmRun) checkDependencies() error {
 		isDependency := func(subchart *helmchart.Chart) bool { return subchart.Name() == dependency.Name }
 		if !slices.ContainsFunc(loaded.Dependencies(), isDependency) {
 			return fmt.Errorf("dependency %q of chart %q is missing in its folder charts; "+
-				`run "helm dependency build", or pass --dependency-update`, dependency.Name, r.Chart)
+				`run "helm dependency build %s", or pass --dependency-update`,
+				dependency.Name, r.Chart, deploy.ShellQuote(r.Chart))
 		}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/policy"
@@ -58,7 +59,11 @@ type expectedViolation struct {
 }
 
 // TestPolicies runs the tests of the given paths, and calls done for each case. One without problems has passed.
-func (w *Workspace) TestPolicies(ctx context.Context, paths []string, done func(file, name string, problems []string)) error {
+func (w *Workspace) TestPolicies(
+	ctx context.Context,
+	paths []string,
+	done func(file, name string, problems []string),
+) error {
 	in, err := w.load(ctx, paths)
 	if err != nil {
 		return err
@@ -127,7 +132,14 @@ func (w *Workspace) testedPolicies(file string, test policyTest) ([]*policy.Poli
 		return nil, err
 	}
 	if len(policies) < len(found) {
-		return nil, fmt.Errorf("a policy of %s is invalid; for the line, run: portcullis validate %s", file, strings.Join(paths, " "))
+		for i, name := range paths {
+			paths[i] = deploy.ShellQuote(name)
+		}
+		return nil, fmt.Errorf(
+			"a policy of %s is invalid; for the line, run: portcullis validate %s",
+			file,
+			strings.Join(paths, " "),
+		)
 	}
 	for _, p := range policies {
 		if faults := p.Faults(); len(faults) > 0 {
@@ -138,7 +150,13 @@ func (w *Workspace) testedPolicies(file string, test policyTest) ([]*policy.Poli
 }
 
 // runCase returns what is different from what a case expects, nothing where it passes.
-func (w *Workspace) runCase(ctx context.Context, in *repo.Snapshot, test policyTest, example policyCase, policies []*policy.Policy) ([]string, error) {
+func (w *Workspace) runCase(
+	ctx context.Context,
+	in *repo.Snapshot,
+	test policyTest,
+	example policyCase,
+	policies []*policy.Policy,
+) ([]string, error) {
 	u := &unstructured.Unstructured{Object: values.MergePatch(test.Resource, example.Change)}
 	checker := w.Checkers(ctx).For(u.GroupVersionKind())
 	if checker == nil {
@@ -149,7 +167,12 @@ func (w *Workspace) runCase(ctx context.Context, in *repo.Snapshot, test policyT
 	}
 	namespace := map[string]any{"metadata": map[string]any{"name": u.GetNamespace(), "labels": test.NamespaceLabels}}
 	result, err := checker.Check(ctx, lint.Request{
-		Target: w.Target(""), Object: u, Resources: in.Cluster(""), Policies: policy.Set{Policies: policies, Namespace: namespace},
+		Target: w.Target(
+			"",
+		),
+		Object:    u,
+		Resources: in.Cluster(""),
+		Policies:  policy.Set{Policies: policies, Namespace: namespace},
 	})
 	if err != nil {
 		return nil, err

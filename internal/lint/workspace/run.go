@@ -37,6 +37,9 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	}
 
 	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
+		if w.Namespace != "" {
+			snapshot.SetNamespace(w.Namespace)
+		}
 		return fleet.New(snapshot, options).CheckPart(ctx, w.Shard, focus)
 	})
 	if err != nil {
@@ -53,8 +56,7 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 func (w *Workspace) isOverview() bool { return w.focus == nil && slices.Contains(w.loaded, ".") }
 
 // Releases checks the paths, and keeps the chart, the values and the objects of each release in the result.
-// A non-empty namespace is the default for GitLab resources without metadata.namespace.
-func (w *Workspace) Releases(ctx context.Context, paths []string, namespace string) (*lint.Result, error) {
+func (w *Workspace) Releases(ctx context.Context, paths []string) (*lint.Result, error) {
 	snapshot, err := w.load(ctx, paths)
 	if err != nil {
 		return nil, err
@@ -64,8 +66,8 @@ func (w *Workspace) Releases(ctx context.Context, paths []string, namespace stri
 	options.Keep = true
 
 	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
-		if namespace != "" {
-			snapshot.SetNamespace(namespace)
+		if w.Namespace != "" {
+			snapshot.SetNamespace(w.Namespace)
 		}
 		return fleet.Run(ctx, snapshot, options)
 	})

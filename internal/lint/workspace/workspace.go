@@ -62,6 +62,8 @@ type Options struct {
 	Base       string
 	Policies   []string
 	CRDs       []string
+	// Namespace is the default for GitLab resources without metadata.namespace.
+	Namespace string
 
 	// KubeVersion is the value of --kube-version, or that flag's default.
 	KubeVersion string
