@@ -140,7 +140,8 @@ func (s Source) lockedDependency(parent *helmchart.Chart, index int) (*helmchart
 		return wanted, nil
 	}
 
-	const format = `Chart.lock is out of sync with Chart.yaml, which asks for %s %s; run "helm dependency update"`
+	const format = `Chart.lock is out of sync with Chart.yaml, which asks for %s %s; ` +
+		`run "helm dependency update" in the folder of the chart`
 	return nil, &chart.Problem{Cause: chart.ErrUnreadable, Sentence: fmt.Sprintf(format, wanted.Name, wanted.Version)}
 }
 

@@ -113,14 +113,14 @@ func (s chartSource) needsPull(spec v2alpha1.VersionSpec) bool {
 
 // markUnchecked replaces the error about a missing GitLab chart with a "not checked" warning, because the operator
 // may be able to pull that chart. The error stays if the repository confirms that the version does not exist.
-// chartVersion is empty if no known version satisfies the resource's spec.
-func (s chartSource) markUnchecked(faults []finding.Fault, chartVersion string) {
+// chartVersion is empty if no known version satisfies the resource's spec. hint is the plan's ChartHint.
+func (s chartSource) markUnchecked(faults []finding.Fault, chartVersion, hint string) {
 	for i, fault := range faults {
 		if fault.Code != finding.VersionUnavailable {
 			continue
 		}
 		if cause := s.pullError(chartVersion); cause != nil {
-			faults[i] = uncheckedWarning(fault.Field, chartVersion, cause)
+			faults[i] = uncheckedWarning(fault.Field, chartVersion, hint, cause)
 		}
 	}
 }
@@ -145,7 +145,7 @@ func (s chartSource) pullError(chartVersion string) error {
 }
 
 // uncheckedWarning tells the user that the values were not checked, and how to provide the missing chart.
-func uncheckedWarning(field, chartVersion string, cause error) finding.Fault {
+func uncheckedWarning(field, chartVersion, hint string, cause error) finding.Fault {
 	chartName := "chart " + gitLabChart + " " + chartVersion
 	if chartVersion == "" {
 		chartName = "a chart " + gitLabChart + " of this version"
@@ -156,6 +156,10 @@ func uncheckedWarning(field, chartVersion string, cause error) finding.Fault {
 		Code:      finding.VersionUnavailable,
 		Field:     field,
 		Unchecked: finding.ChartUnavailable,
+	}
+	if hint != "" {
+		warning.Message = "the values are not checked: " + hint
+		return warning.Advise("write the version of the chart")
 	}
 	if errors.Is(cause, chart.ErrNotCached) {
 		warning.Message = "the values are not checked: " + chartName + " is not available locally"

@@ -159,7 +159,7 @@ func reviewResource(
 	}
 
 	if facts, ok := reviewer.Facts.(*fileFacts); ok && req.Object.GetKind() == v2alpha1.KindGitLabCore {
-		facts.markUnchecked(review.Verdict.Faults, review.Plan.Target)
+		facts.markUnchecked(review.Verdict.Faults, review.Plan.Target, review.Plan.ChartHint())
 	}
 	return review, renderSkipped, nil
 }

@@ -99,7 +99,7 @@ func reviewUpdate(
 	}
 
 	if facts, ok := reviewer.Facts.(*fileFacts); ok {
-		facts.markUnchecked(review.Verdict.Faults, review.Plan.Target)
+		facts.markUnchecked(review.Verdict.Faults, review.Plan.Target, review.Plan.ChartHint())
 	}
 	return review, nil
 }

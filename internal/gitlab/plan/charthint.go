@@ -13,6 +13,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
+// lowestGitLabMajor tells a version of GitLab from a version of its chart when no chart is available to compare with.
+// The chart gains one major version a year, and is many years from this number.
+const lowestGitLabMajor = 17
+
 // withChartHint adds a hint to a "chart not found" error if the user wrote a GitLab version in place of a chart
 // version, such as "19.4.1 is a version of GitLab, and its chart is 10.4.1". Otherwise it returns the error unchanged.
 //
@@ -32,6 +36,9 @@ func withChartHint(facts Facts, resource Resource, requested string, notFound er
 	released, _ := facts.Versions(resource.chart()) // An incomplete list is good enough for a hint.
 	looksLikeChartVersion := hasMajor(released, gitlabVersion.Major())
 	looksLikeGitLabVersion := hasMajor(released, chartMajor) || hasMajor(released, chartMajor+1)
+	if len(released) == 0 {
+		looksLikeGitLabVersion = gitlabVersion.Major() >= lowestGitLabMajor
+	}
 	if looksLikeChartVersion || !looksLikeGitLabVersion {
 		return notFound
 	}
@@ -85,6 +92,11 @@ type hintedError struct {
 
 func (e *hintedError) Error() string { return e.err.Error() + "; " + e.hint }
 func (e *hintedError) Unwrap() error { return e.err }
+
+// ChartHint names the chart version that the user probably meant by a version of GitLab. Otherwise it returns "".
+func (in Inputs) ChartHint() string {
+	return hintOf(errors.Join(in.ChartErr, in.VersionErr))
+}
 
 // hintOf returns the hint that withChartHint added to an error, or "".
 func hintOf(err error) string {

@@ -132,7 +132,7 @@ func (p *Plan) DatabaseFaults(ctx context.Context, facts Facts, history History)
 	}
 
 	hostOrigin := p.Effective.Origin(values.Path{"global", "psql", "host"})
-	fault := databaseInUseFault(owner, p.Audience).At(hostOrigin)
+	fault := databaseInUseFault(core.Namespace, owner, p.Audience).At(hostOrigin)
 	fault.Value = finding.Digest(databaseID)
 	if p.Incomplete() {
 		fault = fault.Lower(finding.Because("this may change with the values that were not read"))
@@ -177,7 +177,7 @@ func findDatabaseOwner(records map[string]map[string]string, databaseID, preferr
 
 // databaseInUseFault returns the refusal of another instance's database. A caller of the webhook may be unable to read
 // that instance, and so gets a command to look up the name in place of the name.
-func databaseInUseFault(owner string, audience Audience) finding.Fault {
+func databaseInUseFault(namespace, owner string, audience Audience) finding.Fault {
 	ownerDescription := "GitLabCore " + owner
 	var lookUpOwner finding.Fix
 	if audience == AnyCaller {
@@ -186,7 +186,7 @@ func databaseInUseFault(owner string, audience Audience) finding.Fault {
 		lookUpOwner = finding.Fix{
 			When: "to find NAME",
 			Do:   "run",
-			Copy: "kubectl get configmap -L operator.gitlab.com/record-of",
+			Copy: "kubectl get configmap -n " + namespace + " -L operator.gitlab.com/record-of",
 		}
 	}
 

@@ -36,10 +36,9 @@ func (p *Plan) disclosed(ctx context.Context, tools chartcheck.Tools, faults []f
 	if p.comparable() && slices.ContainsFunc(faults, unknown) {
 		p.note(repeated, known.render(ctx, tools))
 	}
-	command := p.showing(hidden)
 	for i, f := range faults {
 		if unknown(f) {
-			faults[i] = p.withheld(f, command, repeated)
+			faults[i] = p.withheld(f, hidden, repeated)
 		}
 	}
 	// A mask tells the author of the text around it that they guessed a value, so anyone sees only those of their own.
@@ -108,7 +107,8 @@ func (n Dependencies) names() []string {
 // passed a limit would only pass it again, and one that was not finished says nothing of its values.
 func (p *Plan) comparable() bool {
 	e, failed := errors.AsType[*render.Error](p.RenderErr)
-	return p.Rendered != nil || (failed && e.Kind != render.Limit && e.Kind != render.Internal && e.Kind != render.Canceled)
+	return p.Rendered != nil ||
+		(failed && e.Kind != render.Limit && e.Kind != render.Internal && e.Kind != render.Canceled)
 }
 
 // said is all that a fault says, or, without a message, where a rule found one.
@@ -132,24 +132,32 @@ func (p *Plan) note(all map[said]bool, faults []finding.Fault) {
 }
 
 // withheld is a fault without its message. The render error is told to the log and the conditions, so it loses its text too.
-// The command shows the whole message to a person who may read the hidden objects.
-func (p *Plan) withheld(f finding.Fault, command string, repeated map[said]bool) finding.Fault {
+// Its fix shows the whole message to a person who may read the hidden objects.
+func (p *Plan) withheld(f finding.Fault, hidden []string, repeated map[said]bool) finding.Fault {
 	template := ""
-	if e, failed := errors.AsType[*render.Error](p.RenderErr); failed && f.Field != "" && f.Code == chartcheck.CodeOf(e) {
+	if e, failed := errors.AsType[*render.Error](
+		p.RenderErr,
+	); failed && f.Field != "" &&
+		f.Code == chartcheck.CodeOf(e) {
 		if e.Template != "" {
 			template = " in " + e.Template
 		}
-		p.RenderErr = &render.Error{Kind: e.Kind, Template: e.Template, Text: "the message depends on referenced values"}
+		p.RenderErr = &render.Error{
+			Kind:     e.Kind,
+			Template: e.Template,
+			Text:     "the message depends on referenced values",
+		}
 	}
 
 	f = f.WithText(string(f.Code) + template + ", caused by referenced values").
-		WithFix(finding.Fix{When: "for details", Do: "run:", Copy: command})
+		WithFix(p.detailsFix(hidden))
 	if f.Lowered == p.provisional().Reason {
 		f = f.Lower(p.provisional())
 	}
 
 	if f.Code == finding.ObjectSkipped {
-		f.Subject = fmt.Sprintf(keySkippedWithheld, command)
+		objects, files := p.detailsInputs(hidden)
+		f.Subject = fmt.Sprintf(keySkippedWithheld, p.Release.Namespace, objects, files)
 	}
 
 	f.Object = finding.Object{}
@@ -161,13 +169,39 @@ func (p *Plan) withheld(f finding.Fault, command string, repeated map[said]bool)
 	return f
 }
 
-// showing is the command that shows the messages in full. What the webhook checks is not stored yet.
-func (p *Plan) showing(hidden []string) string {
-	objects, files := strings.Join(hidden, " "), "FILE -"
-	if p.Audience != AnyCaller {
-		objects, files = p.Release.Kind+"/"+p.Release.Name+" "+objects, "-"
+// detailsFix returns the command that shows the messages in full.
+func (p *Plan) detailsFix(hidden []string) finding.Fix {
+	var placeholders []string
+	if p.Audience == AnyCaller {
+		placeholders = append(placeholders, "FILE is this manifest")
 	}
-	return fmt.Sprintf("kubectl get -n %s %s -o yaml | portcullis validate %s", p.Release.Namespace, objects, files)
+
+	// The CLI pulls only GitLab's own chart.
+	chartFlag := "--pull"
+	if p.Release.Kind != ReleaseKindGitLabCore {
+		chartFlag = "--pull --charts DIR"
+		placeholders = append(placeholders, "DIR is a folder with its chart")
+	}
+
+	action := "run:"
+	if len(placeholders) > 0 {
+		action = "run (" + strings.Join(placeholders, ", ") + "):"
+	}
+
+	objects, files := p.detailsInputs(hidden)
+	command := fmt.Sprintf("kubectl get -n %s %s -o yaml | portcullis validate %s -n %s %s",
+		p.Release.Namespace, objects, chartFlag, p.Release.Namespace, files)
+	return finding.Fix{When: "for details", Do: action, Copy: command}
+}
+
+// detailsInputs returns the objects that kubectl gets for the details, and the paths that the CLI reads.
+// Both are part of status.skippedObjectsDigest, so their format must not change.
+func (p *Plan) detailsInputs(hidden []string) (objects, files string) {
+	objects = strings.Join(hidden, " ")
+	if p.Audience == AnyCaller {
+		return objects, "FILE -" // The webhook checks a resource that is not stored yet.
+	}
+	return p.Release.Kind + "/" + p.Release.Name + " " + objects, "-"
 }
 
 // WithLostKeys is chartcheck.Release.LostKeys. It renders without the hidden values, because the keys that it names could tell them.

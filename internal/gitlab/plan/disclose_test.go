@@ -67,8 +67,8 @@ func TestAMessageDependsOnNothingItsAudienceMayNotRead(t *testing.T) {
 			t.Run(name+", from a "+string(kind), func(t *testing.T) {
 				object := strings.ToLower(string(kind)) + "/more"
 				for audience, command := range map[plan.Audience]string{
-					plan.AnyCaller:       "kubectl get -n gitlab " + object + " -o yaml | portcullis validate FILE -",
-					plan.ResourceReaders: "kubectl get -n gitlab gitlabcore/instance " + object + " -o yaml | portcullis validate -",
+					plan.AnyCaller:       " (FILE is this manifest): kubectl get -n gitlab " + object + " -o yaml | portcullis validate --pull -n gitlab FILE -",
+					plan.ResourceReaders: ": kubectl get -n gitlab gitlabcore/instance " + object + " -o yaml | portcullis validate --pull -n gitlab -",
 				} {
 					if audience == plan.ResourceReaders && kind == v2alpha1.ValuesReferenceConfigMap {
 						command = "" // Who reads the conditions of a resource may read the ConfigMaps beside it.
@@ -77,7 +77,7 @@ func TestAMessageDependsOnNothingItsAudienceMayNotRead(t *testing.T) {
 					if told := strings.Contains(got, c.leak); told != (command == "") {
 						t.Errorf("audience %d is told: %s", audience, got)
 					}
-					if command != "" && (!strings.HasPrefix(got, c.withheld) || !strings.HasSuffix(got, "; for details, run: "+command)) {
+					if command != "" && (!strings.HasPrefix(got, c.withheld) || !strings.HasSuffix(got, "; for details, run"+command)) {
 						t.Errorf("audience %d is told: %s", audience, got)
 					}
 					if command != "" && p.RenderErr != nil && strings.Contains(p.RenderErr.Error(), c.leak) {

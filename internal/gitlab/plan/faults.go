@@ -14,6 +14,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// prometheusSubchart is the folder of the Prometheus that GitLab's chart installs by default.
+const prometheusSubchart = "gitlab/charts/prometheus/"
+
 // referenceFaults reports the entries of spec.chart.valuesFrom that are invalid, unavailable or set a key twice.
 func referenceFaults(in Inputs) []finding.Fault {
 	var faults []finding.Fault
@@ -85,10 +88,14 @@ func releaseFaults(p *Plan) []finding.Fault {
 
 	skippedByKind := map[string][]string{}
 	unservedByKind := map[string][]string{}
+	skipsPrometheus := false
 	for _, obj := range p.Rendered.Objects {
 		gvk := obj.GroupVersionKind()
 		if _, neverApplied := object.NeverApplied(obj); neverApplied {
 			skippedByKind[gvk.Kind] = append(skippedByKind[gvk.Kind], obj.GetName())
+			if strings.HasPrefix(p.Rendered.Templates[object.RefOf(obj)], prometheusSubchart) {
+				skipsPrometheus = true
+			}
 		} else if isKnownUnserved(p.Capabilities, gvk) {
 			kind := object.KindKey(gvk)
 			unservedByKind[kind] = append(unservedByKind[kind], obj.GetName())
@@ -96,7 +103,7 @@ func releaseFaults(p *Plan) []finding.Fault {
 	}
 
 	if len(skippedByKind) > 0 {
-		faults = append(faults, skippedObjectsFault(skippedByKind))
+		faults = append(faults, skippedObjectsFault(skippedByKind, skipsPrometheus))
 	}
 	for _, kind := range slices.Sorted(maps.Keys(unservedByKind)) {
 		faults = append(faults, unservedKindFault(kind, unservedByKind[kind]))
@@ -105,7 +112,7 @@ func releaseFaults(p *Plan) []finding.Fault {
 }
 
 // skippedObjectsFault warns of the RBAC objects and CRDs that an administrator has to create.
-func skippedObjectsFault(namesByKind map[string][]string) finding.Fault {
+func skippedObjectsFault(namesByKind map[string][]string, skipsPrometheus bool) finding.Fault {
 	category := "RBAC objects"
 	if len(namesByKind["CustomResourceDefinition"]) > 0 {
 		category = "RBAC objects or CRDs"
@@ -116,6 +123,12 @@ func skippedObjectsFault(namesByKind map[string][]string) finding.Fault {
 
 	fault := chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec", message)
 	fault.Subject = fmt.Sprintf(keySkipped, objectList)
+	if skipsPrometheus {
+		fault = fault.WithFix(finding.Fix{
+			When: "if you do not need the bundled Prometheus",
+			Do:   "set spec.chart.values.prometheus.install to false",
+		})
+	}
 	return fault.WithFix(finding.Fix{
 		Do:   "have an administrator create them (FILE is this manifest, DIR is a folder with its chart):",
 		Copy: "portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -",

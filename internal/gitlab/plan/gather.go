@@ -125,7 +125,12 @@ func follow(facts Facts, resource Resource, spec v2alpha1.VersionSpec) (string, 
 }
 
 // resolve returns the target, or why the object names none, or why that could not be found out.
-func resolve(ctx context.Context, facts Facts, namespace string, spec v2alpha1.VersionSpec) (target string, verdict, err error) {
+func resolve(
+	ctx context.Context,
+	facts Facts,
+	namespace string,
+	spec v2alpha1.VersionSpec,
+) (target string, verdict, err error) {
 	var referenced version.Referenced
 	if ref := spec.VersionRef; ref != nil && ref.Name != "" && spec.Version == "" {
 		content, err := facts.ConfigMap(ctx, namespace, ref.Name)
@@ -145,7 +150,8 @@ func resolve(ctx context.Context, facts Facts, namespace string, spec v2alpha1.V
 // readable reports whether an entry names something to read. One that does not is refused by the definition, and a second
 // fault about it would only be in the way.
 func readable(ref v2alpha1.ValuesReference) bool {
-	return ref.Name != "" && (ref.Kind == v2alpha1.ValuesReferenceConfigMap || ref.Kind == v2alpha1.ValuesReferenceSecret)
+	return ref.Name != "" &&
+		(ref.Kind == v2alpha1.ValuesReferenceConfigMap || ref.Kind == v2alpha1.ValuesReferenceSecret)
 }
 
 func reference(
@@ -218,9 +224,19 @@ func allowed(content Content, kind v2alpha1.ValuesReferenceKind) bool {
 
 // allowFix returns the command that lets the operator read chart values from an object.
 func allowFix(namespace string, ref v2alpha1.ValuesReference) finding.Fix {
-	command := fmt.Sprintf("kubectl label configmap %s -n %s %s=true", ref.Name, namespace, object.LabelConfigSource)
+	command := fmt.Sprintf(
+		"kubectl label configmap %s -n %s %s=true --overwrite",
+		ref.Name,
+		namespace,
+		object.LabelConfigSource,
+	)
 	if ref.Kind == v2alpha1.ValuesReferenceSecret {
-		command = fmt.Sprintf("kubectl annotate secret %s -n %s %s=true", ref.Name, namespace, object.AnnotationConfigSource)
+		command = fmt.Sprintf(
+			"kubectl annotate secret %s -n %s %s=true --overwrite",
+			ref.Name,
+			namespace,
+			object.AnnotationConfigSource,
+		)
 	}
 	return finding.Fix{When: "to allow it", Do: "run:", Copy: command}
 }
@@ -236,8 +252,13 @@ func (in Inputs) Digest() string {
 		Said                        []finding.Fault
 		Policies                    string
 	}{
-		Release: release, Target: in.Target, Capabilities: in.Capabilities.Digest(),
-		Spec: in.Resource.spec(), Derived: in.Resource.derived(in), Said: factFaults(in), Policies: in.Policies.Identity(),
+		Release:      release,
+		Target:       in.Target,
+		Capabilities: in.Capabilities.Digest(),
+		Spec:         in.Resource.spec(),
+		Derived:      in.Resource.derived(in),
+		Said:         factFaults(in),
+		Policies:     in.Policies.Identity(),
 	}
 	if in.Chart != nil {
 		parts.Chart = in.Chart.Digest

@@ -147,12 +147,12 @@ func TestAReference(t *testing.T) {
 		"without the label counts as missing, whatever it holds": {
 			ref: from(v2alpha1.ValuesReferenceConfigMap), content: unlabelled, lacking: true,
 			problem: "ConfigMap more is not allowed as a source of chart values; " +
-				"to allow it, run: kubectl label configmap more -n gitlab operator.gitlab.com/config-source=true",
+				"to allow it, run: kubectl label configmap more -n gitlab operator.gitlab.com/config-source=true --overwrite",
 		},
 		"that is a Secret needs the annotation, since GitLabSecrets copies labels onto any Secret": {
 			ref: from(v2alpha1.ValuesReferenceSecret), content: labelled, lacking: true,
 			problem: "Secret more is not allowed as a source of chart values; " +
-				"to allow it, run: kubectl annotate secret more -n gitlab operator.gitlab.com/config-source=true",
+				"to allow it, run: kubectl annotate secret more -n gitlab operator.gitlab.com/config-source=true --overwrite",
 		},
 		"that is not read at admission may be there, and nothing is said of it": {
 			ref: from(v2alpha1.ValuesReferenceSecret), content: plan.Content{Presence: plan.Deferred}, lacking: true,

@@ -16,6 +16,8 @@ const (
 	// keySkipped is formatted with the list of skipped objects.
 	keySkipped = "RBAC and definitions are not applied: %s; " +
 		"an administrator creates them with: portcullis render --rbac -f FILE --charts DIR | kubectl apply -f -"
-	// keySkippedWithheld is used if the reader may not see that list. It is formatted with a command that shows it.
-	keySkippedWithheld = "ObjectSkipped, caused by referenced values; for details, run: %s"
+	// keySkippedWithheld is used if the reader may not see that list. It is formatted with the namespace, and with
+	// the results of detailsInputs.
+	keySkippedWithheld = "ObjectSkipped, caused by referenced values; for details, run: " +
+		"kubectl get -n %s %s -o yaml | portcullis validate %s"
 )

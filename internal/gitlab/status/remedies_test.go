@@ -72,7 +72,7 @@ func TestTheAdviceFitsTheCause(t *testing.T) {
 		objects                []string
 		cause, remedy, command string
 	}{
-		"an evicted pod blocks": {waiting, []string{recreating, evicted}, "kubectl delete pod -n prod a ", "Delete", "delete pod -n prod a"},
+		"an evicted pod blocks": {waiting, []string{recreating, evicted}, `"kubectl delete pod -n prod a"`, "Delete", "delete pod -n prod a"},
 		"two block an upgrade":  {"InstanceUnhealthy", []string{recreating, evicted, completed}, "2 ended pods", "Delete", "delete pod -n prod a b"},
 		"a rolling update":      {waiting, []string{rolling, evicted}, "Evicted", "", "describe pod -n prod a"},
 		"a later pod stops":     {waiting, []string{recreating, evicted, stopping}, "0 of 1", "", "describe pod -n prod c"},

@@ -228,7 +228,7 @@ func rules() map[Kind]rule {
 			classify:    always(moved),
 			isExempt:    isSameLDAPDirectory,
 			preparation: "move the identities to the new key with",
-			command:     "gitlab-rake gitlab:ldap:rename_provider[ldapOLD,ldapNEW]",
+			command:     "gitlab-rake 'gitlab:ldap:rename_provider[ldapOLD,ldapNEW]'",
 			effect: "each user's identity contains the server's key, " +
 				"so these users can no longer sign in to their accounts",
 			valuePaths: []string{"global.appConfig.ldap.servers.*.host", "global.appConfig.ldap.servers"},

@@ -42,7 +42,7 @@ func describeBlockingPods(namespace string, names []string) string {
 	if len(names) > 1 {
 		return fmt.Sprintf("%d ended pods, such as %s, block the rollout until you delete them", len(names), names[0])
 	}
-	return fmt.Sprintf("an ended pod blocks the rollout; run kubectl delete pod -n %s %s to continue",
+	return fmt.Sprintf(`an ended pod blocks the rollout; run "kubectl delete pod -n %s %s" to continue`,
 		namespace, names[0])
 }
 

@@ -152,5 +152,11 @@ func manualAnnotationStep(node *compare.Node) finding.Step {
 // annotateCommand returns the kubectl command that gives a live object the keep annotation of its owner.
 func annotateCommand(node *compare.Node) string {
 	annotation := strings.Replace(node.DeleteRule().KeepAnnotation, ": ", "=", 1)
-	return "kubectl annotate " + hazard.KubectlTarget(node.Unstructured) + " " + annotation
+	command := "kubectl annotate " + hazard.KubectlTarget(node.Unstructured) + " " + annotation
+
+	key, _, _ := strings.Cut(annotation, "=")
+	if _, isSet := node.GetAnnotations()[key]; isSet {
+		return command + " --overwrite"
+	}
+	return command
 }

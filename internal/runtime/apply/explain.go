@@ -67,7 +67,7 @@ func replaceHint(ref object.Ref) string {
 	case "StatefulSet":
 		// The API server's answer does not say how the field has changed.
 		return "Revert the change. If it only enlarges volumes, you can instead expand each PersistentVolumeClaim, " +
-			"and run kubectl delete statefulset --cascade=orphan " + place + " to have it recreated. " +
+			`and run "kubectl delete statefulset --cascade=orphan ` + place + `" to have it recreated. ` +
 			"For another storage class or a smaller size, the data has to be moved to new volumes."
 	case "PersistentVolumeClaim", "PersistentVolume", "Secret":
 		return "The field cannot change on a live object. Revert the change in the values; the Operator never replaces an object that holds data."

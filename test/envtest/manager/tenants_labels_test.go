@@ -48,7 +48,7 @@ var _ = Describe("Who may write GitLabSecrets", func() {
 			c, _, err := expect.Condition(core, v2alpha1.ConditionInitialized)
 			g.Expect(err).NotTo(HaveOccurred())
 			g.Expect(c.Reason).To(Equal(v2alpha1.ReasonValuesReferenceNotFound), c.Message)
-			g.Expect(c.Message).To(HaveSuffix("run: kubectl annotate secret values -n " + t.namespace + " operator.gitlab.com/config-source=true"))
+			g.Expect(c.Message).To(HaveSuffix("run: kubectl annotate secret values -n " + t.namespace + " operator.gitlab.com/config-source=true --overwrite"))
 		}, patience, poll).Should(Succeed())
 	})
 

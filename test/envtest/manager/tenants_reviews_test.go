@@ -180,7 +180,7 @@ var _ = Describe("Who reads conditions and events, and no Secret,", func() {
 		t.prey(ctx)
 		core := of(t.instance("gitlab", failing(`{{ fail (printf "%x" .Values.global.extraEnv.A) }}`)), v2alpha1.ValuesReferenceSecret)
 		Expect(t.create(ctx, core)).To(Succeed(), "what a Secret breaks is found by the reconciler")
-		Expect(says(ctx, t, core.Name)).To(And(ContainSubstring("kubectl get -n "+t.namespace+" gitlabcore/gitlab secret/values -o yaml | portcullis validate -"), withoutPassword()))
+		Expect(says(ctx, t, core.Name)).To(And(ContainSubstring("kubectl get -n "+t.namespace+" gitlabcore/gitlab secret/values -o yaml | portcullis validate --pull -n "+t.namespace+" -"), withoutPassword()))
 	})
 
 	It("gets no value of a Secret that the chart looks up", func(ctx SpecContext) {

@@ -41,7 +41,7 @@ func (p *Puller) address(repository string) (string, error) {
 		}
 	}
 
-	return "", fmt.Errorf(`no repository named %q; add it with "helm repo add"`, alias)
+	return "", fmt.Errorf(`no repository named %q; add it with "helm repo add NAME URL"`, alias)
 }
 
 // openRepository returns a client for a chart repository, with Helm's credentials and TLS settings for its URL.

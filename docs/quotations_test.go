@@ -1,0 +1,92 @@
+package docs_test
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/sourcetext"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+)
+
+var (
+	codeBlock   = regexp.MustCompile("(?ms)^ *```.*?^ *```$")
+	codeSpan    = regexp.MustCompile("`([^`\n]+)`")
+	oneLineText = regexp.MustCompile("```text\n([^#\n]+)\n```")
+	threeWords  = regexp.MustCompile(`[a-z]{2,} [a-z]+ [a-z]+`)
+	commandLine = regexp.MustCompile(`^(argocd|bash|flux|git|go|helm|kubectl|kustomize|portcullis|task) `)
+
+	// variablePart matches the parts of a quotation that a message computes or joins: names, numbers and punctuation.
+	variablePart = regexp.MustCompile(`"[^"]*"|\S*[\d_]\S*|\S*\w[-.]\w\S*|^\S+:|[:;,…]|\bsidekiq\b`)
+)
+
+// foreignMessages are quoted from Kubernetes, Go, Helm, PostgreSQL and GitLab.
+var foreignMessages = []string{
+	"client didn't provide a certificate",
+	"connection reset by peer",
+	"context deadline exceeded",
+	"error when applying patch:",
+	"failed calling webhook",
+	"gitlabcore.apps.gitlab.com/gitlab condition met",
+	"has no deployed releases",
+	"must be owner of extension",
+	"out of shared memory",
+	`permission denied to create extension "amcheck"`,
+	"server closed idle connection",
+	"Skipping backup of",
+}
+
+// TestQuotedMessagesAreInTheProduct covers the messages that the guides quote within a sentence or on a single line.
+// It compares their words with the source. The tests that run a page compare its longer outputs.
+func TestQuotedMessagesAreInTheProduct(t *testing.T) {
+	var product strings.Builder
+	for _, text := range sourcetext.Texts(t, "..") {
+		product.WriteString(text.Template + "\n")
+	}
+	eachSource(t, func(file, text string) {
+		if filepath.Ext(file) != ".go" {
+			product.WriteString(text)
+		}
+	})
+
+	pages, err := filepath.Glob("*/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	count := 0
+	for _, page := range append(pages, "troubleshooting.md", "README.md", "../README.md") {
+		if filepath.Dir(page) == "project" {
+			continue
+		}
+		for _, quotation := range quotedMessages(testfile.Text(t, page)) {
+			count++
+			for _, words := range variablePart.Split(quotation, -1) {
+				if !strings.Contains(product.String(), strings.TrimSpace(words)) {
+					t.Errorf("%s quotes %q, but no message has the words %q", page, quotation, words)
+				}
+			}
+		}
+	}
+
+	t.Logf("checked %d quotations", count)
+	if count < 10 {
+		t.Error("the search has missed quotations")
+	}
+}
+
+func quotedMessages(page string) []string {
+	inSentences := codeSpan.FindAllStringSubmatch(codeBlock.ReplaceAllString(page, ""), -1)
+	inBlocks := oneLineText.FindAllStringSubmatch(page, -1)
+
+	var messages []string
+	for _, match := range slices.Concat(inSentences, inBlocks) {
+		text := match[1]
+		if threeWords.MatchString(text) && !commandLine.MatchString(text) && !slices.Contains(foreignMessages, text) {
+			messages = append(messages, text)
+		}
+	}
+	return messages
+}
