@@ -24,6 +24,7 @@ fill:
   - {pattern: '‹[^›]*GVK.Kind[^›]*›', with: deployment}
   - {pattern: ‹diagnosis.Resource›, with: pvc}
   - {pattern: ‹kind›, with: gitlabcore}
+  - {pattern: ‹folder›, with: CHART}
   - {pattern: '(rollout restart -n ‹[^›]*›) ‹[^›]*›', with: $1 statefulset/web}
   - {pattern: ‹annotation›, with: example.com/key=value}
   - {pattern: ‹argocd.AnnotationSyncOptions›, with: argocd.argoproj.io/sync-options-}
