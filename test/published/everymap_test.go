@@ -131,7 +131,8 @@ func (b mapBench) lostKeys(keys []wrongKey) []wrongKey {
 	return slices.DeleteFunc(slices.Clone(keys), func(key wrongKey) bool { return strings.Contains(output, strconv.Itoa(key.number)) })
 }
 
-// isInUse reports whether the settings of a map reach the render. Those of a feature that is off do not.
+// isInUse reports whether the numbers and texts of a map reach the render. The manual names the other maps as a limit:
+// those of a feature that is off, and those that hold only switches.
 func (b mapBench) isInUse(path []string, intended judgement) bool {
 	tree := b.with(nil)
 	written, complete := b.open(tree, path)
@@ -145,10 +146,6 @@ func changedScalars(table map[string]any) map[string]any {
 		switch v := value.(type) {
 		case float64:
 			changed[key] = v + 1
-		case bool:
-			if key != "enabled" && key != "install" {
-				changed[key] = !v
-			}
 		case string:
 			changed[key] = v + "1"
 		case map[string]any:

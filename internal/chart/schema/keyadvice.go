@@ -20,7 +20,9 @@ func (s *unknownFinder) adviseMoves(fault finding.Fault, moves []move) finding.F
 	steps := make([]finding.Step, len(moves))
 	for i, m := range moves {
 		steps[i] = s.describeMove(m)
-		fault = fault.WithNote(s.conflictNote(m))
+		if note := s.preconditionNote(m); !slices.Contains(fault.Notes, note) {
+			fault = fault.WithNote(note)
+		}
 	}
 
 	switch {
@@ -86,22 +88,38 @@ func areSiblings(a, b values.Path) bool {
 	return slices.Equal(a[:len(a)-1], b[:len(b)-1])
 }
 
-// conflictNote says what else a move takes to work. It is usually empty.
-func (s *unknownFinder) conflictNote(m move) string {
+// preconditionNote says what else a move takes to work. It is usually empty.
+func (s *unknownFinder) preconditionNote(m move) string {
 	target := m.targets[0]
-	parent, key := splitPath(target)
+	targetMap, key := splitPath(target)
+	sourceMap, _ := splitPath(m.path)
+
 	_, isWritten := values.Lookup(s.written, target)
+	wouldRepeatKey := isWritten && s.effective.Origin(target).Source == s.effective.Origin(m.path).Source
+
+	movesWithSwitch := len(sourceMap) > m.knownDepth && values.At(s.written, join(sourceMap, "enabled")...) != nil
+	entersDisabledMap := !m.isRename() && key != "enabled" && !movesWithSwitch && !s.isInEnabledMap(target)
 
 	switch {
-	case isWritten && isMap(m.value):
-		return fmt.Sprintf("%s is set too, so merge the two maps", target)
-	case isWritten:
-		return fmt.Sprintf("%s is set too, so replace its value", target)
-	case !m.isRename() && key != "enabled" && !s.isInEnabledMap(target):
-		return fmt.Sprintf("%s may also need enabled: true", parent)
+	case !s.hasShapeOf(target, m.value):
+		return fmt.Sprintf("the likely key, %s, takes %s", target, s.expectedType(target))
+	case wouldRepeatKey && isMap(m.value):
+		return fmt.Sprintf("the likely key, %s, is set too, so merge the two maps", target)
+	case wouldRepeatKey:
+		return fmt.Sprintf("the likely key, %s, is set too, so replace its value", target)
+	case entersDisabledMap:
+		return fmt.Sprintf("the likely key is in %s, which may also need enabled: true", targetMap)
 	default:
 		return ""
 	}
+}
+
+// expectedType names the type for a path that has refused a value's shape. Without a default, only a map does that.
+func (s *unknownFinder) expectedType(target values.Path) string {
+	if defaultValue := values.At(s.known.defaults, target...); defaultValue != nil {
+		return shape(defaultValue, nil)
+	}
+	return "a map"
 }
 
 // shownValue returns a boolean or a number as the user wrote it. Other values may be long or secret, and become "...".

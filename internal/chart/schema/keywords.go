@@ -87,5 +87,5 @@ func keepsBound(written, known string) bool {
 }
 
 func isSwitchWord(word string) bool {
-	return slices.Contains([]string{"enabled", "enable", "install", "create"}, word)
+	return slices.Contains([]string{"enabled", "enable", "install"}, word)
 }

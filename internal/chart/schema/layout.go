@@ -24,12 +24,23 @@ func (s *unknownFinder) accepts(wrong wrongKey, target values.Path) bool {
 		return false
 	}
 
-	// A map needs a default, because templates also read maps that were removed, only to reject them.
-	if isMap(wrong.value) && !s.hasDefault(target) && !s.plan.reads().Prints(target) {
-		return false
+	return (s.hasDefault(target) || s.mayLackDefault(target, wrong.value)) && s.readsValue(target, wrong.value)
+}
+
+// mayLackDefault reports whether a path that only the templates know is worth a suggestion.
+func (s *unknownFinder) mayLackDefault(path values.Path, value any) bool {
+	parent, key := splitPath(path)
+	if isMap(value) {
+		// Templates also read maps that were removed, only to reject them.
+		return isPodSetting(key) && s.plan.reads().Prints(path)
+	}
+	if len(parent) == 0 || !s.isWrapper(parent) {
+		return true
 	}
 
-	return s.readsValue(target, wrong.value)
+	// If minReplicas has a default, a template that also reads hpa.minReplicas may never get that far.
+	component, _ := splitPath(parent)
+	return !s.hasDefault(join(component, key))
 }
 
 // readsValue reports whether the chart would read a value at a known path, with every entry if the value is a map.
@@ -44,7 +55,7 @@ func (s *unknownFinder) readsValue(path values.Path, value any) bool {
 		// Templates also test for keys that were removed, only to reject them.
 		_, isBool := value.(bool)
 		isUsed := tree.Prints(path) || tree.Converts(path) || isBool && tree.Tests(path)
-		return s.hasDefault(path) || isUsed
+		return s.hasDefault(path) || isUsed && !selectsImageGlobally(path)
 	}
 
 	namedKeys := tree.Keys(path)
@@ -62,6 +73,13 @@ func (s *unknownFinder) readsValue(path values.Path, value any) bool {
 	}
 
 	return true
+}
+
+// selectsImageGlobally reports whether a path is like global.image.tag. A chart that merges global.image into each
+// component's image seems to read such a key, although the component's own tag always wins.
+func selectsImageGlobally(path values.Path) bool {
+	_, key := splitPath(path)
+	return path[0] == chartutil.GlobalKey && slices.Contains([]string{"repository", "tag", "digest"}, key)
 }
 
 // hasShapeOf reports whether the chart expects a value of this shape at a path.
@@ -149,7 +167,19 @@ func (s *unknownFinder) isComponent(path values.Path) bool {
 // isInEnabledMap reports whether the map that holds a path lacks "enabled: false", from the user or by default.
 func (s *unknownFinder) isInEnabledMap(path values.Path) bool {
 	parent, _ := splitPath(path)
-	return s.valueOrDefault(join(parent, "enabled")) != false
+	switchPath := join(parent, "enabled")
+	if s.isHiddenFromReader(switchPath) {
+		return values.At(s.known.defaults, switchPath...) != false
+	}
+
+	return s.valueOrDefault(switchPath) != false
+}
+
+// isHiddenFromReader reports whether a value comes from an object that the reader of a finding may be unable to read.
+// Advice must not depend on such a value.
+func (s *unknownFinder) isHiddenFromReader(path values.Path) bool {
+	origin := s.effective.Origin(path)
+	return origin.Kind == values.Reference && !origin.ForOwner
 }
 
 // valueOrDefault returns the value that the release sets at a path, or else the chart's default.

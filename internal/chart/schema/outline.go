@@ -82,7 +82,7 @@ func (o *outline) named() []subchart {
 	var out []subchart
 	for _, dep := range o.deps {
 		if !slices.ContainsFunc(o.meta.Dependencies, func(d *helmchart.Dependency) bool { return matches(d, dep) }) {
-			out = append(out, subchart{name: dep.meta.Name, of: dep})
+			out = append(out, subchart{name: dep.meta.Name, of: dep, switches: o.conditionsByName(dep.meta.Name)})
 		}
 	}
 	for _, wanted := range o.meta.Dependencies {
@@ -97,6 +97,16 @@ func (o *outline) named() []subchart {
 		out = append(out, sub)
 	}
 	return out
+}
+
+// conditionsByName returns the conditions of a dependency. Helm obeys them even if the dependency names no version.
+func (o *outline) conditionsByName(name string) []string {
+	for _, wanted := range o.meta.Dependencies {
+		if wanted != nil && wanted.Name == name && wanted.Alias == "" {
+			return conditions(wanted)
+		}
+	}
+	return nil
 }
 
 func matches(wanted *helmchart.Dependency, dep *outline) bool {

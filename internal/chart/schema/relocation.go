@@ -154,12 +154,18 @@ func (s *unknownFinder) mayEnter(r relocation, path values.Path) bool {
 	if isOwnMap && isCommonKey(key) {
 		return key == "port" && name == "service" && len(r.entered) == 1
 	}
-	if len(r.entered) > 1 && !isMap(r.value) && !hasSeveralWords(key) {
+	if r.isSingleWord() && len(r.entered) > 1 {
+		return false
+	}
+
+	// A component's own map stays where it is. The map serviceAccounts.server is not about the server's pods.
+	knownMap := r.path[:r.knownDepth]
+	if !s.onlyGroups(knownMap) && s.isComponent(knownMap) && !slices.Contains(path, knownMap[len(knownMap)-1]) {
 		return false
 	}
 
 	// A setting of all components, such as global.resources, does not go to one of them.
-	isForAll := r.knownDepth > 0 && s.onlyGroups(r.path[:r.knownDepth])
+	isForAll := len(knownMap) > 0 && s.onlyGroups(knownMap)
 	if isForAll && len(path) == 1 {
 		return false
 	}
@@ -193,12 +199,12 @@ func (s *unknownFinder) isWrapper(path values.Path) bool {
 
 // isCommonKey reports whether so many maps have a key that only its map says what it means.
 func isCommonKey(key string) bool {
-	return isSwitchWord(key) || key == "name" || key == "port"
+	return isSwitchWord(key) || key == "create" || key == "name" || key == "port"
 }
 
 // isWorkloadSetting tells a setting of the workload, such as deployment.livenessProbe, from a setting of a sidecar.
 func isWorkloadSetting(path values.Path) bool {
-	return len(path) > 1 && isWorkloadKey(path[len(path)-2])
+	return slices.ContainsFunc(path, isWorkloadKey)
 }
 
 func isWorkloadKey(key string) bool {

@@ -259,7 +259,9 @@ func (p *plan) find(place []string) (subchart, bool) {
 		}
 		at.switches = slices.Clone(at.switches)
 		for j, condition := range at.switches {
-			at.switches[j] = strings.Join(join(place[:i], condition), ".")
+			if !strings.HasPrefix(condition, chartutil.GlobalKey+".") {
+				at.switches[j] = strings.Join(join(place[:i], condition), ".")
+			}
 		}
 	}
 	return at, true

@@ -29,6 +29,12 @@ type wrongKey struct {
 	knownDepth int
 }
 
+// isSingleWord reports whether only one word, such as "timeout", says what the value means.
+func (w wrongKey) isSingleWord() bool {
+	_, key := splitPath(w.path)
+	return !isMap(w.value) && !hasSeveralWords(key)
+}
+
 // move says where the chart reads a value that the user wrote elsewhere.
 type move struct {
 	wrongKey
@@ -120,9 +126,7 @@ func (s *unknownFinder) subchartSwitch(wrong wrongKey) []values.Path {
 
 	if sub, _ := s.plan.find(subchartPath); len(sub.switches) > 0 {
 		condition := strings.Split(sub.switches[0], ".")
-		// A global condition of a nested subchart is set at the top.
-		start := max(0, slices.Index(condition, chartutil.GlobalKey))
-		return s.accepting(wrong, []values.Path{condition[start:]})
+		return s.accepting(wrong, []values.Path{condition})
 	}
 
 	for _, guard := range []values.Path{join(subchartPath, "enabled"), {chartutil.GlobalKey, name, "enabled"}} {
@@ -147,7 +151,9 @@ func (s *unknownFinder) siblingWithSameWords(wrong wrongKey) []values.Path {
 
 	var targets []values.Path
 	for _, sibling := range s.siblingKeys(wrong) {
-		if subjectOf(mapName, sibling) == subject && keepsBound(key, sibling) {
+		// The reverse does not hold: "persistence.create: false" keeps a volume that "enabled: false" would drop.
+		isSwitch := isSwitchWord(key) && sibling == "create"
+		if isSwitch || subjectOf(mapName, sibling) == subject && keepsBound(key, sibling) {
 			targets = append(targets, join(parent, sibling))
 		}
 	}
@@ -192,10 +198,18 @@ func (s *unknownFinder) sameKeysElsewhere(wrong wrongKey) []values.Path {
 
 	targets = preferPaths(targets, s.hasDefault)
 	targets = preferPaths(targets, s.isInEnabledMap)
-	return preferPaths(targets, isWorkloadSetting)
+	targets = preferPaths(targets, isWorkloadSetting)
+
+	isInSeveralMaps := slices.ContainsFunc(targets, func(other values.Path) bool {
+		return !areSiblings(other, targets[0])
+	})
+	if isInSeveralMaps && wrong.isSingleWord() {
+		return nil
+	}
+	return targets
 }
 
-// similarSibling finds a key of the same map that differs in two letters.
+// similarSibling finds a key of the same map that differs in two letters, or in one letter and in its type.
 func (s *unknownFinder) similarSibling(wrong wrongKey) []values.Path {
 	parent, key := splitPath(wrong.path)
 	sibling := Nearest(key, s.siblingKeys(wrong))
@@ -203,7 +217,11 @@ func (s *unknownFinder) similarSibling(wrong wrongKey) []values.Path {
 		return nil
 	}
 
-	return s.accepting(wrong, []values.Path{join(parent, sibling)})
+	target := join(parent, sibling)
+	if !misspelled(key, sibling) && !s.hasShapeOf(target, wrong.value) {
+		return nil
+	}
+	return []values.Path{target}
 }
 
 // preferPaths narrows the paths to the preferred paths, if there are any.

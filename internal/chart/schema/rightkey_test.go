@@ -30,14 +30,14 @@ func siteChart(t *testing.T) *chart.Chart {
 	web := readingChart(t, "web", `{image: w, replicaCount: 1, resources: {}, ingress: {enabled: true, className: a}, metrics: {port: 1},
 		upstream: {port: 1}, deployment: {livenessProbe: {periodSeconds: 1}}, proxy: {livenessProbe: {periodSeconds: 1}}, jobs: {config: ""},
 		storage: {volume: {accessMode: a}}, backup: {cron: {at: x}}, vacuum: {cron: {at: x}}, rbac: {create: true}}`,
-		"{{ .Values.storage.quotaMode }}{{ if .Values.global.removed.enabled }}{{ end }}{{ if .Values.global.web.enabled }}{{ end }}")
+		"{{ .Values.replicaCount | default .Values.deployment.replicaCount }}{{ .Values.storage.quotaMode }}{{ if .Values.global.removed.enabled }}{{ end }}{{ if .Values.global.web.enabled }}{{ end }}")
 	registry := readingChart(t, "registry", "{image: r, logLevel: a, storage: {secret: s}, hpa: {minReplicas: 2, maxReplicas: 4}}",
 		`{{ if hasKey .Values "minReplicas" }}{{ fail "moved" }}{{ end }}`)
 	site := readingChart(t, "site", `{installIssuer: true, global: {smtp: {address: a}, time_zone: UTC, ingress: {enabled: true}, affinity: {},
 		app: {ldap: {servers: {}}, enableUsagePing: true}, registry: {bucket: a}, web: {enabled: true}, db: {connectTimeout: 1, password: {secret: a}},
 		cache: {host: a}}}`, "")
 	site.charts = []made{{name: "group", charts: []made{web}}, registry, readingChart(t, "issuer", "{image: i}", "")}
-	site.deps = []*helmchart.Dependency{{Name: "issuer", Version: "*", Condition: "installIssuer"}}
+	site.deps = []*helmchart.Dependency{{Name: "issuer", Condition: "installIssuer"}}
 	return site.chart(t)
 }
 
@@ -55,6 +55,8 @@ func TestAWrongKeyNamesTheKeyThatDoesTheJob(t *testing.T) {
 		"group: {web: {ingress: {ingressClassName: b}}}": "group.web.ingress.className",
 		"registry: {hpa: {replicas: 3}}":                 "registry.hpa.maxReplicas registry.hpa.minReplicas",
 		"global: {app: {usagePing: {enabled: false}}}":   "global.app.enableUsagePing",
+		"group: {web: {deployment: {replicas: 2}}}":      "group.web.replicaCount",
+		"group: {web: {deplymnt: {other: 2}}}":           "group.web.deployment",
 		"global.smtp.address: b":                         "global.smtp.address",
 
 		"group: {web: {livenessProbe: {periodSeconds: 2}}}": "group.web.deployment.livenessProbe",
@@ -73,6 +75,9 @@ func TestAWrongKeyNamesTheKeyThatDoesTheJob(t *testing.T) {
 		"global: {app: {time_zone: CET}}":                   "global.time_zone",
 
 		// Each of these resembles a key that configures something else.
+		"group: {web: {ingress: {create: false}}}":   "",
+		"group: {web: {at: z}}":                      "",
+		"group: {web: {quotaMode: {enabled: true}}}": "",
 		"logLevel: b":                                    "",
 		"global: {replicaCount: 2}":                      "",
 		"global: {cache: {connectTimeout: 2}}":           "",
@@ -116,9 +121,10 @@ func TestTheAdviceForAWrongKeyIsComplete(t *testing.T) {
 	k := NewChecker()
 	for written, want := range map[string]string{
 		"web: {replicaCount: 2}":                          "reads: group: {web: ...}",
+		"registry: {logLevels: [b]}":                      "registry.logLevel, takes a string",
 		"registry: {replicas: 3}":                         "reads: registry: {hpa: {maxReplicas: 3, minReplicas: 3}}",
 		"registry: {bucket: private}":                     "reads: global: {registry: {bucket: ...}}",
-		"{issuer: {install: false}, installIssuer: true}": "installIssuer is set too, so replace its value",
+		"{issuer: {install: false}, installIssuer: true}": "installIssuer, is set too, so replace its value",
 		"global: {cache: {flavour: a}}":                   "removing this key changes nothing; look for the setting among the chart's keys: helm show values CHART --jsonpath '{.global.cache}'",
 		"group: {web: {rbac: {flavour: a}}}":              "helm show values CHART/charts/group/charts/web --jsonpath '{.rbac}'",
 	} {
@@ -126,5 +132,21 @@ func TestTheAdviceForAWrongKeyIsComplete(t *testing.T) {
 		if err != nil || len(got) != 1 || !strings.Contains(got[0].Text(), want) {
 			t.Errorf("%s: got %v, %v, want %s", written, lines(got), err, want)
 		}
+	}
+}
+
+func TestAdviceDoesNotDependOnReferencedValues(t *testing.T) {
+	c := siteChart(t)
+	k := NewChecker()
+	inline := values.Tree(values.FreeForm, "spec.chart.values", decode(t, "group: {web: {replicas: 2, className: b}}"))
+	hidden := values.ReferenceTree("spec.chart.valuesFrom[0]", "Secret s", true, decode(t, "group: {web: {replicaCount: 3, ingress: {enabled: false}}}"))
+
+	alone, err := k.Unknown(t.Context(), c, values.Merge(inline), nil)
+	if err != nil || len(alone) != 2 {
+		t.Fatal(lines(alone), err)
+	}
+	together, err := k.Unknown(t.Context(), c, values.Merge(hidden, inline), nil)
+	if err != nil || !slices.Equal(lines(together), lines(alone)) {
+		t.Errorf("got %v, %v, want %v", lines(together), err, lines(alone))
 	}
 }
