@@ -29,18 +29,24 @@ func (s *unknownFinder) accepts(wrong wrongKey, target values.Path) bool {
 
 // mayLackDefault reports whether a path that only the templates know is worth a suggestion.
 func (s *unknownFinder) mayLackDefault(path values.Path, value any) bool {
-	parent, key := splitPath(path)
-	if isMap(value) {
+	if _, key := splitPath(path); isMap(value) {
 		// Templates also read maps that were removed, only to reject them.
 		return isPodSetting(key) && s.plan.reads().Prints(path)
 	}
-	if len(parent) == 0 || !s.isWrapper(parent) {
-		return true
+
+	return !s.isDeclaredOneLevelUp(path)
+}
+
+// isDeclaredOneLevelUp reports whether a path is like hpa.minReplicas in a chart that only declares minReplicas.
+// A template that reads both keys usually takes the declared key.
+func (s *unknownFinder) isDeclaredOneLevelUp(path values.Path) bool {
+	parent, key := splitPath(path)
+	if len(parent) == 0 || !s.isWrapper(parent) || s.hasDefault(path) {
+		return false
 	}
 
-	// If minReplicas has a default, a template that also reads hpa.minReplicas may never get that far.
 	component, _ := splitPath(parent)
-	return !s.hasDefault(join(component, key))
+	return s.hasDefault(join(component, key))
 }
 
 // readsValue reports whether the chart would read a value at a known path, with every entry if the value is a map.

@@ -97,11 +97,14 @@ func (s *unknownFinder) applyRules(wrong wrongKey) []move {
 func (s *unknownFinder) misspelledSibling(wrong wrongKey) []values.Path {
 	parent, key := splitPath(wrong.path)
 	sibling := Nearest(key, s.siblingKeys(wrong))
-	target := join(parent, sibling)
-	if sibling == "" || !misspelled(key, sibling) || !s.hasShapeOf(target, wrong.value) {
+	if sibling == "" || !misspelled(key, sibling) {
 		return nil
 	}
 
+	target := join(parent, sibling)
+	if !s.hasShapeOf(target, wrong.value) || s.isDeclaredOneLevelUp(target) {
+		return nil
+	}
 	return []values.Path{target}
 }
 

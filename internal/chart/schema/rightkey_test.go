@@ -57,6 +57,7 @@ func TestAWrongKeyNamesTheKeyThatDoesTheJob(t *testing.T) {
 		"global: {app: {usagePing: {enabled: false}}}":   "global.app.enableUsagePing",
 		"group: {web: {deployment: {replicas: 2}}}":      "group.web.replicaCount",
 		"group: {web: {deplymnt: {other: 2}}}":           "group.web.deployment",
+		"group: {web: {deployment: {replicasCount: 2}}}": "group.web.replicaCount",
 		"global.smtp.address: b":                         "global.smtp.address",
 
 		"group: {web: {livenessProbe: {periodSeconds: 2}}}": "group.web.deployment.livenessProbe",
