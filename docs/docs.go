@@ -13,6 +13,15 @@ import (
 // codePages have a section "### CODE" for each code.
 const codePages = "reference/codes/*.md"
 
+const (
+	// fence starts a fenced block.
+	fence = "```"
+	// outputFence starts the output of an entry's example. The input stands above it, and the fix below it.
+	outputFence = fence + "text\n"
+	// fixOutside starts the sentence of an entry whose fix is not an edit.
+	fixOutside = "The fix lies outside "
+)
+
 //go:embed reference/codes/*.md
 var pages embed.FS
 
@@ -43,10 +52,13 @@ func blocks(code string) []string {
 			return
 		}
 		for _, b := range block.FindAllString(text, -1) {
-			if strings.HasPrefix(b, "```") {
+			switch {
+			case isFenced(b):
 				out = append(out, b)
-			} else if !strings.HasPrefix(b, "<!--") {
+			case strings.HasPrefix(b, "|"):
 				out = append(out, linksFromRoot(b, page))
+			case !strings.HasPrefix(b, "<!--"):
+				out = append(out, linksFromRoot(strings.ReplaceAll(b, "\n", " "), page))
 			}
 		}
 	})
@@ -67,7 +79,7 @@ func linksFromRoot(text, page string) string {
 // withoutMarkdown removes code marks, and turns a link into its text and the path of its page.
 func withoutMarkdown(text string) string {
 	text = relativeLink.ReplaceAllString(text, "$1 (docs/$2)")
-	return strings.NewReplacer("`", "", "**Fix:**", "Fix:", "docs/../", "").Replace(text)
+	return strings.NewReplacer("`", "", "docs/../", "").Replace(text)
 }
 
 // Codes returns the documented finding codes, sorted.
@@ -78,38 +90,58 @@ func Codes() []string {
 	return out
 }
 
-// Code returns what the manual says of a code, as Markdown without the examples; empty for one that it does not explain.
-func Code(code string) string {
-	var paragraphs []string
-	for _, b := range blocks(code) {
-		if strings.HasPrefix(b, "|") {
-			paragraphs = append(paragraphs, b)
-		} else if !strings.HasPrefix(b, "```") {
-			paragraphs = append(paragraphs, strings.ReplaceAll(b, "\n", " "))
+func isFenced(text string) bool {
+	return strings.HasPrefix(text, fence)
+}
+
+// splitAtFix returns the blocks of an entry up to its output, and the blocks from its fix on.
+// An edit gets a label, because outside the page nothing else tells it from the input.
+func splitAtFix(code, label string) (example, fix []string) {
+	all := blocks(code)
+	output := slices.IndexFunc(all, func(b string) bool { return strings.HasPrefix(b, outputFence) })
+	example, fix = all[:output+1], all[output+1:]
+
+	if len(fix) > 0 && !strings.HasPrefix(fix[0], fixOutside) {
+		fix = slices.Concat([]string{label}, fix)
+	}
+	return example, fix
+}
+
+// ruleAndFix returns the blocks of an entry without the input and the output of its example.
+func ruleAndFix(code string) []string {
+	example, fix := splitAtFix(code, "Example of a fix:")
+	return slices.Concat(slices.DeleteFunc(example, isFenced), fix)
+}
+
+// plainBlocks removes the Markdown from blocks. A fenced block is indented instead.
+func plainBlocks(markdown []string) []string {
+	plain := make([]string, len(markdown))
+	for i, b := range markdown {
+		if isFenced(b) {
+			lines := strings.Split(b, "\n")
+			plain[i] = "    " + strings.Join(lines[1:len(lines)-1], "\n    ")
+		} else {
+			plain[i] = withoutMarkdown(b)
 		}
 	}
-	return strings.Join(paragraphs, "\n\n")
+	return plain
+}
+
+// Code returns the entry of a code as Markdown, with its fix but without the input and the output of its example.
+// It is empty for a code that the manual does not explain.
+func Code(code string) string {
+	return strings.Join(ruleAndFix(code), "\n\n")
 }
 
 // Plain is Code without Markdown. A link becomes its text and the path of its page.
 func Plain(code string) string {
-	return withoutMarkdown(Code(code))
+	return strings.Join(plainBlocks(ruleAndFix(code)), "\n\n")
 }
 
 // Entry returns the whole entry of a code for a terminal: Plain with the examples, indented, and the path of its page.
 func Entry(code string) string {
-	var parts []string
-	for _, b := range blocks(code) {
-		switch {
-		case strings.HasPrefix(b, "```"):
-			lines := strings.Split(b, "\n")
-			parts = append(parts, "    "+strings.Join(lines[1:len(lines)-1], "\n    "))
-		case strings.HasPrefix(b, "|"):
-			parts = append(parts, withoutMarkdown(b))
-		default:
-			parts = append(parts, withoutMarkdown(strings.ReplaceAll(b, "\n", " ")))
-		}
-	}
+	example, fix := splitAtFix(code, "Fix:")
+	parts := plainBlocks(slices.Concat(example, fix))
 	eachEntry(func(page, name, _ string) {
 		if name == code {
 			parts = append(parts, "Manual: docs/"+page+"#"+strings.ToLower(code))

@@ -1,14 +1,28 @@
 package docs_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/docs"
 )
 
-func TestACodeIsExplainedWithoutItsExamples(t *testing.T) {
-	if got, want := docs.Code("RuleViolated"), "A validation rule of the CRD is broken.\n\nFix: change the fields that the message names."; got != want {
+func TestEveryCodeIsExplainedWithAFix(t *testing.T) {
+	fix := regexp.MustCompile("(?m)^The fix lies outside |^(Fix|Example of a fix):\n\n(.+:\n\n)?(    |```)")
+	for _, code := range docs.Codes() {
+		for _, text := range []string{docs.Code(code), docs.Plain(code), docs.Entry(code)} {
+			if !fix.MatchString(text) {
+				t.Errorf("%s has no fix:\n%s", code, text)
+			}
+		}
+	}
+}
+
+func TestACodeIsExplainedWithoutItsInputAndOutput(t *testing.T) {
+	const want = "A field has the wrong type, is missing, or breaks a bound, pattern or list of allowed values.\n\nExample of a fix:\n\n" +
+		"```diff\n # examples/gitlab.yaml, with:\n-  edition: premium\n+  edition: ee\n```"
+	if got := docs.Code("FieldInvalid"); got != want {
 		t.Errorf("says %q, want %q", got, want)
 	}
 	if got := docs.Code("NoSuchCode") + docs.Entry("NoSuchCode"); got != "" {
@@ -30,7 +44,13 @@ func TestAnEntryHasItsExampleAndItsPage(t *testing.T) {
       Fix: did you mean "replicas"?
       Source: chart shop 1.0.0
 
-Fix: correct its spelling or indentation, or remove it.
+Fix:
+
+     # examples/shop/apps/shop.yaml, with:
+    -    replica: 3
+    +    replicas: 3
+
+If the key is spelt correctly, check its indentation.
 
 A key that resembles no key of the chart gets only a minor warning (docs/command/check.md#minor-warnings). An empty list or map is not reported.
 

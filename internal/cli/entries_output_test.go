@@ -25,6 +25,12 @@ func outputBlock(entry string) (flags []string, output string) {
 	return strings.Fields(match[1]), strings.TrimSpace(match[2])
 }
 
+// splitAtOutput returns the parts of an entry above and below its output.
+func splitAtOutput(entry string) (input, fix string) {
+	parts := textBlock.Split(entry, 2)
+	return parts[0], parts[1]
+}
+
 // firstFinding returns the first finding of a code in a terminal's output. It leaves out the position and the source
 // line, because they are those of a merged file that the page does not show.
 func firstFinding(t *testing.T, got answer, code string) string {

@@ -19,9 +19,7 @@ import (
 
 // TestWebhookCodeEntries runs the examples that need a status or a chart index, which the command does not have, and then their fixes.
 func TestWebhookCodeEntries(t *testing.T) {
-	const (
-		runningVersion = `spec: {version: {type: Static, minor: null, version: 10.2.4}}`
-		waiting        = `
+	const waiting = `
 spec:
   upgrade: {window: {schedule: "0 1 * * SAT", duration: 4h}}
 status:
@@ -29,9 +27,8 @@ status:
   version: 10.2.4
   targetVersion: 10.3.0
   upgrade: {version: 10.3.0, step: Window, valuesHeld: true, nextWindow: "2026-05-09T01:00:00Z"}`
-	)
-	fixedVersion := entryInput(t, finding.NewerPatch)
-	edit := entryInput(t, finding.ChangePostponed)
+	fixedVersion, followsPatches := entryPatches(t, finding.NewerPatch)
+	edit, cancelsUpgrade := entryPatches(t, finding.ChangePostponed)
 
 	var shelf fs.FS = build.Archives(t, charts.GitLab(), "10.2.4", "10.3.0")
 	if published := os.Getenv("PUBLISHED_CHARTS"); published != "" {
@@ -42,23 +39,30 @@ status:
 	}, render.Render)
 
 	for code, c := range map[finding.Code]struct{ stored, written, fixed *unstructured.Unstructured }{
-		finding.NewerPatch:      {written: exampleWith(t, fixedVersion), fixed: exampleWith(t)},
-		finding.ChangePostponed: {stored: exampleWith(t, waiting), written: exampleWith(t, waiting, edit), fixed: exampleWith(t, waiting, edit, runningVersion)},
+		finding.NewerPatch:      {written: exampleWith(t, fixedVersion), fixed: exampleWith(t, followsPatches)},
+		finding.ChangePostponed: {stored: exampleWith(t, waiting), written: exampleWith(t, waiting, edit), fixed: exampleWith(t, waiting, cancelsUpgrade)},
 	} {
 		t.Run(string(code), func(t *testing.T) {
-			expectShown(t, string(code), admittedWith(t, reviewer, admit.Request{Old: c.stored, New: c.written}, code))
+			before := admissionWarnings(t, reviewer, admit.Request{Old: c.stored, New: c.written})
+			expectShown(t, string(code), before[code])
 
-			if got := admittedWith(t, reviewer, admit.Request{Old: c.stored, New: c.fixed}, code); got != "" {
-				t.Errorf("after the fix, the review still reports\n%s", got)
+			for left, warning := range admissionWarnings(t, reviewer, admit.Request{Old: c.stored, New: c.fixed}) {
+				if left == code || before[left] == "" {
+					t.Errorf("after the fix, the review reports\n%s", warning)
+				}
 			}
 		})
 	}
 }
 
-// entryInput returns the first block of a code's entry.
-func entryInput(t *testing.T, code finding.Code) string {
+// entryPatches returns the merge patch for examples/gitlab.yaml in a code's entry, before and after the entry's fix.
+func entryPatches(t *testing.T, code finding.Code) (written, fixed string) {
 	t.Helper()
-	return fencedBlock.FindStringSubmatch(codeEntries(t)[string(code)])[2]
+
+	entry := codeEntries(t)[string(code)]
+	example := readExample(t, entry, "")
+	_, fix := splitAtOutput(entry)
+	return example.files[gitLabPatch], example.withFix(t, fix).files[gitLabPatch]
 }
 
 // exampleWith returns examples/gitlab.yaml in a namespace, with merge patches.
@@ -70,19 +74,20 @@ func exampleWith(t *testing.T, patches ...string) *unstructured.Unstructured {
 	return core
 }
 
-// admittedWith requires that a request is rendered and admitted, and returns its finding of a code, or an empty string.
-func admittedWith(t *testing.T, reviewer *admit.Reviewer, request admit.Request, code finding.Code) string {
+// admissionWarnings requires that a request is rendered and admitted, and returns its first warning of each code.
+func admissionWarnings(t *testing.T, reviewer *admit.Reviewer, request admit.Request) map[finding.Code]string {
 	t.Helper()
 	review, err := reviewer.Review(t.Context(), request)
 	noError(t, err)
 	if finding.Refused(review.Verdict.Faults) || review.Plan.Rendered == nil {
 		t.Fatalf("refused or not rendered: %+v", review.Verdict.Faults)
 	}
+	warnings := map[finding.Code]string{}
 	for _, f := range review.Verdict.Faults {
-		if f.Code == code {
+		if warnings[f.Code] == "" {
 			f.StandIn = false // The entry holds for the published chart too.
-			return "Warning: " + f.Line()
+			warnings[f.Code] = "Warning: " + f.Line()
 		}
 	}
-	return ""
+	return warnings
 }
