@@ -181,7 +181,13 @@ func (m migration) skippedMinorError(r *review, skipped *semver.Version) finding
 	if len(r.Steps) > 1 {
 		fault = fault.Advise("remove this value, so that each chart on the way runs its own version")
 	}
-	return fault.Advise(fmt.Sprintf("go to the latest %s.x first", majorMinor(skipped)))
+
+	remedy := fmt.Sprintf("go to the latest %s.x first", majorMinor(skipped))
+	if len(r.Steps) == 0 {
+		// With the same chart, the new images would be applied without window, preflight or backup.
+		remedy += ", and raise the chart's version in the same change"
+	}
+	return fault.Advise(remedy)
 }
 
 // checkMixedVersions reports the components that run a different GitLab version than the database migrations.

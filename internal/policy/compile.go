@@ -136,6 +136,9 @@ func (c *compilation) compile(field, text string, want *cel.Type) *expression {
 			message, _, _ := strings.Cut(e.Message, " expecting ")
 			message = strings.ReplaceAll(message, " (in container '')", "")
 			c.fault(field, text, fmt.Sprintf("%s (line %d, column %d)", message, e.Location.Line(), e.Location.Column()+1))
+			if strings.HasPrefix(message, "undeclared reference") {
+				c.faults[len(c.faults)-1].Notes = []string{declaredNames}
+			}
 		}
 		return nil
 	}

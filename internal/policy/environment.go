@@ -21,6 +21,10 @@ const (
 	variables    = "variables."
 )
 
+// declaredNames tells the author of an expression which variables exist.
+const declaredNames = "an expression can read " + varValues + ", " + varObjects + ", " + varObject + ", " +
+	varOldObject + ", " + varChart + ", " + varNamespace + ", and " + variables + "NAME of spec.variables"
+
 // Compiler compiles policies. It is safe for concurrent use, and makes its environments when it is first used.
 type Compiler struct {
 	environments func() (*environment.EnvSet, error)

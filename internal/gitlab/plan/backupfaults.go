@@ -38,8 +38,10 @@ func (p *Plan) BackupFaults(runningPlan func() *Plan) []finding.Fault {
 
 	for _, component := range setup.LeftOut {
 		message := "the backup leaves out the " + component + " database"
+		remedy := "under gitlab.toolbox.backups." + component + ".database, set backupUser and restoreUser, " +
+			"and set password.secret to a Secret with the keys backupPassword and restorePassword"
 		fault := chartcheck.Fault(finding.Warning, finding.BackupIncomplete, fieldBackup, message).
-			Advise("set backupUser, restoreUser and password under gitlab.toolbox.backups." + component + ".database")
+			Advise(remedy)
 		faults = append(faults, fault)
 	}
 	return faults

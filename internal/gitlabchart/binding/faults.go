@@ -146,6 +146,12 @@ func (c Context) reportChanges(changes []Change, acceptEntry string) finding.Fau
 	}
 
 	fault = fault.WithNote(c.describeEffect(rule, sameMove))
+	if isStorageRenumbered(first) && !c.Hidden {
+		fault = fault.WithFix(finding.Fix{
+			When: "to add a storage",
+			Do:   "keep the existing names in their order, and put the new name last",
+		})
+	}
 	return fault.WithFix(c.fixToKeepChanges(rule, changes, acceptEntry))
 }
 

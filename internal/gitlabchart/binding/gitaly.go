@@ -49,6 +49,15 @@ func (r *reader) readGitalyStorage(name, rawAddress string) {
 	})
 }
 
+// isStorageRenumbered reports whether a storage moves to another pod of the same StatefulSet. That happens when its
+// position in the list of names changes, because the chart gives each storage the pod with the same number.
+func isStorageRenumbered(change Change) bool {
+	const digits = "0123456789"
+
+	isBetweenPods := change.Kind == GitalyStorage && change.From.Type == typePod && change.To.Type == typePod
+	return isBetweenPods && strings.TrimRight(change.From.Name, digits) == strings.TrimRight(change.To.Name, digits)
+}
+
 // gitalyPlace identifies the server of a storage as a pod in the namespace, the release's Praefect, or another host.
 func (r *reader) gitalyPlace(storage string, address url.URL) Place {
 	host := r.withoutClusterDomain(address.Hostname())

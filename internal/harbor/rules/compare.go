@@ -156,11 +156,13 @@ func (c *comparison) findDeletedProject(resource *unstructured.Unstructured) *un
 }
 
 func warnRobotDeleted(robot *unstructured.Unstructured) []finding.Fault {
+	const keepNames = "keep its namespace and project, and set spec.name to %q and spec.secretRef.name to %q"
+
 	account := harborName(robot)
 	warning := warn(finding.TokenRevoked, "", "account %q is deleted in Harbor, which revokes its token", account)
 	rename := finding.Fix{
 		When: "to rename the resource",
-		Do:   fmt.Sprintf("keep its namespace and project and set spec.name to %q", account),
+		Do:   fmt.Sprintf(keepNames, account, tokenSecretName(robot)),
 	}
 	return withFixes(warning, rename, orphanFix())
 }

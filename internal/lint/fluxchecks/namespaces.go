@@ -82,13 +82,19 @@ func reportRenamedNamespace(rename renamedNamespace) {
 	message := fmt.Sprintf("spec.targetNamespace of Kustomization %s/%s renames %q to %q, "+
 		"so it owns that namespace and does not create this one",
 		kustomization.GetNamespace(), kustomization.GetName(), rename.writtenName, namespace.GetName())
+
+	// If the user only moved the manifest, the Kustomization would prune the target namespace.
+	createBoth := finding.Fix{
+		When: fmt.Sprintf("to create %q too", rename.writtenName),
+		Do:   "add a second Namespace to a Kustomization without targetNamespace",
+	}
 	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.NamespaceRenamed,
 		Field:    "metadata.name",
 		Message:  message,
 		Remedy:   fmt.Sprintf("name it %q", namespace.GetName()),
-		Fixes:    []finding.Fix{{Do: "apply it from a Kustomization without targetNamespace"}},
+		Fixes:    []finding.Fix{createBoth},
 	}
 
 	namespace.Entry.State = lint.Checked

@@ -40,7 +40,8 @@ var _ = Describe("A policy", func() {
 			{Expression: "objects.all(a, objects.all(b, objects.all(c, a == b || b == c)))"},
 		}
 		Expect(causes(write(ctx, p))).To(ConsistOf(
-			"spec.validations[0].expression: undeclared reference to 'value' (line 1, column 1) [ExpressionInvalid]",
+			"spec.validations[0].expression: undeclared reference to 'value' (line 1, column 1) Note: "+
+				"an expression can read values, objects, object, oldObject, chart, namespaceObject, and variables.NAME of spec.variables [ExpressionInvalid]",
 			And(HavePrefix("spec.validations[1].expression: Syntax error"), ContainSubstring("(line 1, column ")),
 			And(HavePrefix("spec.validations[2].expression: may cost up to "), ContainSubstring("for a release of 300 objects"), ContainSubstring("at most 1000000 is allowed")),
 		))
