@@ -184,7 +184,8 @@ func (r Release) scaledTwice(ctx context.Context, tools Tools, objects []*unstru
 			}
 			f := Fault(finding.Warning, finding.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(format,
 				autoscaler.GetKind(), autoscaler.GetName(), o.GetKind(), o.GetName(), replicas)).
-				Advise("remove the replica count or the autoscaler from the values")
+				Advise("remove the replica count from the values, or set it to null if the chart has a default").
+				Advise("turn the autoscaler off")
 			out, symptoms = append(out, f), append(symptoms, Symptom{Object: o, Field: values.Path{"spec", "replicas"}, Quick: true})
 		}
 	}

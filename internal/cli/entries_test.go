@@ -24,7 +24,7 @@ const exampleRepository = "examples/shop/"
 const webhookOnly = "<!-- only the webhook reports it"
 
 // fixNeedsStandIn starts the comment of an entry whose fix cannot be followed on the published charts.
-const fixNeedsStandIn = "<!-- the fix needs a chart version"
+const fixNeedsStandIn = "<!-- the fix is followed only on the stand-ins"
 
 // gitLabPatch is the first line of a block that is merged into the example of a GitLabCore.
 const gitLabPatch = "# examples/gitlab.yaml, with:"

@@ -9,7 +9,7 @@ import (
 
 // These remedies apply to more than one gap.
 const (
-	alignRegistryRemedy = "set registry.enabled and global.registry.enabled to the same value"
+	runRegistryRemedy   = "set registry.enabled: true, with a Secret for its storage in registry.storage.secret"
 	otherRegistryRemedy = "name another registry in global.registry.api.host"
 	s3cmdRemedy         = "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config"
 	pagesStoreRemedy    = "keep global.pages.objectStore.enabled on, " +
@@ -57,7 +57,7 @@ func (g gap) missingServiceAdvice(releaseName string, choices Choices) gapAdvice
 	_, hasGlobalCause := choices.FirstSet(advice.causes...)
 	if g.name == releaseName+"-registry" && !hasGlobalCause {
 		advice.causes = []string{"gitlab." + g.client + ".registry.enabled"}
-		advice.remedies = []string{"remove this value", "set registry.enabled: true", otherRegistryRemedy}
+		advice.remedies = []string{"remove this value", runRegistryRemedy, otherRegistryRemedy}
 	}
 
 	return advice
@@ -96,7 +96,7 @@ func (g gap) missingFileAdvice() gapAdvice {
 func bundledServiceAdvice() map[string]gapAdvice {
 	return map[string]gapAdvice{
 		"registry": {
-			remedies: []string{alignRegistryRemedy, otherRegistryRemedy},
+			remedies: []string{runRegistryRemedy, "set global.registry.enabled: false", otherRegistryRemedy},
 			causes:   []string{"global.registry.enabled", "registry.enabled", "global.registry.host"},
 		},
 		"postgresql": {
@@ -160,7 +160,7 @@ func storeAndServerAdvice() map[string]gapAdvice {
 		registryWithoutTokens: {
 			message: "the registry runs but is turned off in GitLab, " +
 				"so GitLab issues no tokens and every push and pull fails",
-			remedies: []string{alignRegistryRemedy},
+			remedies: []string{"set registry.enabled and global.registry.enabled to the same value"},
 			causes:   []string{"global.registry.enabled"},
 		},
 		pagesOnDisk: {

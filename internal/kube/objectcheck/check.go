@@ -106,8 +106,10 @@ func CheckPodSecurity(obj *unstructured.Unstructured, namespaceLabels map[string
 	}
 
 	reasons := make([]string, len(violations))
+	details := make([]string, len(violations))
 	for i, violation := range violations {
 		reasons[i] = violation.Reason
+		details[i] = violation.Detail
 	}
 
 	first := violations[0]
@@ -118,7 +120,7 @@ func CheckPodSecurity(obj *unstructured.Unstructured, namespaceLabels map[string
 		Code:     finding.PodSecurityViolated,
 		Path:     values.Path(first.Path),
 		Rule:     rule,
-		Note:     first.Detail,
+		Note:     strings.Join(details, "; "),
 		Remedy:   "change these settings of the pod, or run it in a Namespace whose level allows them",
 	}}
 }
