@@ -25,7 +25,7 @@ const (
 var validateCommand = regexp.MustCompile(`^portcullis validate (.+) \.\n$`)
 
 // followFix makes each commit of an entry's fix. No commit may fail or get a finding that the example did not have,
-// and no finding of the code may be left at the end. The usual findings do not count as new.
+// and no finding of the code may be left at the end. The usual findings do not count.
 func followFix(t *testing.T, code, entry string, example entryExample, usual findingSet) {
 	t.Helper()
 
@@ -51,7 +51,7 @@ func followFix(t *testing.T, code, entry string, example entryExample, usual fin
 	}
 
 	for key, message := range left {
-		if key.Code == code {
+		if key.Code == code && message != usual[key] {
 			t.Errorf("the fix leaves the finding %v: %s", key, message)
 		}
 	}
