@@ -220,7 +220,7 @@ func TestShardsReportEveryReleaseOnce(t *testing.T) {
 }
 
 func TestExplain(t *testing.T) {
-	tree{}.expect(t, "explain schemaviolation", 0, "values.schema.json", "^Fix: ")
+	tree{}.expect(t, "explain schemaviolation", 0, "values.schema.json", "^Fix:$")
 	tree{}.expect(t, "explain", 0, "^NotBuilt +A part")
 	tree{}.expect(t, "explain NotBuild", 2, `did you mean "NotBuilt"`)
 }
