@@ -74,7 +74,7 @@ func (m move) isRename() bool {
 
 // needsBothBounds reports whether the targets are a minimum and a maximum, which only together fix a number.
 func (m move) needsBothBounds() bool {
-	var bounds []string
+	bounds := make([]string, 0, len(m.targets))
 	for _, target := range m.targets {
 		_, key := splitPath(target)
 		bounds = append(bounds, boundOf(key))

@@ -185,7 +185,7 @@ func (s *unknownFinder) sameKeysElsewhere(wrong wrongKey) []values.Path {
 
 		switch {
 		case len(best) == 0 || candidate.compare(best[0]) < 0:
-			best = []relocation{candidate}
+			best = append(best[:0], candidate)
 		case candidate.compare(best[0]) == 0:
 			best = append(best, candidate)
 		}
