@@ -144,7 +144,7 @@ func (c configurations) Update(ctx context.Context, _ string, live, want configu
 			body[name] = textOf(want[name].Value)
 		case !shown:
 			unknown = append(unknown, name)
-		case sameSetting(is.Value, want[name].Value):
+		case isSettingStored(name, is.Value, want[name].Value):
 		case !is.Editable:
 			locked = append(locked, name)
 		default:
@@ -177,7 +177,7 @@ func (configurations) Diff(live, want configurationBody) []string {
 		if name == systemAllowlist && want.allowlist() != nil {
 			continue
 		}
-		if is, shown := live[name]; !isHidden(name) && (!shown || !sameSetting(is.Value, want[name].Value)) {
+		if is, shown := live[name]; !isHidden(name) && (!shown || !isSettingStored(name, is.Value, want[name].Value)) {
 			names = append(names, "settings."+name)
 		}
 	}

@@ -2,7 +2,6 @@ package kind
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
@@ -134,9 +133,6 @@ func valueOrZero[V any](pointer *V) V {
 	}
 	return *pointer
 }
-
-// sameURL compares two URLs, ignoring trailing slashes.
-func sameURL(a, b string) bool { return strings.TrimRight(a, "/") == strings.TrimRight(b, "/") }
 
 // stamped is embedded in the objects whose creation time Harbor shows.
 type stamped struct {

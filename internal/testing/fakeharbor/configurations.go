@@ -3,6 +3,7 @@ package fakeharbor
 import (
 	"net/http"
 	"reflect"
+	"strings"
 )
 
 // hidden are the settings that are never shown.
@@ -15,6 +16,7 @@ func (h *Harbor) configurations() {
 		"robot_name_prefix": robotPrefix, "robot_token_duration": 30.0, "project_creation_restriction": "everyone", "quota_per_project_enable": true,
 		"storage_per_project": -1.0, "banner_message": "", "ldap_url": "", "ldap_search_dn": "", "ldap_search_password": "", "ldap_scope": 2.0,
 		"oidc_name": "", "oidc_client_id": "", "oidc_client_secret": "", "oidc_extra_redirect_parms": "{}", "oidc_verify_cert": true,
+		"ldap_base_dn": "", "ldap_group_admin_dn": "",
 	})
 	h.handle("GET /configurations", func(w http.ResponseWriter, _ *http.Request) {
 		out := Object{}
@@ -44,5 +46,6 @@ func (h *Harbor) configurations() {
 				is[name] = value
 			}
 		}
+		is["ldap_group_admin_dn"] = strings.ToLower(strings.TrimSpace(text(is, "ldap_group_admin_dn")))
 	})
 }
