@@ -62,7 +62,7 @@ func checkKind(resource *unstructured.Unstructured) []finding.Fault {
 	case "Registry":
 		return checkSpec(resource, checkRegistryCA)
 	case "HarborConnection", "ClusterHarborConnection":
-		return checkSpec(resource, checkConnectionCA)
+		return append(checkSpec(resource, checkBaseURL), checkSpec(resource, checkConnectionCA)...)
 	case "UserGroupClaim":
 		return checkSpec(resource, checkLDAPGroup)
 	case "Configuration":

@@ -103,6 +103,10 @@ func checkProxySettings(spec v1alpha1.ProjectSpec) []finding.Fault {
 	var findings []finding.Fault
 	if spec.RegistryRef == nil {
 		findings = warnUnusedProxySettings(metadata)
+	} else if metadata.EnableContentTrust == "true" {
+		warning := warn(finding.HarborFieldIgnored, "spec.metadata.enable_content_trust",
+			"has no effect, because Harbor does not store it for a proxy cache")
+		findings = withRemedy(warning, "remove this field")
 	}
 
 	if metadata.ProxyCacheFilterKind == "regex" {
