@@ -5,12 +5,14 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
 // loadCluster fills the in-memory cluster with the state that the operator would find right after the manifests are
@@ -20,6 +22,7 @@ func (p *planner) loadCluster(ctx context.Context) error {
 		return err
 	}
 
+	lookup := p.newLookup()
 	usedNamespaces := map[string]bool{}
 	usedConnections := map[resourceKey]bool{}
 	for _, manifest := range p.Resources {
@@ -27,7 +30,7 @@ func (p *planner) loadCluster(ctx context.Context) error {
 		usedNamespaces[resource.GetNamespace()] = true
 		usedConnections[connectionKey(resource)] = true
 
-		if err := p.apply(ctx, resource); err != nil {
+		if err := p.apply(ctx, resource, lookup); err != nil {
 			return err
 		}
 	}
@@ -57,6 +60,21 @@ func (p *planner) loadExisting() error {
 	return nil
 }
 
+// newLookup resolves references regardless of the order of the manifests. A manifest replaces its existing resource.
+func (p *planner) newLookup() rules.Lookup {
+	contents := map[resourceKey]map[string]any{}
+	for _, manifest := range slices.Concat(p.Existing, p.Resources) {
+		if p.reviewer.Handles(manifest.GroupVersionKind()) {
+			resource := p.copyWithNamespace(manifest)
+			contents[keyOf(resource)] = resource.Object
+		}
+	}
+
+	return func(kind, namespace, name string) map[string]any {
+		return contents[resourceKey{kind: kind, namespace: namespace, name: name}]
+	}
+}
+
 // copyWithNamespace returns a copy of a manifest with the namespace that it would have in a cluster.
 func (p *planner) copyWithNamespace(manifest *unstructured.Unstructured) *unstructured.Unstructured {
 	object := manifest.DeepCopy()
@@ -69,7 +87,7 @@ func (p *planner) copyWithNamespace(manifest *unstructured.Unstructured) *unstru
 
 // apply simulates kubectl apply: it runs the admission checks and stores the resource.
 // A rejected resource is not stored. Its entry is Blocked, and apply returns no error.
-func (p *planner) apply(ctx context.Context, resource *unstructured.Unstructured) error {
+func (p *planner) apply(ctx context.Context, resource *unstructured.Unstructured, lookup rules.Lookup) error {
 	key := keyOf(resource)
 	if p.entries[key] != nil {
 		return fmt.Errorf("%s %s/%s is defined twice", key.kind, key.namespace, key.name)
@@ -85,7 +103,7 @@ func (p *planner) apply(ctx context.Context, resource *unstructured.Unstructured
 	}
 
 	unknownFields := p.reviewer.Unknown(resource)
-	entry.addFindings(verdict.Faults)
+	entry.addFindings(rules.WithReferences(resource, verdict.Faults, lookup))
 	entry.addFindings(unknownFields)
 	if entry.Action == Blocked {
 		return nil
