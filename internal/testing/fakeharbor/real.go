@@ -57,7 +57,7 @@ type found struct {
 func listed() map[string][2]string {
 	return map[string][2]string{
 		"projects": {"/projects", "project_id"}, "registries": {"/registries", "id"}, "users": {"/users", "user_id"}, "groups": {"/usergroups", "id"},
-		"replications": {"/replication/policies", "id"}, "scanners": {"/scanners", "uuid"}, "quotas": {"/quotas", "id"},
+		"replications": {"/replication/policies", "id"}, "quotas": {"/quotas", "id"},
 	}
 }
 
@@ -70,6 +70,9 @@ func single() map[string]string {
 
 func (r *behind) find(sort string) []found {
 	r.tb.Helper()
+	if sort == "scanners" {
+		return slices.DeleteFunc(r.listScanners(), isBuiltInScanner)
+	}
 	if at, ok := listed()[sort]; ok {
 		return r.list(at[0], at[0], at[1])
 	}
@@ -108,6 +111,27 @@ func (r *behind) find(sort string) []found {
 		}
 	}
 	return out
+}
+
+func (r *behind) listScanners() []found {
+	r.tb.Helper()
+	return r.list("/scanners", "/scanners", "uuid")
+}
+
+// isBuiltInScanner recognizes Harbor's own scanner by its reserved name. It can be neither edited nor deleted.
+func isBuiltInScanner(scanner found) bool {
+	return text(scanner.object, "name") == "Trivy"
+}
+
+// resetDefaultScanner makes the built-in scanner the default, as it is in a new Harbor.
+func (r *behind) resetDefaultScanner() {
+	r.tb.Helper()
+
+	for _, scanner := range r.listScanners() {
+		if isBuiltInScanner(scanner) && scanner.object["is_default"] != true {
+			r.ask(http.MethodPatch, scanner.path, Object{"is_default": true}, nil)
+		}
+	}
 }
 
 // retentionOf returns the retention policy of a project, if it has one.
@@ -214,10 +238,11 @@ func (r *behind) awaitRuns(policy string) {
 	}
 }
 
-// empty deletes everything, what refers to others first.
+// empty deletes everything but the built-in scanner, what refers to others first.
 func (r *behind) empty() {
 	r.tb.Helper()
 	r.ask(http.MethodPut, "/configurations", Object{"read_only": false, "session_timeout": 60}, nil)
+	r.resetDefaultScanner()
 
 	// Harbor 2.13 replaced include_operations with include_event_types. Each version requires its own.
 	parameters := Object{"audit_retention_hour": 1, "include_event_types": "pull_artifact", "include_operations": "pull"}
