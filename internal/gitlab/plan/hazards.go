@@ -165,7 +165,9 @@ func adviseReplacement(fault finding.Fault, replacement hazard.Replacement) find
 	steps := slices.Concat(
 		[]finding.Step{{Do: "set spec.suspend: true, and wait for the condition Suspended"}},
 		replacement.ClaimSteps,
+		replacement.SaveSteps,
 		[]finding.Step{replacement.DeletionStep(), {Do: "apply the change, and set spec.suspend: false"}},
+		replacement.RestoreSteps,
 	)
 	return fault.Advise(revert).WithFix(finding.Fix{Do: "replace it by hand", Steps: steps})
 }

@@ -2,6 +2,7 @@ package hazard
 
 import (
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -20,6 +21,10 @@ type Replacement struct {
 	Effect string
 	// ClaimSteps enlarge the existing claims of a StatefulSet, which do not get a new size by themselves.
 	ClaimSteps []finding.Step
+	// SaveSteps come before the command. They save the files of the directories that get a new, empty volume.
+	SaveSteps []finding.Step
+	// RestoreSteps put those files back after the change is applied.
+	RestoreSteps []finding.Step
 	// Alternative says how to achieve the change if there is no command. It may be empty.
 	Alternative string
 }
@@ -91,7 +96,36 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 	case len(claims) > 0:
 		replacement.Effect += ", and its existing claims stay as they are"
 	}
+
+	if dirs := strings.Join(findEmptiedDirs(before, after), ", "); dirs != "" {
+		replacement.SaveSteps = []finding.Step{{
+			Do: "stop writes to " + dirs + ", and copy any data there out of each pod, because new volumes start empty",
+		}}
+		replacement.RestoreSteps = []finding.Step{{Do: "restore the data in " + dirs + " from your copies"}}
+	}
 	return replacement
+}
+
+// findEmptiedDirs returns the directories at which an added claim template is mounted. Their files used to be
+// elsewhere, for example in an emptyDir until a chart's persistence was turned on.
+func findEmptiedDirs(before, after *unstructured.Unstructured) []string {
+	var addedClaims []string
+	for _, template := range claimTemplateNames(after) {
+		if !slices.Contains(claimTemplateNames(before), template) {
+			addedClaims = append(addedClaims, claimPattern(after, template))
+		}
+	}
+
+	var dirs []string
+	for _, pair := range pairContainers(before, after) {
+		for _, m := range pair.after.mounts {
+			startsEmpty := slices.Contains(addedClaims, m.claim) && !pair.before.mountsClaim(m.claim)
+			if startsEmpty && !slices.Contains(dirs, m.dir) {
+				dirs = append(dirs, m.dir)
+			}
+		}
+	}
+	return dirs
 }
 
 // canKeepPods reports whether a new StatefulSet works with the running pods of the old StatefulSet.
@@ -127,7 +161,12 @@ func pairClaimTemplates(before, after *unstructured.Unstructured) []claimUpdate 
 }
 
 func claimOf(template map[string]any) *unstructured.Unstructured {
-	claim := map[string]any{"apiVersion": "v1", "kind": kindClaim, "spec": template["spec"]}
+	claim := map[string]any{
+		"apiVersion": "v1",
+		"kind":       kindClaim,
+		"metadata":   template["metadata"],
+		"spec":       template["spec"],
+	}
 	return &unstructured.Unstructured{Object: claim}
 }
 
@@ -140,6 +179,9 @@ func (u claimUpdate) describeObstacle() string {
 		}
 	}
 
+	if !slices.Equal(storageClassNames(u.before), storageClassNames(u.after)) {
+		return "keep their StorageClass" // Older charts name it in an annotation.
+	}
 	if shrinks := RequestsMoreStorage(u.after, u.before); shrinks {
 		return "cannot shrink"
 	}

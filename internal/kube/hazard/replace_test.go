@@ -38,6 +38,7 @@ func TestAStatefulSetIsReplacedOnlyIfThatAchievesTheChange(t *testing.T) {
 		"larger, with whenDeleted":   {before: deletesClaims, after: []string{"2Gi", "10Gi"}, command: orphan, expands: true},
 		"larger, with a selector":    {after: []string{"2Gi", "10Gi", "app: a", "app: b"}, command: stop, expands: true},
 		"larger, with another class": {after: []string{"2Gi", "10Gi", "slow", "fast"}, moves: true},
+		"class in an annotation":     {after: []string{"name: data", "name: data, annotations: {volume.beta.kubernetes.io/storage-class: fast}"}, moves: true},
 		"smaller":                    {after: []string{"2Gi", "900Mi"}, moves: true},
 		"access mode":                {after: []string{"Once", "Many"}, moves: true},
 		"labels of the claims":       {after: []string{"name: data", "name: data, labels: {a: b}"}, command: orphan},

@@ -49,7 +49,13 @@ func refusalWithFixes(change *compare.Change, refusal hazard.Refusal, preparatio
 	}
 
 	deletion := manualCommandSteps(change.After, replacement.DeletionStep())
-	steps := slices.Concat(preparation, deletion, replacement.ClaimSteps)
+	steps := slices.Concat(
+		preparation,
+		replacement.SaveSteps,
+		deletion,
+		replacement.ClaimSteps,
+		replacement.RestoreSteps,
+	)
 	return fault.WithFix(finding.Fix{Do: "replace it by hand", Steps: steps})
 }
 
