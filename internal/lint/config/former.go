@@ -1,6 +1,7 @@
 package config
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,9 @@ import (
 
 // chartValuesField is the field of a GitLabCore resource that holds Helm values.
 const chartValuesField = "spec.chart.values"
+
+// keyInListItem matches the part of a path after its last list index, such as "[0].topics", and captures the index.
+var keyInListItem = regexp.MustCompile(`(\[\d+\])\.[^\[]+$`)
 
 // formerCodes returns the codes under which earlier versions reported a finding.
 func formerCodes(entry *lint.Entry, f lint.Finding) []finding.Code {
@@ -58,6 +62,16 @@ func formerFields(f lint.Finding) []string {
 	}
 }
 
+// isRefusedListItem reports whether a chart fails on a key of a list item. That used to be reported at the item's name.
+func isRefusedListItem(f lint.Finding) bool {
+	return f.Code == finding.RenderFailed && slices.ContainsFunc(f.Keys(), keyInListItem.MatchString)
+}
+
+// itemNamePath turns "pods[0].topics" into "pods[0].name".
+func itemNamePath(path string) string {
+	return keyInListItem.ReplaceAllString(path, "${1}.name")
+}
+
 // formerKeys returns the former fields in both spellings that an ignore's key may use,
 // such as "spec.chart.values.global.redis.host" and "global.redis.host".
 func formerKeys(f lint.Finding) []string {
@@ -66,15 +80,31 @@ func formerKeys(f lint.Finding) []string {
 	for _, field := range fields {
 		keys = append(keys, field, strings.TrimPrefix(field, chartValuesField+"."))
 	}
+
+	if isRefusedListItem(f) {
+		for _, key := range f.Keys() {
+			keys = append(keys, itemNamePath(key))
+		}
+	}
 	return keys
 }
 
 // formerPositions returns the positions at which a finding used to be reported.
 func formerPositions(entry *lint.Entry, f lint.Finding) []repo.Position {
 	fields := formerFields(f)
-	positions := make([]repo.Position, len(fields))
-	for i, field := range fields {
-		positions[i] = entry.Locate(finding.Fault{Field: field})
+	positions := make([]repo.Position, 0, len(fields))
+	for _, field := range fields {
+		positions = append(positions, entry.Locate(finding.Fault{Field: field}))
+	}
+
+	if isRefusedListItem(f) {
+		atName := f.OriginalFault()
+		if atName.Source.Path == "" {
+			atName.Field = itemNamePath(atName.Field)
+		} else {
+			atName.Source.Path = itemNamePath(atName.Source.Path)
+		}
+		positions = append(positions, entry.Locate(atName))
 	}
 	return positions
 }
