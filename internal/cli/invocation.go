@@ -81,7 +81,9 @@ func checkReleaseAndChart(cmd *cobra.Command, args []string) error {
 			cmd.CommandPath(), helmPlaceholders)
 	}
 
-	if len(names) != 2 {
+	// A setting that has lost its --set can hold a secret.
+	hasSetting := slices.ContainsFunc(names, func(name string) bool { return strings.Contains(name, "=") })
+	if len(names) != 2 || hasSetting {
 		names = []string{"RELEASE", "CHART"}
 	}
 	return fmt.Errorf("each values file needs -f; keep any other flags, and run:\n  %s %s",

@@ -34,6 +34,7 @@ func TestAWrongInvocationShowsTheRightOne(t *testing.T) {
 		"validate --chart ./shop values.yaml",
 		"helm validate shop ./shop 'my values.yaml' --set password=hunter2",
 		"helm validate ./shop values.yaml",
+		"helm validate ./shop --set user=shop password=hunter2 values.yaml",
 	} {
 		shown := s.advice(t, "portcullis "+typed, `\n  (portcullis .*)`)
 		trial{placeholders.Replace(shown), 1, `values.yaml:1:1: error: .*4GB`}.check(t, s)
