@@ -200,7 +200,7 @@ func (c *Client) read(ctx context.Context, r call) (answer, error) {
 
 func (c *Client) send(ctx context.Context, r call) (answer, error) {
 	a, err := c.guarded(ctx, r)
-	return a, c.concealed(ctx, err)
+	return a, c.concealed(ctx, c.explainForbidden(err))
 }
 
 func (c *Client) exchange(ctx context.Context, r call) (answer, error) {
@@ -239,7 +239,7 @@ func (c *Client) exchange(ctx context.Context, r call) (answer, error) {
 	}
 	if r.method != http.MethodGet && len(bytes.TrimSpace(body)) > 0 && !json.Valid(body) {
 		// Harbor answers a write with JSON or nothing. This is a page of a proxy, such as its login form.
-		return answer{}, &Error{Method: r.method, Path: r.path, Class: Unavailable, Message: notFromHarbor, Arrived: true}
+		return answer{}, &Error{Method: r.method, Path: r.path, Class: Unavailable, Message: notFromHarbor, Advice: checkAddress, Arrived: true}
 	}
 	return answer{header: resp.Header, body: body}, nil
 }

@@ -44,6 +44,8 @@ type Error struct {
 	Class  Class
 	// Message is Harbor's own, in one line. It never holds credentials.
 	Message string
+	// Advice says what to do. It is set by the code that knows the cause, and is empty otherwise.
+	Advice string
 	// Arrived says that the request may have taken effect although no good answer came.
 	Arrived bool
 
@@ -54,10 +56,15 @@ type Error struct {
 
 // Error says what was asked and what came back.
 func (e *Error) Error() string {
-	if e.Status == 0 {
-		return fmt.Sprintf("%s %s: %s", e.Method, e.Path, e.Message)
+	message := e.Message
+	if e.Advice != "" {
+		message += "; " + e.Advice
 	}
-	return fmt.Sprintf("%s %s: Harbor answers %d: %s", e.Method, e.Path, e.Status, e.Message)
+
+	if e.Status == 0 {
+		return fmt.Sprintf("%s %s: %s", e.Method, e.Path, message)
+	}
+	return fmt.Sprintf("%s %s: Harbor answers %d: %s", e.Method, e.Path, e.Status, message)
 }
 
 // Unwrap returns what kept the answer from coming.
@@ -69,7 +76,10 @@ func Is(err error, class Class) bool {
 	return ok && e.Class == class
 }
 
-const notFromHarbor = "the answer is not from Harbor; check baseURL and any ingress or proxy in front of Harbor"
+const (
+	notFromHarbor = "the answer is not from Harbor"
+	checkAddress  = "check baseURL and any ingress or proxy in front of Harbor"
+)
 
 // maxMessage is how much of a message is repeated.
 const maxMessage = 500
@@ -99,8 +109,10 @@ func refused(r call, resp *http.Response, body []byte) error {
 	case e.Class != NotFound:
 	case !e.spoken:
 		e.Class, e.Status, e.Message = Unavailable, 0, "status 404, but "+notFromHarbor
+		e.Advice = checkAddress
 	case strings.HasPrefix(e.Message, "path ") && strings.HasSuffix(e.Message, " was not found"):
 		e.Class = Unavailable // Harbor's router does not know the path, which says nothing of the object.
+		e.Advice = checkAddress
 	}
 	if e.Message = strings.Join(strings.Fields(e.Message), " "); e.Message == "" {
 		e.Message = strings.ToLower(http.StatusText(resp.StatusCode))
@@ -149,7 +161,8 @@ func unanswered(r call, err error) error {
 	} else if errors.Is(err, context.DeadlineExceeded) {
 		e.Message = "no answer in time"
 	} else if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
-		e.Message, e.Arrived = "the certificate is not trusted; add its CA in caBundle", false
+		e.Message, e.Arrived = "the certificate is not trusted", false
+		e.Advice = "add its CA in caBundle"
 	} else if invalid, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		e.Message, e.Arrived = "the certificate is not accepted: "+invalid.Err.Error(), false
 	}
@@ -166,6 +179,7 @@ func (c *Client) concealed(ctx context.Context, err error) error {
 	plain := &Error{
 		Method: e.Method, Path: e.Path, Class: Unavailable, Arrived: e.Arrived,
 		Message: "Harbor cannot be reached, or something else answers; the log of the operator says why",
+		Advice:  "check baseURL, the ingress, caBundle and --trusted-registries",
 	}
 	if errors.Is(err, errTooLarge) {
 		plain.cause = errTooLarge // Pages then asks for shorter ones.

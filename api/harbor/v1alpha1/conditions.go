@@ -88,6 +88,8 @@ const (
 	EventDryRunFinished = "DryRunFinished"
 	// EventLeftInHarbor (Warning) says that a resource with deletionPolicy Delete is gone and its object is not.
 	EventLeftInHarbor = "LeftInHarbor"
+	// EventDefaultScannerDeleted (Warning) says that Harbor is left without a default scanner.
+	EventDefaultScannerDeleted = "DefaultScannerDeleted"
 	// EventOwnershipNotSaved (Warning) says that the ownership Secret could not be written.
 	EventOwnershipNotSaved = "OwnershipNotSaved"
 )

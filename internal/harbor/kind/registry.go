@@ -175,7 +175,7 @@ func (r registries) explainUnhealthy(ctx context.Context, want registryBody, err
 	}
 	corrected := *e
 	corrected.Class = harborclient.Unavailable
-	corrected.Message += ": Harbor cannot reach it, or it does not accept the credential"
+	corrected.Advice = adviseOnUnhealthy(want)
 	if want.CA == "" {
 		return &corrected
 	}
@@ -183,5 +183,22 @@ func (r registries) explainUnhealthy(ctx context.Context, want registryBody, err
 	const hint = "on Harbor before 2.15, the likely cause is that it ignores the CA certificate in the spec: " +
 		"upgrade Harbor, or move the CA from the spec to Harbor's own trust store"
 
-	return withVersionHint(ctx, r.harbor, &corrected, hint)
+	return withVersionHint(ctx, r.harbor, &corrected, "2.15", hint)
+}
+
+// adviseOnUnhealthy names the fields that can make this registry unhealthy. Harbor does not say which one it is.
+func adviseOnUnhealthy(want registryBody) string {
+	advice := "check that Harbor can reach spec.url"
+	if want.credential().AccessKey != "" {
+		advice = "check the login in spec.credential, and that Harbor can reach spec.url"
+	}
+
+	switch {
+	case want.Insecure || !strings.HasPrefix(want.URL, "https://"):
+		return advice
+	case want.CA == "":
+		return advice + "; if the registry has a private CA, set spec.caCertificate or spec.caCertificateRef"
+	default:
+		return advice + "; the CA in the spec must have signed the registry's certificate"
+	}
 }

@@ -126,7 +126,7 @@ func (r *robots) Create(ctx context.Context, want robotBody) (string, error) {
 		const hint = "if the connection logs in as a system robot, the likely cause is Harbor's version: " +
 			"such a robot needs Harbor 2.14.1 or later to create project robots"
 
-		return id, withVersionHint(ctx, r.harbor, err, hint)
+		return id, withVersionHint(ctx, r.harbor, err, "2.14.1", hint)
 	}
 
 	return id, err

@@ -67,7 +67,20 @@ func scannerRegistration() lifecycle.Registrable {
 			want.Credential = ""
 			return want
 		},
+		DeletionWarning: warnOfDeletedDefault,
 	}
+}
+
+const chooseDefaultScanner = "set spec.default to true in a ScannerRegistration, or choose a default scanner in Harbor"
+
+// warnOfDeletedDefault returns a warning for the default scanner, since Harbor does not promote another one.
+func warnOfDeletedDefault(live scannerBody) (reason, message string) {
+	if !live.Default {
+		return "", ""
+	}
+
+	return v1alpha1.EventDefaultScannerDeleted, "deleted the default scanner; until another scanner is the default, " +
+		"no image is scanned in projects without a scanner of their own: " + chooseDefaultScanner
 }
 
 // Desired returns the scanner that the resource asks for.
@@ -84,6 +97,23 @@ func (scanners) Desired(ctx context.Context, refs *lifecycle.References, o *v1al
 	return want, wait
 }
 
+// Create registers the scanner. Harbor first calls the adapter, and answers a bare 500 if that fails.
+func (s scanners) Create(ctx context.Context, want scannerBody) (string, error) {
+	id, err := s.collection.Create(ctx, want)
+
+	switch {
+	case harborclient.IsInternal(err):
+		return id, harborclient.WithAdvice(err, "Harbor probably cannot reach the scanner adapter or log in: "+
+			"check spec.url, its certificate, spec.auth and spec.accessCredential or its Secret; "+
+			"the log of Harbor's core has the cause")
+	case harborclient.Is(err, harborclient.Conflict):
+		// Find has just seen that the name is free.
+		return id, harborclient.WithAdvice(err, "another scanner in Harbor has this URL: change spec.url")
+	default:
+		return id, err
+	}
+}
+
 // Update changes the scanner, and makes it the default one where that is asked for.
 func (s scanners) Update(ctx context.Context, id string, live, want scannerBody) error {
 	at := "/scanners/" + id
@@ -95,7 +125,12 @@ func (s scanners) Update(ctx context.Context, id string, live, want scannerBody)
 		if want.Auth != "" {
 			want.Credential = cmp.Or(want.Credential, live.Credential) // A Harbor that shows it needs it back; the others keep it.
 		}
-		if err := s.harbor.Put(ctx, at, want); err != nil || live.Default || !want.Default {
+		err := s.harbor.Put(ctx, at, want)
+		if harborclient.IsInternal(err) && !sameURL(live.URL, want.URL) {
+			return harborclient.WithAdvice(err, "if another scanner in Harbor has this URL, change spec.url; "+
+				"otherwise read the log of Harbor's core")
+		}
+		if err != nil || live.Default || !want.Default {
 			return err
 		}
 	}

@@ -127,13 +127,21 @@ func (s schedules[P]) Desired(_ context.Context, _ *lifecycle.References, o P) (
 func (s schedules[P]) Find(ctx context.Context, id string, _ scheduleBody) (string, scheduleBody, error) {
 	var live scheduleBody
 	if err := s.harbor.Get(ctx, s.path, &live); err != nil {
-		return "", live, err
+		return "", live, explainMissingScanner(err)
 	}
 	if !live.isSet() {
 		return id, live, s.harbor.CheckLogin(ctx) // An empty answer may be that of a proxy.
 	}
 	_ = json.Unmarshal([]byte(live.Shown), &live.Parameters)
 	return id, live, nil
+}
+
+// explainMissingScanner adds advice to Harbor's "no scanner is configured", which means that none is the default.
+func explainMissingScanner(err error) error {
+	if !refusedWith(err, harborclient.Blocked, "no scanner") {
+		return err
+	}
+	return harborclient.WithAdvice(err, "Harbor has no default scanner: "+chooseDefaultScanner)
 }
 
 // Create is never called: a schedule is always found.
@@ -159,7 +167,7 @@ func (s schedules[P]) Update(ctx context.Context, _ string, live, want scheduleB
 	if refusedWith(err, harborclient.Invalid, purgeOperations) {
 		const hint = "the likely cause is Harbor's version: a PurgeAuditSchedule needs Harbor 2.13 or later"
 
-		return withVersionHint(ctx, s.harbor, err, hint)
+		return withVersionHint(ctx, s.harbor, err, "2.13", hint)
 	}
 
 	return err

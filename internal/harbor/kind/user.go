@@ -91,11 +91,30 @@ func (users) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha
 	}, wait
 }
 
+// Create makes the account.
+func (u users) Create(ctx context.Context, want userBody) (string, error) {
+	id, err := u.collection.Create(ctx, want)
+	if !harborclient.Is(err, harborclient.Conflict) {
+		return id, err
+	}
+
+	// Find has just seen that the name is free, but Harbor does not list its built-in accounts.
+	if want.Username == "admin" {
+		return id, harborclient.WithAdvice(err, "Harbor's built-in administrator cannot be managed: choose another name")
+	}
+	return id, harborclient.WithAdvice(err, "another user in Harbor has this e-mail address: change spec.email")
+}
+
 // Update changes what differs, and the password where there is one to set.
 func (u users) Update(ctx context.Context, id string, live, want userBody) error {
 	at := "/users/" + id
 	if live.profileBody != want.profileBody {
-		if err := u.harbor.Put(ctx, at, want.profileBody); err != nil {
+		err := u.harbor.Put(ctx, at, want.profileBody)
+		if harborclient.IsInternal(err) && live.Email != want.Email {
+			return harborclient.WithAdvice(err, "if another user in Harbor has this e-mail address, change spec.email; "+
+				"otherwise read the log of Harbor's core")
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -5,24 +5,34 @@ import (
 	"errors"
 	"strings"
 
+	utilversion "k8s.io/apimachinery/pkg/util/version"
+
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
 // withVersionHint explains an error that is typical of an older Harbor, whose own message does not name the cause.
 // It appends Harbor's version, if that is known, and a hint such as "a PurgeAuditSchedule needs Harbor 2.13 or later".
-// An error that is not a harborclient.Error is returned unchanged.
-func withVersionHint(ctx context.Context, harbor *harborclient.Client, err error, hint string) error {
+// The error is returned unchanged if Harbor is at least the needed version, or if it is not a harborclient.Error.
+func withVersionHint(ctx context.Context, harbor *harborclient.Client, err error, needed, hint string) error {
 	harborErr, ok := errors.AsType[*harborclient.Error](err)
 	if !ok {
 		return err
 	}
 
+	version := harbor.Version(ctx)
+	if isAtLeast(version, needed) {
+		return err
+	}
+
 	// The copy keeps the error's class, which decides whether the request is retried.
 	explained := *harborErr
-	if version := harbor.Version(ctx); version != "" {
+	if version != "" {
 		explained.Message += "; this is Harbor " + version
 	}
-	explained.Message += "; " + hint
+	explained.Advice = hint
+	if harborErr.Advice != "" {
+		explained.Advice += "; otherwise " + harborErr.Advice
+	}
 
 	return &explained
 }
@@ -32,4 +42,10 @@ func withVersionHint(ctx context.Context, harbor *harborclient.Client, err error
 func refusedWith(err error, class harborclient.Class, text string) bool {
 	harborErr, ok := errors.AsType[*harborclient.Error](err)
 	return ok && harborErr.Class == class && strings.Contains(harborErr.Message, text)
+}
+
+// isAtLeast reports whether a version that Harbor reports, such as v2.15.2-0a1b2c3d, is known to be minimum or later.
+func isAtLeast(reported, minimum string) bool {
+	version, err := utilversion.ParseGeneric(reported)
+	return err == nil && version.AtLeast(utilversion.MustParseGeneric(minimum))
 }

@@ -103,12 +103,40 @@ func (r *Reconciler[P, R]) reportLeft(ctx context.Context, p *pass[P, R], cause 
 	message := fmt.Sprintf("%s %s is deleted, but its object with id %s is left in %s: %s", r.Kind.Name, client.ObjectKeyFromObject(p.object),
 		cmp.Or(p.object.GetRemoteID(), "unknown"), cmp.Or(bound.BaseURL, "Harbor"), cause)
 	logf.FromContext(ctx).Error(nil, message)
-	r.emit(&corev1.ObjectReference{
-		APIVersion: v1alpha1.GroupVersion.String(), Kind: r.Kind.Name, Namespace: r.Namespace, Name: p.object.GetName(), UID: p.object.GetUID(),
-	}, corev1.EventTypeWarning, v1alpha1.EventLeftInHarbor, message)
+	r.emit(r.inOperatorNamespace(p.object), corev1.EventTypeWarning, v1alpha1.EventLeftInHarbor, message)
 	if r.CountLeft != nil {
 		r.CountLeft(r.Kind.Name)
 	}
+}
+
+// inOperatorNamespace returns a reference that puts the events of a resource into the operator's namespace.
+func (r *Reconciler[P, R]) inOperatorNamespace(resource P) *corev1.ObjectReference {
+	return &corev1.ObjectReference{
+		APIVersion: v1alpha1.GroupVersion.String(),
+		Kind:       r.Kind.Name,
+		Namespace:  r.Namespace,
+		Name:       resource.GetName(),
+		UID:        resource.GetUID(),
+	}
+}
+
+// warnOfDeletion sends the kind's warning about a deleted object, if it has one.
+func (r *Reconciler[P, R]) warnOfDeletion(p *pass[P, R]) {
+	if r.Kind.DeletionWarning == nil {
+		return
+	}
+
+	reason, message := r.Kind.DeletionWarning(p.live)
+	if message == "" {
+		return
+	}
+
+	if p.namespaceDeleted != nil {
+		// A terminating namespace accepts no events.
+		r.emit(r.inOperatorNamespace(p.object), corev1.EventTypeWarning, reason, message)
+		return
+	}
+	r.emit(p.object, corev1.EventTypeWarning, reason, message)
 }
 
 func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Outcome {
@@ -186,6 +214,8 @@ func (r *Reconciler[P, R]) deleteObject(ctx context.Context, p *pass[P, R]) outc
 	if err != nil {
 		return connection.Outcome(err)
 	}
+	r.warnOfDeletion(p)
+
 	switch err := r.lookUp(ctx, p, v1alpha1.PreviousObject{ID: id, Fingerprint: r.fingerprint(p.live)}); {
 	case err == nil:
 		return outcome.Wait{Reason: v1alpha1.ReasonHarborUnavailable, Message: "the request succeeded, but the object still exists; check any proxy in front of Harbor"}

@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -89,8 +90,8 @@ func (p *planner) addTokenChange(key resourceKey, planned *lifecycle.Planned) {
 	}
 }
 
-// isWaitingForNewScanner reports whether a ScanAllSchedule waits for a scanner that this plan creates.
-// Harbor hides the schedule until it has a scanner, so the operator would set the schedule afterwards.
+// isWaitingForNewScanner reports whether a ScanAllSchedule waits for a scanner that this plan creates or promotes.
+// Harbor hides the schedule until it has a default scanner, so the operator would set the schedule afterwards.
 func (p *planner) isWaitingForNewScanner(key resourceKey, planned lifecycle.Planned) bool {
 	wait, isWaiting := planned.Outcome.(outcome.Wait)
 	if key.kind != "ScanAllSchedule" || !isWaiting || wait.Reason != v1alpha1.ReasonConflict {
@@ -98,7 +99,8 @@ func (p *planner) isWaitingForNewScanner(key resourceKey, planned lifecycle.Plan
 	}
 
 	for _, entry := range p.entries {
-		if entry.Kind == "ScannerRegistration" && entry.Action == lifecycle.Create {
+		becomesDefault := entry.Action == lifecycle.Create || slices.Contains(entry.Fields, "default")
+		if entry.Kind == "ScannerRegistration" && becomesDefault {
 			return true
 		}
 	}

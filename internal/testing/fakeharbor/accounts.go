@@ -9,10 +9,10 @@ import (
 // prefix is the current value of robot_name_prefix.
 func (h *Harbor) prefix() string { return text(h.sorted("configurations")[0], "robot_name_prefix") }
 
-// checkLogin also accepts the users and robots that were created here. They have no rights beyond that.
+// checkLogin also accepts the users and robots that were created here.
 func (h *Harbor) checkLogin(w http.ResponseWriter, r *http.Request) {
 	name, password, _ := r.BasicAuth()
-	user := slices.ContainsFunc(h.sorted("users"), func(o Object) bool { return o["username"] == name && o["password"] == password })
+	user := h.requestingUser(r) != nil
 	robot := slices.ContainsFunc(h.sorted("robots"), func(o Object) bool {
 		expiry := whole(o, "expires_at")
 		return o["name"] == name && o["secret"] == password && o["disable"] != true && (expiry <= 0 || expiry > time.Now().Unix())
@@ -22,4 +22,15 @@ func (h *Harbor) checkLogin(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	send(w, []Object{})
+}
+
+// requestingUser returns the created user whose login a request has, or nil.
+func (h *Harbor) requestingUser(r *http.Request) Object {
+	name, password, _ := r.BasicAuth()
+	for _, user := range h.objects["users"] {
+		if user["username"] == name && user["password"] == password {
+			return user
+		}
+	}
+	return nil
 }

@@ -195,10 +195,16 @@ func (h *Harbor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.mux.ServeHTTP(w, r)
 }
 
-// handle registers an answer to those who log in; others get 401.
+// handle registers an answer to those who log in; others get 401. An ordinary user gets 403 for registries.
 func (h *Harbor) handle(pattern string, answer func(http.ResponseWriter, *http.Request)) {
 	h.open(pattern, func(w http.ResponseWriter, r *http.Request) {
-		if !h.loggedIn(r) {
+		user := h.requestingUser(r)
+		isAdministrator := h.loggedIn(r) || user["sysadmin_flag"] == true
+		if !isAdministrator && user != nil && strings.Contains(pattern, " /registries") {
+			refuse(w, http.StatusForbidden, text(user, "username"))
+			return
+		}
+		if !isAdministrator {
 			refuse(w, http.StatusUnauthorized, "unauthorized")
 			return
 		}

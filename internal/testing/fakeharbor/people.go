@@ -32,6 +32,10 @@ func (h *Harbor) people() {
 		if refuseProfile(w, change) {
 			return
 		}
+		if h.taken("users", change, whole(o, "id"), "email") {
+			refuse(w, http.StatusInternalServerError, "internal server error")
+			return
+		}
 		for _, field := range []string{"email", "realname", "comment"} {
 			o[field] = text(change, field)
 		}

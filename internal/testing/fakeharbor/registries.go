@@ -74,8 +74,11 @@ func healthy(w http.ResponseWriter, o Object) bool {
 		refuse(w, http.StatusBadRequest, "invalid URL")
 		return false
 	}
-	untrusted := strings.HasPrefix(host, PrivateCA) && text(o, "ca_certificate") == ""
-	if strings.HasPrefix(host, Dead) || untrusted {
+	credential, _ := o["credential"].(Object)
+	wrongLogin := text(credential, "access_key") != "" && lockedOut(host, text(credential, "access_secret"))
+	hasPrivateCA := strings.HasPrefix(host, PrivateCA) || strings.HasSuffix(host, guardedPath)
+	untrusted := hasPrivateCA && text(o, "ca_certificate") == ""
+	if strings.HasPrefix(host, Dead) || untrusted || wrongLogin {
 		refuse(w, http.StatusBadRequest, "the registry is unhealthy")
 		return false
 	}

@@ -24,7 +24,7 @@ func (h *Harbor) scanners() {
 		if !ok {
 			return
 		}
-		if strings.Contains(text(o, "url"), "://"+Dead) {
+		if strings.Contains(text(o, "url"), "://"+Dead) || lockedOut(text(o, "url"), text(o, "access_credential")) {
 			refuse(w, http.StatusInternalServerError, "internal server error")
 			return
 		}
@@ -113,6 +113,8 @@ func (h *Harbor) registration(w http.ResponseWriter, r *http.Request, id int64) 
 		refuse(w, http.StatusBadRequest, "auth type "+auth+" is not supported")
 	case auth != "" && text(out, "access_credential") == "":
 		refuse(w, http.StatusBadRequest, "access_credential is required for auth type "+auth)
+	case id != 0 && h.taken("scanners", out, id, "url"):
+		refuse(w, http.StatusInternalServerError, "internal server error")
 	case h.taken("scanners", out, id, "name") || h.taken("scanners", out, id, "url"):
 		refuse(w, http.StatusConflict, "a scanner of this name or url exists")
 	default:

@@ -23,9 +23,9 @@ func (h *Harbor) schedules() {
 	}
 }
 
-// scannable refuses what has to do with scans as long as there is no scanner.
+// scannable refuses what has to do with scans as long as there is no default scanner.
 func (h *Harbor) scannable(w http.ResponseWriter, job string) bool {
-	if job == "scanAll" && len(h.objects["scanners"]) == 0 {
+	if job == "scanAll" && !h.taken("scanners", Object{"is_default": true}, 0, "is_default") {
 		refuse(w, http.StatusPreconditionFailed, "no scanner is configured, it's not possible to scan")
 		return false
 	}
