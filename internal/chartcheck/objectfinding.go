@@ -111,6 +111,27 @@ func (p objectProblem) describeWrongObject() finding.Fault {
 	return fault
 }
 
+// assignmentFix says how to get a string from an assignment such as --set, where quotes around the value do not help.
+// The fix is empty for a value from a file.
+func assignmentFix(written, rendered any, origin values.Origin) finding.Fix {
+	isAssignment := origin.Typing != values.Typing{}
+	if !isAssignment || values.TypeName(written) != values.TypeName(rendered) {
+		return finding.Fix{}
+	}
+
+	if _, isMap := written.(map[string]any); isMap {
+		return finding.Fix{
+			When: "if a dot belongs to the key",
+			Do:   "escape that dot, inside single quotes, as in",
+			Copy: `'podAnnotations.example\.com/name'`,
+		}
+	}
+	if values.IsScalar(written) {
+		return finding.Fix{Do: origin.Typing.ToText}
+	}
+	return finding.Fix{}
+}
+
 // withObjectDetail adds a line with the object and the full path of the field.
 func (p objectProblem) withObjectDetail(fault finding.Fault) finding.Fault {
 	return fault.WithDetail("Object", object.RefOf(p.object).String()+", "+fault.Field)

@@ -298,6 +298,9 @@ func (r Release) reportAtCause(p objectProblem, rendered render.Result, hasSecre
 	p.Minor = !hasCause && r.isPublishersUnknownField(p)
 
 	fault := r.newObjectFault(p).At(origin)
+	if p.NeedsString {
+		fault = fault.WithFix(assignmentFix(causeValue, fieldValue, origin))
+	}
 	if p.isSearchUnfinished && fault.Severity == finding.Error {
 		fault = fault.WithFix(finding.Fix{
 			When: "to see the chart value behind it, which was not found in time",

@@ -29,7 +29,8 @@ func (l *layers) read(field string, ref fields, namespace string, facts Facts) (
 		if !values.HasVariable(name) {
 			l.fault(finding.Warning, finding.ReferenceMissing, field, source+" is not among the files, so its values are not checked")
 			l.addNote("the release fails without it")
-			l.advise("check its name, and make sure that the cluster has it")
+			l.advise("check its name, and make sure that the cluster has it; " +
+				"if Kustomize generates it, add options: {disableNameSuffixHash: true} to the generator")
 		}
 		return "", source, elsewhere
 	}

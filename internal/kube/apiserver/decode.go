@@ -24,6 +24,8 @@ type Malformed struct {
 	Expected string
 	// TakesText is true if the field accepts strings of a certain format, such as quantities.
 	TakesText bool
+	// IsString is true if the field is a plain string.
+	IsString bool
 	// TakesInteger is true if the field accepts whole numbers within some range.
 	TakesInteger bool
 	// Known lists the valid field names at the position of an unknown field.
@@ -229,6 +231,7 @@ func newTypeMismatch(path []string, goType reflect.Type, value any) Malformed {
 		Path:         path,
 		Expected:     describeExpectedType(goType, value),
 		TakesText:    slices.Contains(formattedTextTypes, goType),
+		IsString:     goType.Kind() == reflect.String,
 		TakesInteger: isIntegerType || goType == reflect.TypeFor[intstr.IntOrString](),
 	}
 }

@@ -219,6 +219,7 @@ func wrongTypeProblem(obj *unstructured.Unstructured, malformed apiserver.Malfor
 
 	problem.Rule = "must be " + malformed.Expected + ", not " + actualType
 	problem.Expected = finding.OfType
+	problem.NeedsString = malformed.IsString
 	return problem
 }
 

@@ -46,6 +46,8 @@ type Problem struct {
 	OfKey bool
 	// Repeated is true if the field identifies a list item, and an earlier item has the same value.
 	Repeated bool
+	// NeedsString is true if the value has the wrong type, and the field takes a string.
+	NeedsString bool
 	// Missing is true if the field is absent, or is required and empty.
 	Missing bool
 	// Unchecked is the cause if the check itself failed.
