@@ -2,6 +2,7 @@ package fakeharbor
 
 import (
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 )
@@ -82,7 +83,7 @@ func healthy(w http.ResponseWriter, o Object) bool {
 		refuse(w, http.StatusBadRequest, "the registry is unhealthy")
 		return false
 	}
-	o["url"] = strings.TrimRight(text(o, "url"), "/")
+	o["url"] = normalizeURL(text(o, "url"))
 	return true
 }
 
@@ -136,4 +137,16 @@ func (h *Harbor) updateRegistry(w http.ResponseWriter, r *http.Request) {
 	}
 	next["credential"] = credential
 	h.objects["registries"][id] = next
+}
+
+// normalizeURL returns the address of a registry or a scanner as Harbor stores it.
+func normalizeURL(address string) string {
+	address = strings.TrimRight(strings.Trim(address, " "), "/")
+
+	parsed, err := url.Parse(address)
+	if err != nil || parsed.Host == "" {
+		return address
+	}
+
+	return parsed.Scheme + "://" + parsed.Host + parsed.Path
 }
