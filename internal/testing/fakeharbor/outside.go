@@ -17,8 +17,9 @@ func Outside(tb testing.TB) string {
 	return server.URL
 }
 
-// guardedPath lets the simulator, which sends no requests, recognize the address of a Guarded server.
-const guardedPath = "/guarded"
+// guardedPrefix lets the simulator, which sends no requests, recognize the address of a Guarded server.
+// A path cannot mark it, because Harbor sends no login to a registry below a path.
+const guardedPrefix = "https://127.0.0.1:"
 
 // Guarded is Outside with a private CA and a login. It accepts Password as any user's password, or as a bearer token.
 func Guarded(tb testing.TB) (address, caCertificate string) {
@@ -36,12 +37,12 @@ func Guarded(tb testing.TB) (address, caCertificate string) {
 	tb.Cleanup(server.Close)
 
 	certificate := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
-	return server.URL + guardedPath, string(certificate)
+	return server.URL, string(certificate)
 }
 
 // lockedOut reports whether the address belongs to a Guarded server that refuses the secret.
 func lockedOut(address, secret string) bool {
-	return strings.HasSuffix(address, guardedPath) && secret != Password
+	return strings.HasPrefix(address, guardedPrefix) && secret != Password
 }
 
 func serveOutside(w http.ResponseWriter, r *http.Request) {

@@ -76,8 +76,8 @@ func healthy(w http.ResponseWriter, o Object) bool {
 		return false
 	}
 	credential, _ := o["credential"].(Object)
-	wrongLogin := text(credential, "access_key") != "" && lockedOut(host, text(credential, "access_secret"))
-	hasPrivateCA := strings.HasPrefix(host, PrivateCA) || strings.HasSuffix(host, guardedPath)
+	wrongLogin := text(credential, "access_key") != "" && lockedOut(text(o, "url"), text(credential, "access_secret"))
+	hasPrivateCA := strings.HasPrefix(host, PrivateCA) || strings.HasPrefix(text(o, "url"), guardedPrefix)
 	untrusted := hasPrivateCA && text(o, "ca_certificate") == ""
 	if strings.HasPrefix(host, Dead) || untrusted || wrongLogin {
 		refuse(w, http.StatusBadRequest, "the registry is unhealthy")
