@@ -3,6 +3,7 @@ package harborclient
 import (
 	"errors"
 	"net/http"
+	"strings"
 )
 
 // WithAdvice returns a copy of a Harbor error that says what to do. Any other error is returned unchanged.
@@ -32,6 +33,12 @@ func (c *Client) explainForbidden(err error) error {
 	harborErr, ok := errors.AsType[*Error](err)
 	if !ok || harborErr.Class != Forbidden || harborErr.Message != c.options.Username {
 		return err
+	}
+
+	// A robot cannot become an administrator. Its default prefix ends in "$", which no user's name may contain.
+	if strings.Contains(c.options.Username, "$") {
+		return WithAdvice(err, "this robot account has no system permission for the request: "+
+			"add the permission if Harbor offers it, or log in as a Harbor administrator")
 	}
 
 	return WithAdvice(err, "this account has no system-wide right for the request: "+

@@ -2,7 +2,6 @@ package connection
 
 import (
 	"errors"
-	"net/http"
 
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
@@ -22,8 +21,6 @@ func describeFailure(err error) string {
 			"check its job service and other components at /api/v2.0/health, and read the log of its core"
 	case harborErr.Class == harborclient.Unavailable:
 		return message + "; check that Harbor is running, and the connection's baseURL and any ingress or proxy"
-	case harborErr.Status == http.StatusConflict && harborErr.Method == http.MethodPost:
-		return message + "; adopt the object, or choose another name"
 	default:
 		return message
 	}

@@ -99,8 +99,8 @@ func (u users) Create(ctx context.Context, want userBody) (string, error) {
 	}
 
 	// Find has just seen that the name is free, but Harbor does not list its built-in accounts.
-	if want.Username == "admin" {
-		return id, harborclient.WithAdvice(err, "Harbor's built-in administrator cannot be managed: choose another name")
+	if want.Username == "admin" || want.Username == "anonymous" {
+		return id, harborclient.WithAdvice(err, "Harbor's built-in accounts cannot be managed: choose another name")
 	}
 	return id, harborclient.WithAdvice(err, "another user in Harbor has this e-mail address: change spec.email")
 }

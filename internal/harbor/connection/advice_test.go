@@ -1,0 +1,48 @@
+package connection
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/internal/harborclient"
+)
+
+// refusedClient returns a client whose requests Harbor refuses.
+func refusedClient(t *testing.T, account string, status int, message string) *harborclient.Client {
+	t.Helper()
+
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(status)
+		_, _ = fmt.Fprintf(w, `{"errors":[{"code":"REFUSED","message":%q}]}`, message)
+	}))
+	t.Cleanup(server.Close)
+
+	harbor, err := harborclient.New(harborclient.Options{BaseURL: server.URL, Username: account, Timeout: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return harbor
+}
+
+func TestRobotIsToldToAddAPermission(t *testing.T) {
+	harbor := refusedClient(t, "robot$ci", http.StatusForbidden, "robot$ci")
+
+	err := harbor.Get(t.Context(), "/registries", new([]struct{}))
+	if message := describeFailure(err); !strings.Contains(message, "add the permission") {
+		t.Errorf("got %q, want advice for a robot account", message)
+	}
+}
+
+// An object is created only after it was not found, so adopting it would fail too.
+func TestRefusedCreationIsNotToldToAdopt(t *testing.T) {
+	harbor := refusedClient(t, "admin", http.StatusConflict, "rule 1 is conflict with rule 0")
+
+	_, err := harbor.Post(t.Context(), "/retentions", struct{}{}, nil)
+	if message := describeFailure(err); !strings.HasSuffix(message, "with rule 0") {
+		t.Errorf("got %q, want only Harbor's cause", message)
+	}
+}
