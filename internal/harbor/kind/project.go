@@ -82,7 +82,15 @@ func project() lifecycle.Registrable {
 		},
 		// Harbor lets only its administrators set a limit, and the connection may be one for many namespaces.
 		Administrative: func(o *v1alpha1.Project) bool { return o.Spec.StorageLimit != nil },
+		ExplainDropped: explainDroppedContentTrust,
 	}
+}
+
+func explainDroppedContentTrust(stored projectBody, dropped lifecycle.Fields) string {
+	if stored.RegistryID == 0 || !slices.Contains(dropped, "metadata.enable_content_trust") {
+		return ""
+	}
+	return "no version of Harbor stores enable_content_trust for a proxy cache, so remove that field"
 }
 
 // Desired returns the project that the resource asks for, with the metadata it names.

@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -71,6 +72,8 @@ type droppedWrite[R any] struct {
 	target writeTarget
 	// fields lists the fields that Harbor did not store.
 	fields Fields
+	// cause is the kind's explanation, empty if it has none.
+	cause string
 	// stored is the object as Harbor showed it after the write.
 	stored R
 	// version is Harbor's version after the write, empty if it is unknown.
@@ -85,11 +88,11 @@ type droppedWrite[R any] struct {
 func (d droppedWrite[R]) refusal() outcome.Outcome {
 	harbor := strings.TrimSpace("Harbor " + d.version)
 	fields := "spec." + strings.Join(d.fields, ", spec.")
+	cause := cmp.Or(d.cause, "the likely cause is that this version of Harbor does not support the feature")
 
 	return outcome.Refuse{
-		Reason: v1alpha1.ReasonFieldsNotStored,
-		Message: fmt.Sprintf("%s accepted the request but did not store %s; "+
-			"the likely cause is that this version of Harbor does not support the feature", harbor, fields),
+		Reason:  v1alpha1.ReasonFieldsNotStored,
+		Message: fmt.Sprintf("%s accepted the request but did not store %s; %s", harbor, fields, cause),
 	}
 }
 
@@ -145,6 +148,9 @@ func (r *Reconciler[P, R]) rememberDropped(
 		version:   p.harbor.Client.Version(ctx),
 		writtenAt: r.Now(),
 		pause:     firstRewritePause,
+	}
+	if r.Kind.ExplainDropped != nil {
+		write.cause = r.Kind.ExplainDropped(stored, dropped)
 	}
 
 	last := r.dropped.get(p.object)

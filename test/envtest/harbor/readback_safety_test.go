@@ -79,7 +79,9 @@ var _ = It("Reading back accepts that content trust is always off in a proxy cac
 	s.untouched(ctx, project)
 
 	patch(ctx, project, `{"spec":{"metadata":{"enable_content_trust":"true"}}}`)
-	Expect(s.notStored(ctx, project)).To(ContainSubstring("spec.metadata.enable_content_trust"))
+	Expect(s.notStored(ctx, project)).To(ContainSubstring("spec.metadata.enable_content_trust; no version of Harbor"))
+
+	s.followAdvice(ctx, project, `"metadata":{"enable_content_trust":null}`)
 })
 
 var _ = It("Reading back is Ready once the CA that Harbor ignores has left the spec", func(ctx context.Context) {
