@@ -191,6 +191,12 @@ func adviseOnUnhealthy(want registryBody) string {
 	advice := "check that Harbor can reach spec.url"
 	if want.credential().AccessKey != "" {
 		advice = "check the login in spec.credential, and that Harbor can reach spec.url"
+
+		address, err := url.Parse(want.URL)
+		hasPath := err == nil && strings.Trim(address.Path, "/") != ""
+		if hasPath && want.Type == "docker-registry" {
+			return "give spec.url an address without a path, because Harbor sends no login to a URL with a path"
+		}
 	}
 
 	switch {
