@@ -76,7 +76,11 @@ func healthy(w http.ResponseWriter, o Object) bool {
 		return false
 	}
 	credential, _ := o["credential"].(Object)
-	wrongLogin := text(credential, "access_key") != "" && lockedOut(text(o, "url"), text(credential, "access_secret"))
+	secret := text(credential, "access_secret")
+	if strings.Contains(strings.TrimRight(host, "/"), "/") {
+		secret = "" // Harbor sends no login to a registry below a path.
+	}
+	wrongLogin := text(credential, "access_key") != "" && lockedOut(text(o, "url"), secret)
 	hasPrivateCA := strings.HasPrefix(host, PrivateCA) || strings.HasPrefix(text(o, "url"), guardedPrefix)
 	untrusted := hasPrivateCA && text(o, "ca_certificate") == ""
 	if strings.HasPrefix(host, Dead) || untrusted || wrongLogin {

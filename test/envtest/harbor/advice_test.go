@@ -64,6 +64,12 @@ var _ = Describe("On any Harbor, the advice works", func() {
 
 		patch(ctx, login, `{"stringData":{"access_secret":"`+fakeharbor.Password+`"}}`)
 		s.ready(ctx, "Registry", registry)
+
+		By("naming the path when the login is right")
+		patch(ctx, registry, `{"spec":{"url":`+asJSON(address+"/team")+`}}`)
+		s.step(ctx, registry)
+		expectAdvice(registry, v1alpha1.ReasonHarborUnavailable, "give spec.url an address without a path")
+		s.followAdvice(ctx, registry, `"url":`+asJSON(address))
 	})
 
 	It("for a registry without its CA", func(ctx context.Context) {
