@@ -71,7 +71,10 @@ func (c *Client) Search(ctx context.Context, path string, query url.Values, resu
 
 // notHarbor returns the error for a successful response whose body Harbor would not have sent.
 func (c *Client) notHarbor(ctx context.Context, path string) error {
-	return c.concealed(ctx, &Error{Method: http.MethodGet, Path: path, Class: Unavailable, Message: notFromHarbor, Advice: checkAddress})
+	return c.concealed(
+		ctx,
+		&Error{Method: http.MethodGet, Path: path, Class: Unavailable, Message: notFromHarbor, Advice: checkAddress},
+	)
 }
 
 // isFromHarbor is like Is, but also requires a response in Harbor's error format, which a proxy's response lacks.
