@@ -24,7 +24,8 @@ func (s *unknownFinder) accepts(wrong wrongKey, target values.Path) bool {
 		return false
 	}
 
-	return (s.hasDefault(target) || s.mayLackDefault(target, wrong.value)) && s.readsValue(target, wrong.value)
+	isCandidate := s.hasDefault(target) || s.mayLackDefault(target, wrong.value)
+	return isCandidate && s.readsValue(target, wrong.value)
 }
 
 // mayLackDefault reports whether a path that only the templates know is worth a suggestion.
@@ -144,7 +145,8 @@ func (s *unknownFinder) isChart(path values.Path) bool {
 
 // onlyGroups reports whether a path leads to a map that is about all components: the top, global or an umbrella chart.
 func (s *unknownFinder) onlyGroups(path values.Path) bool {
-	return len(path) == 0 || len(path) == 1 && path[0] == chartutil.GlobalKey || s.isUmbrellaChart(path)
+	isGlobal := len(path) == 1 && path[0] == chartutil.GlobalKey
+	return len(path) == 0 || isGlobal || s.isUmbrellaChart(path)
 }
 
 func (s *unknownFinder) isUmbrellaChart(path values.Path) bool {
@@ -170,7 +172,7 @@ func (s *unknownFinder) isComponent(path values.Path) bool {
 	return s.isChart(path) || defaults["image"] != nil || defaults["resources"] != nil
 }
 
-// isInEnabledMap reports whether the map that holds a path lacks "enabled: false", from the user or by default.
+// isInEnabledMap is false if the parent map of a path has "enabled: false", from the user or by default.
 func (s *unknownFinder) isInEnabledMap(path values.Path) bool {
 	parent, _ := splitPath(path)
 	switchPath := join(parent, "enabled")
