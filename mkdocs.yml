@@ -101,7 +101,6 @@ nav:
       - Upgrade from an earlier build: reference/upgrade-steps.md
   - Project:
       - project/architecture.md
-      - project/tests.md
       - project/releases.md
       - Decisions: [project/adr/README.md]
       - project/measurements.md

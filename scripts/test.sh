@@ -235,7 +235,7 @@ left_to_all() { left_out "slow and end-to-end specs, real Flux, the race detecto
 left_to_you() {
   [[ -n ${ALL_TRIALS:-} ]] || left_out "most trials of the long series" "ALL_TRIALS=1 bash scripts/test.sh all"
   [[ -n ${PUBLISHED_CHARTS:-} ]] || left_out "the published charts; stand-ins took their place" "PUBLISHED_CHARTS=DIR bash scripts/test.sh all"
-  [[ -n ${HARBOR_URL:-} ]] || left_out "a real Harbor; a simulated one took its place" "see HARBOR_URL in docs/project/tests.md"
+  [[ -n ${HARBOR_URL:-} ]] || left_out "a real Harbor; a simulated one took its place" "see HARBOR_URL in test/README.md"
   left_out "real Argo CD" "bash scripts/judge.sh argocd"
 }
 
