@@ -19,6 +19,10 @@ const ConfigurationName = "portcullis"
 // TimeoutSeconds is how long the API server waits for an answer.
 const TimeoutSeconds = 10
 
+// annotationDisableAKSEnforcer stops AKS from editing the namespaceSelector of each entry in a configuration.
+// After such an edit, a server-side apply fails for every entry that has a selector of its own.
+const annotationDisableAKSEnforcer = "admissions.enforcer/disabled"
+
 const (
 	// PathMutateApps is the path of the mutating webhook of the GitLab kinds.
 	//
@@ -101,12 +105,17 @@ func ownConditions() []admissionregistrationv1.MatchCondition {
 }
 
 // Configurations returns both webhook configurations, with one entry for each API group of the resources and one for the policies about them: every
-// further one costs the callers of the API server latency. They spell out every field the API server would default, so that a GitOps tool
-// sees no difference between what is written and what is stored.
+// further one costs the callers of the API server latency. They spell out the API server's defaults, so that a GitOps tool
+// sees no difference between what is written and what is stored. Empty selectors are left out: a selector is atomic,
+// so a server-side apply of {} conflicts with a platform or an administrator that has set it.
 func Configurations(
 	target Target, checked ...schema.GroupVersionResource,
 ) (*admissionregistrationv1.MutatingWebhookConfiguration, *admissionregistrationv1.ValidatingWebhookConfiguration) {
-	meta := metav1.ObjectMeta{Name: ConfigurationName, Labels: map[string]string{"app.kubernetes.io/name": "portcullis"}}
+	meta := metav1.ObjectMeta{
+		Name:        ConfigurationName,
+		Labels:      map[string]string{"app.kubernetes.io/name": "portcullis"},
+		Annotations: map[string]string{annotationDisableAKSEnforcer: "true"},
+	}
 	mutating := &admissionregistrationv1.MutatingWebhookConfiguration{
 		TypeMeta: metav1.TypeMeta{APIVersion: "admissionregistration.k8s.io/v1", Kind: "MutatingWebhookConfiguration"}, ObjectMeta: meta,
 	}
@@ -143,8 +152,6 @@ func mutate(group string, target Target, rules []admissionregistrationv1.RuleWit
 		Name: "mutate." + group, ClientConfig: target.client(MutatePath(group)), Rules: rules,
 		FailurePolicy:           new(admissionregistrationv1.Fail),
 		MatchPolicy:             new(admissionregistrationv1.Equivalent),
-		NamespaceSelector:       &metav1.LabelSelector{},
-		ObjectSelector:          &metav1.LabelSelector{},
 		SideEffects:             new(admissionregistrationv1.SideEffectClassNone),
 		TimeoutSeconds:          new(int32(TimeoutSeconds)),
 		AdmissionReviewVersions: []string{"v1"},
@@ -158,8 +165,6 @@ func validate(group string, target Target, rules []admissionregistrationv1.RuleW
 		Name: "validate." + group, ClientConfig: target.client(ValidatePath(group)), Rules: rules,
 		FailurePolicy:           new(admissionregistrationv1.Fail),
 		MatchPolicy:             new(admissionregistrationv1.Equivalent),
-		NamespaceSelector:       &metav1.LabelSelector{},
-		ObjectSelector:          &metav1.LabelSelector{},
 		SideEffects:             new(admissionregistrationv1.SideEffectClassNone),
 		TimeoutSeconds:          new(int32(TimeoutSeconds)),
 		AdmissionReviewVersions: []string{"v1"},

@@ -3,6 +3,8 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
+  annotations:
+    admissions.enforcer/disabled: "true"
   labels:
     app.kubernetes.io/name: portcullis
   name: portcullis
@@ -24,7 +26,6 @@ webhooks:
     name: data-changed
   matchPolicy: Equivalent
   name: validate.configmaps.apps.gitlab.com
-  namespaceSelector: {}
   objectSelector:
     matchLabels:
       operator.gitlab.com/config-source: "true"

@@ -7,6 +7,8 @@ metadata:
   labels:
     app.kubernetes.io/name: portcullis-webhooks
     app.kubernetes.io/part-of: portcullis
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
   - admissionReviewVersions:
     - v1
@@ -35,8 +37,6 @@ webhooks:
       name: not-rendered
     matchPolicy: Equivalent
     name: mutate.apps.gitlab.com
-    namespaceSelector: {}
-    objectSelector: {}
     reinvocationPolicy: Never
     rules:
     - apiGroups:
@@ -89,8 +89,6 @@ webhooks:
       name: not-rendered
     matchPolicy: Equivalent
     name: mutate.harbor.harbor-operator.io
-    namespaceSelector: {}
-    objectSelector: {}
     reinvocationPolicy: Never
     rules:
     - apiGroups:
@@ -150,8 +148,6 @@ webhooks:
       name: not-rendered
     matchPolicy: Equivalent
     name: mutate.portcullis.dev
-    namespaceSelector: {}
-    objectSelector: {}
     reinvocationPolicy: Never
     rules:
     - apiGroups:
@@ -174,6 +170,8 @@ metadata:
   labels:
     app.kubernetes.io/name: portcullis-webhooks
     app.kubernetes.io/part-of: portcullis
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
   - admissionReviewVersions:
     - v1
@@ -194,8 +192,6 @@ webhooks:
       name: spec-changed
     matchPolicy: Equivalent
     name: validate.apps.gitlab.com
-    namespaceSelector: {}
-    objectSelector: {}
     rules:
     - apiGroups:
       - apps.gitlab.com
@@ -230,8 +226,6 @@ webhooks:
       name: spec-changed
     matchPolicy: Equivalent
     name: validate.harbor.harbor-operator.io
-    namespaceSelector: {}
-    objectSelector: {}
     rules:
     - apiGroups:
       - harbor.harbor-operator.io
@@ -282,8 +276,6 @@ webhooks:
       name: spec-changed
     matchPolicy: Equivalent
     name: validate.portcullis.dev
-    namespaceSelector: {}
-    objectSelector: {}
     rules:
     - apiGroups:
       - portcullis.dev

@@ -3,6 +3,8 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
+  annotations:
+    admissions.enforcer/disabled: "true"
   labels:
     app.kubernetes.io/name: portcullis
   name: portcullis
@@ -32,7 +34,6 @@ webhooks:
       operator: NotIn
       values:
       - "off"
-  objectSelector: {}
   rules:
   - apiGroups:
     - argoproj.io
@@ -71,7 +72,6 @@ webhooks:
       operator: NotIn
       values:
       - "off"
-  objectSelector: {}
   rules:
   - apiGroups:
     - helm.toolkit.fluxcd.io

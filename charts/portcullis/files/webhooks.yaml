@@ -3,6 +3,8 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
+  annotations:
+    admissions.enforcer/disabled: "true"
   labels:
     app.kubernetes.io/name: portcullis
   name: portcullis
@@ -34,8 +36,6 @@ webhooks:
     name: not-rendered
   matchPolicy: Equivalent
   name: mutate.apps.gitlab.com
-  namespaceSelector: {}
-  objectSelector: {}
   reinvocationPolicy: Never
   rules:
   - apiGroups:
@@ -88,8 +88,6 @@ webhooks:
     name: not-rendered
   matchPolicy: Equivalent
   name: mutate.harbor.harbor-operator.io
-  namespaceSelector: {}
-  objectSelector: {}
   reinvocationPolicy: Never
   rules:
   - apiGroups:
@@ -149,8 +147,6 @@ webhooks:
     name: not-rendered
   matchPolicy: Equivalent
   name: mutate.portcullis.dev
-  namespaceSelector: {}
-  objectSelector: {}
   reinvocationPolicy: Never
   rules:
   - apiGroups:
@@ -169,6 +165,8 @@ webhooks:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
+  annotations:
+    admissions.enforcer/disabled: "true"
   labels:
     app.kubernetes.io/name: portcullis
   name: portcullis
@@ -192,8 +190,6 @@ webhooks:
     name: spec-changed
   matchPolicy: Equivalent
   name: validate.apps.gitlab.com
-  namespaceSelector: {}
-  objectSelector: {}
   rules:
   - apiGroups:
     - apps.gitlab.com
@@ -228,8 +224,6 @@ webhooks:
     name: spec-changed
   matchPolicy: Equivalent
   name: validate.harbor.harbor-operator.io
-  namespaceSelector: {}
-  objectSelector: {}
   rules:
   - apiGroups:
     - harbor.harbor-operator.io
@@ -280,8 +274,6 @@ webhooks:
     name: spec-changed
   matchPolicy: Equivalent
   name: validate.portcullis.dev
-  namespaceSelector: {}
-  objectSelector: {}
   rules:
   - apiGroups:
     - portcullis.dev

@@ -37,10 +37,11 @@ metadata:
   name: {{ $configuration.metadata.name }}
   labels:
     {{- include "portcullis.labels" "portcullis-webhooks" | nindent 4 }}
-  {{- if $root.Values.certManager.enabled }}
   annotations:
+    {{- toYaml $configuration.metadata.annotations | nindent 4 }}
+    {{- if $root.Values.certManager.enabled }}
     cert-manager.io/inject-ca-from: {{ $root.Release.Namespace }}/{{ include "portcullis.certificate" $root }}
-  {{- end }}
+    {{- end }}
 webhooks:
   {{- toYaml $entries | nindent 2 }}
 {{- end }}

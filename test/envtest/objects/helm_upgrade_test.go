@@ -82,15 +82,7 @@ func upgrades() []upgrade {
 }
 
 func TestFindingsAgreeWithHelm(t *testing.T) {
-	if version, err := exec.CommandContext(t.Context(), "helm", "version", "--short").Output(); err != nil || !strings.HasPrefix(string(version), "v4") {
-		t.Skip("helm 4 is not on PATH")
-	}
-	s := server{world.StartWith(t, world.Lean()), t.TempDir()}
-	check(t, clientcmd.WriteToFile(clientcmdapi.Config{
-		Clusters:  map[string]*clientcmdapi.Cluster{"test": {Server: s.Config.Host, CertificateAuthorityData: s.Config.CAData}},
-		AuthInfos: map[string]*clientcmdapi.AuthInfo{"test": {ClientCertificateData: s.Config.CertData, ClientKeyData: s.Config.KeyData}},
-		Contexts:  map[string]*clientcmdapi.Context{"test": {Cluster: "test", AuthInfo: "test"}}, CurrentContext: "test",
-	}, filepath.Join(s.home, "kubeconfig")))
+	s := startForHelm4(t)
 	check(t, s.Live.Create(t.Context(), &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "fast"}, Provisioner: "test", AllowVolumeExpansion: new(true)}))
 	for _, u := range upgrades() {
 		t.Run(u.name, func(t *testing.T) {
@@ -109,6 +101,21 @@ func TestFindingsAgreeWithHelm(t *testing.T) {
 type server struct {
 	*world.Server
 	home string
+}
+
+// startForHelm4 starts an API server and writes its kubeconfig. Without Helm 4, it skips the test.
+func startForHelm4(t *testing.T) server {
+	t.Helper()
+	if version, err := exec.CommandContext(t.Context(), "helm", "version", "--short").Output(); err != nil || !strings.HasPrefix(string(version), "v4") {
+		t.Skip("helm 4 is not on PATH")
+	}
+	s := server{world.StartWith(t, world.Lean()), t.TempDir()}
+	check(t, clientcmd.WriteToFile(clientcmdapi.Config{
+		Clusters:  map[string]*clientcmdapi.Cluster{"test": {Server: s.Config.Host, CertificateAuthorityData: s.Config.CAData}},
+		AuthInfos: map[string]*clientcmdapi.AuthInfo{"test": {ClientCertificateData: s.Config.CertData, ClientKeyData: s.Config.KeyData}},
+		Contexts:  map[string]*clientcmdapi.Context{"test": {Cluster: "test", AuthInfo: "test"}}, CurrentContext: "test",
+	}, filepath.Join(s.home, "kubeconfig")))
+	return s
 }
 
 // outcome installs the old chart, upgrades to the new one, and returns the code for what happened.

@@ -1,0 +1,226 @@
+//go:build bridge
+
+// This file runs the manual's upgrades of the operator while the admissions enforcer of AKS is simulated.
+
+package objects_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/manual"
+)
+
+const (
+	installPage      = root + "/docs/operator/install.md"
+	configurePage    = root + "/docs/operator/configure.md"
+	upgradeStepsPage = root + "/docs/reference/upgrade-steps.md"
+
+	enforcerManager = "admissionsenforcer"
+	enforcerOptOut  = "admissions.enforcer/disabled"
+
+	// buildWithoutOptOut has a chart that sets the selector of every webhook.
+	buildWithoutOptOut = "9dc171c8"
+
+	optionalWebhooks = " --set releases.enabled=true --set webhooks.configMaps=true"
+	rollBack         = "helm rollback portcullis --namespace portcullis-system"
+)
+
+func TestOnAKSHelmUpgradesAndRollsBack(t *testing.T) {
+	cluster := aksCluster{startForHelm4(t)}
+	cluster.run(t, root, manual.Command(t, installPage, "helm install")+optionalWebhooks)
+	cluster.run(t, root, manual.Script(t, configurePage, "group="))
+
+	want := cluster.selectors(t)
+	watched := "kubernetes.io/metadata.name in (gitlab,gitlab-staging)"
+	if want["mutate.apps.gitlab.com"] != watched || want["validate.apps.gitlab.com"] != watched {
+		t.Fatalf("the manual's commands did not select the watched namespaces: %v", want)
+	}
+
+	for _, command := range []string{manual.Command(t, installPage, "helm upgrade"), rollBack} {
+		cluster.run(t, root, command)
+		if diff := cmp.Diff(want, cluster.selectors(t)); diff != "" {
+			t.Errorf("selectors after %s (-want +got):\n%s", command, diff)
+		}
+	}
+}
+
+func TestOnAKSHelmUpgradesFromAChartThatTheEnforcerEdited(t *testing.T) {
+	earlier := checkoutWithoutOptOut(t)
+	installChart := manual.Command(t, installPage, "helm install")
+	upgradeChart := manual.Command(t, installPage, "helm upgrade")
+
+	t.Run("with the default webhooks", func(t *testing.T) {
+		cluster := aksCluster{startForHelm4(t)}
+		cluster.run(t, earlier, installChart)
+		cluster.run(t, root, upgradeChart)
+
+		cluster.expectConflict(t, rollBack)
+		cluster.run(t, root, "REVISION=1\n"+manual.Command(t, upgradeStepsPage, "helm rollback"))
+	})
+
+	t.Run("with the optional webhooks", func(t *testing.T) {
+		cluster := aksCluster{startForHelm4(t)}
+		cluster.run(t, earlier, installChart+optionalWebhooks)
+
+		cluster.expectConflict(t, upgradeChart)
+		cluster.run(t, root, manual.Command(t, upgradeStepsPage, "helm upgrade"))
+		if got := cluster.selectors(t)["validate.argoproj.io"]; got != "portcullis.dev/gate notin (off)" {
+			t.Errorf("the selector for Applications is %q, want the chart's", got)
+		}
+
+		cluster.run(t, root, upgradeChart)
+		cluster.run(t, root, "REVISION=1\n"+manual.Command(t, upgradeStepsPage, "helm rollback"))
+	})
+}
+
+func TestOnAKSKustomizeUpgradesFromManifestsThatTheEnforcerEdited(t *testing.T) {
+	earlier := checkoutWithoutOptOut(t)
+	cluster := aksCluster{startForHelm4(t)}
+	apply := manual.Command(t, installPage, "kubectl apply --server-side -k")
+
+	cluster.run(t, earlier, apply)
+	cluster.run(t, root, apply)
+	cluster.run(t, root, manual.Script(t, configurePage, "group="))
+	want := cluster.selectors(t)
+
+	cluster.run(t, root, apply)
+	if diff := cmp.Diff(want, cluster.selectors(t)); diff != "" {
+		t.Errorf("selectors (-want +got):\n%s", diff)
+	}
+}
+
+// checkoutWithoutOptOut returns a folder with the chart and the manifests of buildWithoutOptOut.
+func checkoutWithoutOptOut(t *testing.T) string {
+	t.Helper()
+	if err := exec.CommandContext(t.Context(), "git", "cat-file", "-e", buildWithoutOptOut).Run(); err != nil {
+		t.Skipf("this clone does not have the commit %s: %v", buildWithoutOptOut, err)
+	}
+
+	dir := t.TempDir()
+	archive := filepath.Join(dir, "source.tar")
+	check(t, exec.CommandContext(t.Context(), "git", "-C", root, "archive", "--output", archive,
+		buildWithoutOptOut, "charts/portcullis", "config", "examples/install").Run())
+	check(t, exec.CommandContext(t.Context(), "tar", "-xf", archive, "-C", dir).Run())
+	return dir
+}
+
+// aksCluster is an API server on which the enforcer acts after each script.
+type aksCluster struct{ server }
+
+func (c aksCluster) run(t *testing.T, dir, script string) {
+	t.Helper()
+	if output, err := c.try(t, dir, script); err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, output)
+	}
+}
+
+func (c aksCluster) expectConflict(t *testing.T, script string) {
+	t.Helper()
+	output, err := c.try(t, root, script)
+	if err == nil || !strings.Contains(output, enforcerManager) {
+		t.Fatalf("%s: want a conflict with the enforcer, got %v\n%s", script, err, output)
+	}
+}
+
+func (c aksCluster) try(t *testing.T, dir, script string) (string, error) {
+	t.Helper()
+	// The server has no nodes, so no pod would become ready.
+	script = strings.ReplaceAll(script, " --wait", "")
+
+	cmd := exec.CommandContext(t.Context(), "bash", "-euc", script)
+	cmd.Dir = dir
+	cmd.Env = []string{
+		"HOME=" + c.home,
+		"KUBECONFIG=" + filepath.Join(c.home, "kubeconfig"),
+		"PATH=" + os.Getenv("KUBEBUILDER_ASSETS") + ":" + os.Getenv("PATH"),
+	}
+	output, err := cmd.CombinedOutput()
+
+	c.enforce(t)
+	return string(output), err
+}
+
+// enforce exempts the namespaces of AKS from each webhook. By the FAQ of AKS, a label or an annotation opts out.
+func (c aksCluster) enforce(t *testing.T) {
+	t.Helper()
+	for _, configuration := range c.configurations(t) {
+		object := configuration.object
+		optedOut := object.GetLabels()[enforcerOptOut] == "true" || object.GetAnnotations()[enforcerOptOut] == "true"
+		if optedOut {
+			continue
+		}
+
+		for _, selector := range configuration.selectors {
+			excludeLabel(selector, "control-plane", "true")
+			excludeLabel(selector, "kubernetes.azure.com/managedby", "aks")
+		}
+		check(t, c.Live.Update(t.Context(), object, client.FieldOwner(enforcerManager)))
+	}
+}
+
+func excludeLabel(selector *metav1.LabelSelector, key, value string) {
+	hasKey := func(requirement metav1.LabelSelectorRequirement) bool { return requirement.Key == key }
+	if slices.ContainsFunc(selector.MatchExpressions, hasKey) {
+		return
+	}
+
+	selector.MatchExpressions = append(selector.MatchExpressions, metav1.LabelSelectorRequirement{
+		Key: key, Operator: metav1.LabelSelectorOpNotIn, Values: []string{value},
+	})
+}
+
+// selectors returns the stored namespaceSelector of each webhook, by the webhook's name.
+func (c aksCluster) selectors(t *testing.T) map[string]string {
+	t.Helper()
+	formatted := map[string]string{}
+	for _, configuration := range c.configurations(t) {
+		for name, selector := range configuration.selectors {
+			formatted[name] = metav1.FormatLabelSelector(selector)
+		}
+	}
+	return formatted
+}
+
+// webhookConfiguration is a stored configuration of either kind.
+type webhookConfiguration struct {
+	object client.Object
+	// selectors point into object, by the name of the webhook.
+	selectors map[string]*metav1.LabelSelector
+}
+
+func (c aksCluster) configurations(t *testing.T) []webhookConfiguration {
+	t.Helper()
+	var configurations []webhookConfiguration
+
+	var mutating admissionregistrationv1.MutatingWebhookConfigurationList
+	check(t, c.Live.List(t.Context(), &mutating))
+	for _, object := range mutating.Items {
+		selectors := map[string]*metav1.LabelSelector{}
+		for _, webhook := range object.Webhooks {
+			selectors[webhook.Name] = webhook.NamespaceSelector
+		}
+		configurations = append(configurations, webhookConfiguration{object: &object, selectors: selectors})
+	}
+
+	var validating admissionregistrationv1.ValidatingWebhookConfigurationList
+	check(t, c.Live.List(t.Context(), &validating))
+	for _, object := range validating.Items {
+		selectors := map[string]*metav1.LabelSelector{}
+		for _, webhook := range object.Webhooks {
+			selectors[webhook.Name] = webhook.NamespaceSelector
+		}
+		configurations = append(configurations, webhookConfiguration{object: &object, selectors: selectors})
+	}
+
+	return configurations
+}
