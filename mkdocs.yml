@@ -74,6 +74,7 @@ nav:
       - harbor/retention.md
       - harbor/import.md
   - CLI:
+      - command/install.md
       - command/helm.md
       - command/check.md
       - command/review.md

@@ -30,8 +30,13 @@ func TestManual(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(bin, "portcullis")); err != nil {
 		t.Fatalf("the README does not install the command: %v", err)
 	}
+	t.Run("installation of the CLI", followCLIInstallation)
 	t.Run("repository tutorial", followRepositoryTutorial)
 	t.Run("examples", validateExamples)
+}
+
+func followCLIInstallation(t *testing.T) {
+	newSession(t).follow(t, steps(t, "docs/command/install.md", "console"))
 }
 
 func followRepositoryTutorial(t *testing.T) {
