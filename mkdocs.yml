@@ -42,9 +42,9 @@ nav:
   - Start:
       - README.md
       - concepts.md
-      - Install and upgrade GitLab: start/gitlab.md
-      - Configure Harbor: start/harbor.md
-      - Check a repository: start/repository.md
+      - Try a simulated GitLab: start/gitlab.md
+      - Try a simulated Harbor: start/harbor.md
+      - Try the CLI: start/repository.md
       - troubleshooting.md
   - Operator:
       - operator/install.md
@@ -86,8 +86,8 @@ nav:
           - reference/codes/index.md
           - Values and files: reference/codes/values.md
           - Objects and changes: reference/codes/objects.md
-          - GitLab: reference/codes/gitlab.md
-          - Harbor: reference/codes/harbor.md
+          - GitLab findings: reference/codes/gitlab.md
+          - Harbor findings: reference/codes/harbor.md
       - reference/repositories.md
       - reference/checks.md
       - reference/changes.md
