@@ -12,12 +12,10 @@ validation:
   absolute_links: warn
   unrecognized_links: warn
   anchors: warn
-# The four pages only tell the readers of old messages where to go.
+# The notes of an earlier build's chart link to these two pages, which only forward.
 exclude_docs: |
   *.go
-  /gitlab.md
   /harbor.md
-  /move-from-helm.md
   /operating.md
 not_in_nav: |
   /project/adr/0*.md
