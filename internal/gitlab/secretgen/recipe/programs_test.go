@@ -20,13 +20,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
+// otherOpenSSL matches the versions whose options and output differ from those of OpenSSL 3.
+var otherOpenSSL = regexp.MustCompile(`(?m)^(LibreSSL|OpenSSL 1\.)`)
+
 // program finds a program the values are checked with. Without it the test is skipped by the program's name; where CI is
 // set it fails, since there nothing may go unchecked.
 func program(tb testing.TB, name string) {
 	tb.Helper()
 	if _, err := exec.LookPath(name); err == nil {
-		if name == "openssl" && strings.HasPrefix(run(tb, "", name, "version"), "LibreSSL") {
-			tb.Skip("openssl is LibreSSL, as on macOS, and the chart's Job uses OpenSSL 3")
+		if name == "openssl" && otherOpenSSL.MatchString(run(tb, "", name, "version")) {
+			tb.Skip("openssl is LibreSSL or OpenSSL 1, as on macOS, and the chart's Job uses OpenSSL 3")
 		}
 		return
 	}
