@@ -19,7 +19,7 @@ jobs:
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
-          fetch-depth: 0
+          fetch-depth: 0 # with the previous release
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
@@ -27,4 +27,6 @@ jobs:
           check-latest: true
           cache-dependency-path: "**/go.sum"
       - uses: ./.github/actions/micromamba
+      - name: Build the previous release, which the tests upgrade from
+        run: bash scripts/previous_release.sh "$RUNNER_TEMP/previous" >>"$GITHUB_ENV"
       - run: bash .ci/run all
