@@ -45,6 +45,12 @@ jobs:
           for archive in "$RUNNER_TEMP"/charts/*.tgz; do
             go test -tags bridge -count=1 ./internal/render -real-chart "$archive"
           done
+      - name: Compare the verdicts on right and wrong values with Helm's
+        run: |
+          mkdir -p "$RUNNER_TEMP/verdicts/values"
+          cp "$RUNNER_TEMP"/charts/*.tgz "$RUNNER_TEMP/verdicts"
+          cp test/published/testdata/published.yaml "$RUNNER_TEMP/verdicts/values"
+          go test -tags bridge -count=1 -v -timeout 30m ./test/published -run AgreesWithHelm -charts "$RUNNER_TEMP/verdicts"
       - name: Compare the stand-ins
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes ./test/pods
       - name: Repeat the refusals of the README and the demo
