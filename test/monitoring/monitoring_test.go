@@ -99,3 +99,19 @@ func TestAlertsAndDashboardReadDocumentedMetrics(t *testing.T) {
 		}
 	}
 }
+
+// Flux, cert-manager and Kubernetes itself export metrics with the same names.
+func TestTheDashboardReadsCommonMetricsOnlyFromOurJob(t *testing.T) {
+	commonMetric := regexp.MustCompile(`\b(controller_runtime|workqueue|rest_client|process|go)_\w+(\{[^}]*\})?`)
+
+	selectors := commonMetric.FindAllString(testfile.Text(t, dashboardFile), -1)
+	if len(selectors) == 0 {
+		t.Fatal("the dashboard reads no common metric")
+	}
+
+	for _, selector := range selectors {
+		if !strings.Contains(selector, `job=\"portcullis-metrics\"`) {
+			t.Errorf("%s also reads other programs", selector)
+		}
+	}
+}
