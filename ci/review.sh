@@ -68,7 +68,7 @@ fi
 # With a folder as the base, the pull request may be in a checkout of its own.
 if [[ $base != none && ! -d $base ]] && lacks_pull_request; then
   echo "::error::The checkout lacks the pull request, so nothing was checked." \
-    "Set ref: refs/pull/NUMBER/merge in actions/checkout, or use the trigger pull_request."
+    "Use the trigger pull_request, and set no ref in actions/checkout."
   exit 2
 fi
 

@@ -14,7 +14,7 @@ spec:
       description: Revision to compare with; by default the target of the merge request. "none" checks everything
       default: ""
     comment:
-      description: Keep the diff in one comment; needs a token with the api scope in the variable PORTCULLIS_TOKEN
+      description: Keep the diff in one comment; needs a token with the api scope in the unprotected variable PORTCULLIS_TOKEN
       type: boolean
       default: false
     stage:
