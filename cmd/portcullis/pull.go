@@ -44,7 +44,7 @@ func newPuller(options cli.PullOptions, warnOfSettings func(format string, args 
 	}
 	return once.New(once.Options{
 		Folder: folder, Offline: options.Offline, AllowHTTP: options.PlainHTTP, Logf: options.Logf, Limits: chart.DefaultLimits(),
-		Repositories: settings.Repositories, Now: time.Now,
+		Repositories: settings.Repositories, Now: time.Now, Timeout: pull.HelmTimeout,
 		Keychain: &once.Logins{HelmFile: helmFile("HELM_REGISTRY_CONFIG", "registry/config.json"), Docker: authn.DefaultKeychain, Logf: options.Logf},
 	})
 }

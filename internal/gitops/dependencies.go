@@ -172,11 +172,9 @@ func (e dependencyError) Unwrap() error { return e.error }
 // withDependencyName adds the names of a dependency and its parent chart to an error. An UnreadError keeps its type.
 func withDependencyName(err error, dependency, parent string) error {
 	if unreadErr, ok := errors.AsType[*UnreadError](err); ok {
-		return &UnreadError{
-			Reason: fmt.Sprintf("dependency %s of chart %s: %s", dependency, parent, unreadErr.Reason),
-			Remote: unreadErr.Remote,
-			Failed: unreadErr.Failed,
-		}
+		named := *unreadErr
+		named.Reason = fmt.Sprintf("dependency %s of chart %s: %s", dependency, parent, unreadErr.Reason)
+		return &named
 	}
 	return fmt.Errorf("dependency %s of chart %s: %w", dependency, parent, err)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -29,14 +30,15 @@ type Artifact struct {
 	Manifest string
 
 	// layer is the address of the archive in the registry.
-	layer  name.Digest
-	puller *remote.Puller
+	layer   name.Digest
+	puller  *remote.Puller
+	timeout time.Duration
 }
 
 // Resolve reads the manifest of a reference such as oci://HOST/PATH:TAG or oci://HOST/PATH@DIGEST, and finds the layer
 // with the chart. An empty layerType accepts the media types that Helm and Flux push.
 func (r Registry) Resolve(ctx context.Context, reference, layerType string) (Artifact, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	ctx, cancel := context.WithTimeout(ctx, r.timeout())
 	defer cancel()
 
 	ref, err := name.ParseReference(strings.TrimPrefix(reference, RegistryScheme), r.options()...)
@@ -46,7 +48,7 @@ func (r Registry) Resolve(ctx context.Context, reference, layerType string) (Art
 	}
 	repository := ref.Context()
 
-	puller, err := r.puller()
+	puller, err := r.puller(repository)
 	if err != nil {
 		return Artifact{}, err
 	}
@@ -66,12 +68,13 @@ func (r Registry) Resolve(ctx context.Context, reference, layerType string) (Art
 		Manifest: descriptor.Digest.Hex,
 		layer:    repository.Digest(layerDigest.String()),
 		puller:   puller,
+		timeout:  r.timeout(),
 	}, nil
 }
 
 // Download reads the chart archive from the registry and verifies its digest.
 func (a Artifact) Download(ctx context.Context) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	ctx, cancel := context.WithTimeout(ctx, a.timeout)
 	defer cancel()
 
 	archive, err := readLayer(ctx, a.puller, a.layer)

@@ -1,13 +1,16 @@
 package pull
 
 import (
+	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
@@ -37,6 +40,8 @@ type Registry struct {
 	AllowHTTP bool
 	// Transport sends the requests; nil is that of the standard library.
 	Transport http.RoundTripper
+	// Timeout limits each download. The default is 30 seconds.
+	Timeout time.Duration
 }
 
 // Archive downloads a version of the chart at an address, such as oci://registry.example.com/charts/orbit. The digest is the
@@ -55,13 +60,13 @@ func (r Registry) Archive(ctx context.Context, address, version, digest string) 
 
 // Versions lists the versions of the chart at an address, ascending.
 func (r Registry) Versions(ctx context.Context, address string) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	ctx, cancel := context.WithTimeout(ctx, r.timeout())
 	defer cancel()
 	repository, err := name.NewRepository(strings.TrimPrefix(address, RegistryScheme), r.options()...)
 	if err != nil {
 		return nil, fmt.Errorf("%w: expected %sHOST/PATH", ErrAddress, RegistryScheme)
 	}
-	puller, err := r.puller()
+	puller, err := r.puller(repository)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +88,9 @@ func (r Registry) options() []name.Option {
 	return []name.Option{name.StrictValidation}
 }
 
-func (r Registry) puller() (*remote.Puller, error) {
+func (r Registry) timeout() time.Duration { return cmp.Or(r.Timeout, requestTime) }
+
+func (r Registry) puller(repository name.Repository) (*remote.Puller, error) {
 	inner, credentials := r.Transport, remote.WithAuth(authn.Anonymous)
 	if inner == nil {
 		inner = http.DefaultTransport
@@ -91,7 +98,10 @@ func (r Registry) puller() (*remote.Puller, error) {
 	if r.Keychain != nil {
 		credentials = remote.WithAuthFromKeychain(r.Keychain)
 	}
-	puller, err := remote.NewPuller(credentials, remote.WithTransport(guard{inner: Retrying{inner}, plain: r.AllowHTTP}),
+
+	guarded := guard{inner: Retrying{inner}, plain: r.AllowHTTP}
+	puller, err := remote.NewPuller(credentials,
+		remote.WithTransport(pageLinks{inner: guarded, expectedScheme: repository.Scheme()}),
 		remote.WithRetryStatusCodes(http.StatusRequestTimeout))
 	if err != nil {
 		return nil, fmt.Errorf("prepare the download: %w", err)
@@ -122,6 +132,10 @@ func readLayer(ctx context.Context, puller *remote.Puller, from name.Digest) ([]
 
 // withoutBody keeps of an answer its status: the library repeats its text and the address of the request.
 func withoutBody(err error) error {
+	// If the library has also tried plain HTTP, the answer to that attempt would hide the cause.
+	if untrusted, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return untrusted
+	}
 	if answered, ok := errors.AsType[*transport.Error](err); ok {
 		if answered.StatusCode == http.StatusNotFound && len(answered.Errors) > 0 { // Without an error code it may be a proxy.
 			return ErrMissing
@@ -130,6 +144,9 @@ func withoutBody(err error) error {
 	}
 	if strings.Contains(err.Error(), "HTTP response to HTTPS client") {
 		return ErrPlainHTTP
+	}
+	if strings.Contains(err.Error(), "SSRF protection: redirect") {
+		return ErrPrivateRedirect
 	}
 	return withoutAddress(err)
 }

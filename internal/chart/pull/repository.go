@@ -1,6 +1,7 @@
 package pull
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -8,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"time"
 )
 
 // ErrAddress says that a text is not the address of a repository. It does not repeat the text, which may hold a password.
@@ -15,6 +17,9 @@ var ErrAddress = errors.New("invalid address, expected https://HOST/PATH")
 
 // Repository is an index repository: an index.yaml and the archives it lists, over HTTP.
 type Repository struct {
+	// Timeout limits each download. The default is 30 seconds.
+	Timeout time.Duration
+
 	// base has no credentials, and a path that ends in a slash.
 	base   *url.URL
 	client *http.Client
@@ -70,7 +75,7 @@ func (r *Repository) Index(ctx context.Context, chart string, last *Index) (*Ind
 	if err != nil {
 		return nil, err
 	}
-	got, err := get(ctx, r.client, from, maxIndex, header)
+	got, err := r.get(ctx, from, maxIndex, header)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +102,7 @@ func (r *Repository) Listing(ctx context.Context) (Listing, error) {
 	if err != nil {
 		return Listing{}, err
 	}
-	got, err := get(ctx, r.client, from, maxIndex, http.Header{})
+	got, err := r.get(ctx, from, maxIndex, http.Header{})
 	return Listing{from.Host, got.body}, err
 }
 
@@ -146,9 +151,21 @@ func (r *Repository) file(ctx context.Context, e Entry, suffix string, limit int
 		return nil, err
 	}
 	from.Path, from.RawPath = from.Path+suffix, from.EscapedPath()+suffix // %2F is not a slash.
-	// A server that takes .tgz for the encoding of a .tar would otherwise have it unpacked on the way.
-	got, err := get(ctx, r.client, from, limit, http.Header{"Accept-Encoding": {"identity"}})
+
+	got, err := r.get(ctx, from, limit, http.Header{
+		// Helm sends this header. Without it, some servers answer with a description of the file in JSON.
+		"Accept": {"application/gzip,application/octet-stream"},
+		// A server that takes .tgz for the encoding of a .tar would otherwise have it unpacked on the way.
+		"Accept-Encoding": {"identity"},
+	})
 	return got.body, err
+}
+
+func (r *Repository) get(ctx context.Context, from *url.URL, limit int64, header http.Header) (answer, error) {
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.Timeout, requestTime))
+	defer cancel()
+
+	return get(ctx, r.client, from, limit, header)
 }
 
 // resolve returns the address of a file. One that is relative has the query of the repository, as with Helm.

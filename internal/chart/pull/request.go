@@ -12,7 +12,9 @@ import (
 )
 
 const (
-	// requestTime is how long one request may take, with its answer.
+	// HelmTimeout is how long Helm waits for an index or an archive.
+	HelmTimeout = 120 * time.Second
+	// requestTime is how long one request may take, with its answer, unless the caller sets a timeout.
 	requestTime = 30 * time.Second
 	// maxRedirects is how many redirects one request follows.
 	maxRedirects = 5
@@ -27,6 +29,10 @@ const (
 var (
 	// ErrPlainHTTP says that a request would go out without TLS.
 	ErrPlainHTTP = errors.New("plain HTTP is not allowed")
+	// ErrInsecureRedirect is ErrPlainHTTP for a redirect that gives up TLS, which no setting allows.
+	ErrInsecureRedirect = fmt.Errorf("%w", ErrPlainHTTP)
+	// ErrPrivateRedirect says that a registry redirects to another host by its private IP address.
+	ErrPrivateRedirect = errors.New("a redirect to a private IP address is not allowed")
 	// ErrRedirects says that a server redirects too often, or to an address that cannot be read.
 	ErrRedirects = errors.New("too many or invalid redirects")
 	// ErrTooLarge says that an answer is longer than what is read of it.
@@ -77,7 +83,7 @@ func checkRedirect(next *http.Request, before []*http.Request) error {
 		return ErrRedirects
 	}
 	if next.URL.Scheme != "https" && before[len(before)-1].URL.Scheme == "https" {
-		return fmt.Errorf("redirect to %s: %w", next.URL.Host, ErrPlainHTTP)
+		return fmt.Errorf("redirect to %s: %w", next.URL.Host, ErrInsecureRedirect)
 	}
 	// The address of a repository may hold a token that the next host has no use for.
 	next.Header.Del("Referer")
@@ -94,9 +100,6 @@ type answer struct {
 
 // get reads one file of at most limit bytes. Errors name the host and never the address: that may hold credentials.
 func get(ctx context.Context, client *http.Client, from *url.URL, limit int64, header http.Header) (answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTime)
-	defer cancel()
-
 	got, err := getOnce(ctx, client, from, limit, header.Clone())
 	if isDropped(err) {
 		return getOnce(ctx, client, from, limit, header)
@@ -147,7 +150,7 @@ func withoutAddress(err error) error {
 	}
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("no complete answer in %s: %w", requestTime, context.DeadlineExceeded)
+		return fmt.Errorf("no complete answer in time: %w", context.DeadlineExceeded)
 	case strings.Contains(err.Error(), "Location"):
 		return ErrRedirects
 	}
@@ -164,6 +167,10 @@ func File(ctx context.Context, address string, allowHTTP bool, transport http.Ro
 		transport = http.DefaultTransport
 	}
 	client := &http.Client{Transport: guard{inner: Retrying{transport}, plain: allowHTTP}, CheckRedirect: checkRedirect}
+
+	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	defer cancel()
+
 	got, err := get(ctx, client, from, maxFile, http.Header{})
 	return got.body, err
 }

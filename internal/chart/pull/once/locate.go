@@ -109,7 +109,12 @@ func (p *Puller) resolveArtifact(ctx context.Context, reference, layerType strin
 }
 
 func (p *Puller) registryClient() pull.Registry {
-	return pull.Registry{Keychain: p.options.Keychain, AllowHTTP: p.options.AllowHTTP, Transport: p.options.Transport}
+	return pull.Registry{
+		Keychain:  p.options.Keychain,
+		AllowHTTP: p.options.AllowHTTP,
+		Transport: p.options.Transport,
+		Timeout:   p.options.Timeout,
+	}
 }
 
 // exactReferenceSuffix returns the "@digest" or ":tag" that a query names.

@@ -34,6 +34,8 @@ type Options struct {
 	AllowHTTP bool
 	// Transport sends the requests; nil is that of the standard library.
 	Transport http.RoundTripper
+	// Timeout limits each download from a repository or registry. The default is 30 seconds.
+	Timeout time.Duration
 	// Limits bound the archives.
 	Limits chart.Limits
 	// Now is the clock, by which the least recently used archives leave the folder.
@@ -81,7 +83,7 @@ func (p *Puller) Find(ctx context.Context, q chart.Query) (*chart.Chart, error) 
 		}
 		cached, cacheErr := p.cached(q)
 		if cacheErr != nil {
-			return nil, withRemedy(err)
+			return nil, &chart.PullError{Err: err, Remedy: remedyFor(q, err)}
 		}
 		if p.options.Logf != nil {
 			p.options.Logf("warning: using cached chart %s: %v", cached.Ref, withRemedy(err))
@@ -154,11 +156,4 @@ func (p *Puller) File(ctx context.Context, address string, keep bool) ([]byte, e
 		}
 		return text, nil
 	})
-}
-
-func withRemedy(err error) error {
-	if errors.Is(err, pull.ErrPlainHTTP) {
-		return fmt.Errorf("%w; use --plain-http", err)
-	}
-	return err
 }

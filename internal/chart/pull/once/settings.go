@@ -58,6 +58,7 @@ func (p *Puller) openRepository(repositoryURL string) (*pull.Repository, error) 
 		return nil, err
 	}
 
+	repository.Timeout = p.options.Timeout
 	if settings.Username != "" {
 		repository.SetCredentials(url.UserPassword(settings.Username, settings.Password), settings.PassCredentials)
 	}
