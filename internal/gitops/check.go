@@ -70,6 +70,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	}
 	if r.Applier == chartcheck.HelmCommand {
 		release.SkippedHooks = helm.CommandOf(r.Resource).SkippedHooks()
+		out.Faults = append(out.Faults, r.checkChartAPIVersion(req.Chart)...)
 	}
 	release.Target.KubeVersion, release.Target.VersionAssumed = req.Capabilities.KubeVersion, req.KubeVersionAssumed
 	if undecided(r.Key.Name, true) {

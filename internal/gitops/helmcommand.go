@@ -5,10 +5,12 @@ import (
 	"slices"
 	"sync"
 
+	helmchart "helm.sh/helm/v3/pkg/chart"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -68,6 +70,24 @@ func (c HelmCommand) Release() (Release, error) {
 			return stack
 		},
 	}, nil
+}
+
+// checkChartAPIVersion reports an apiVersion in Chart.yaml that the helm command of Helm 4 refuses.
+// Helm 3 and Flux accept any apiVersion, and so does Helm 4 in a subchart.
+func (r Release) checkChartAPIVersion(helmChart *chart.Chart) []finding.Fault {
+	loaded, err := helmChart.Shared()
+	if err != nil {
+		return nil // The check of the values reports a chart that cannot be loaded.
+	}
+
+	apiVersion := loaded.Metadata.APIVersion // The loader turns a missing apiVersion into v1.
+	if apiVersion == helmchart.APIVersionV1 || apiVersion == helmchart.APIVersionV2 {
+		return nil
+	}
+
+	message := fmt.Sprintf("chart %s has the apiVersion %q, which Helm 4 refuses", helmChart.Ref, apiVersion)
+	fault := chartcheck.Fault(finding.Error, finding.ChartFault, r.Fields.Chart, message)
+	return []finding.Fault{fault.Advise("set apiVersion: v2 in its Chart.yaml")}
 }
 
 // PublicPaths returns the paths of the command's values that are not secret, and whether any input is secret.
