@@ -3,6 +3,9 @@ package report
 import (
 	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/docs"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 func TestGitHubCommandsKeepTheirSyntaxWhateverTheTextIs(t *testing.T) {
@@ -11,8 +14,21 @@ func TestGitHubCommandsKeepTheirSyntaxWhateverTheTextIs(t *testing.T) {
 	if err := writeGitHub(&r, &out); err != nil {
 		t.Fatal(err)
 	}
-	if want := "::error file=a%2Cb%3Ac.yaml,line=2,col=3,title=RenderFailed::100%25 wrong:%0A  see, above\n"; out.String() != want {
+	if want := "::error file=a%2Cb%3Ac.yaml,line=2,col=3,title=RenderFailed::a,b:c.yaml:2: 100%25 wrong:%0A  see, above\n"; out.String() != want {
 		t.Errorf("printed %q, want %q", out.String(), want)
+	}
+}
+
+func TestEverySARIFDescriptionFitsGitHubsLimit(t *testing.T) {
+	const limit = 1024
+
+	for _, code := range docs.Codes() {
+		rule := sarifRuleOf(finding.Code(code))
+		for _, text := range []string{rule.Short.Text, rule.Full.Text} {
+			if text == "" || len(text) > limit {
+				t.Errorf("the entry of %s must start with a paragraph of 1 to %d characters: %q", code, limit, text)
+			}
+		}
 	}
 }
 

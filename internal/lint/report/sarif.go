@@ -114,9 +114,13 @@ func writeSARIF(r *report, w io.Writer) error {
 // sarifRuleOf explains a code in the words of docs/reference/codes.
 func sarifRuleOf(code finding.Code) sarifRule {
 	text, plain := docs.Code(string(code)), docs.Plain(string(code))
+
+	// GitHub limits a description to 1,024 characters, so only the help has the whole entry.
+	firstParagraph, _, _ := strings.Cut(plain, "\n\n")
+
 	return sarifRule{
 		ID: string(code), Short: sarifText{Text: docs.Summary(string(code))},
-		Full: sarifText{Text: plain}, Help: &sarifText{Text: plain, Markdown: text},
+		Full: sarifText{Text: firstParagraph}, Help: &sarifText{Text: plain, Markdown: text},
 	}
 }
 
