@@ -12,7 +12,7 @@ import (
 	. "github.com/onsi/gomega"
 )
 
-// The published charts that the suite installs. image/build.sh names them too.
+// The published charts that the suite installs. healthy.sh and image/build.sh name them too.
 const (
 	oldVersion = "10.2.4"
 	newVersion = "10.3.0"
@@ -50,6 +50,7 @@ func newInstance(t *testing.T) instance {
 	i.run("kubectl", "create", "namespace", i.namespace)
 	t.Cleanup(func() {
 		if t.Failed() {
+			i.saveDiagnostics()
 			i.logStatus()
 			t.Log(i.kubectl("get", "pods,jobs"))
 			return

@@ -4,9 +4,10 @@ set -euo pipefail
 charts=${1:?usage: bash test/kubelet/image/build.sh FOLDER_WITH_CHARTS}
 here=$(dirname "$0")
 
+# The example runs every component that testdata/gitlab.yaml runs.
 images=$(
-  for version in 10.2.4 10.3.0; do
-    sed "s/VERSION/$version/; s/NAMESPACE/gitlab/" "$here/../testdata/gitlab.yaml" |
+  for minor in 10.2 10.3; do
+    sed "s/minor: .*/minor: '$minor'/" "$here/../../../examples/gitlab.yaml" |
       portcullis render --charts "$charts" -f - || exit
   done | grep -o 'registry\.gitlab\.com/[a-z/-]*:[a-z0-9.-]*' | sort -u
 )

@@ -1,4 +1,4 @@
-# The objects that docs/gitlab/run.md asks for before a GitLabCore, with one pod for PostgreSQL and Redis.
+# The objects that docs/gitlab/run.md asks for before a GitLabCore, with one pod for PostgreSQL, Redis and S3.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: gitlab-manager}
@@ -35,12 +35,16 @@ stringData:
     region: us-east-1
     aws_access_key_id: gitlab
     aws_secret_access_key: password-for-a-test
-    endpoint: https://s3.example.com
+    endpoint: http://servers:9000
+    path_style: true
   s3cfg: |
     [default]
     access_key = gitlab
     secret_key = password-for-a-test
-    host_base = s3.example.com
+    bucket_location = us-east-1
+    host_base = servers:9000
+    host_bucket = servers:9000
+    use_https = False
 ---
 apiVersion: v1
 kind: Service
@@ -50,6 +54,7 @@ spec:
   ports:
     - {name: postgresql, port: 5432}
     - {name: redis, port: 6379}
+    - {name: s3, port: 9000}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -68,6 +73,7 @@ spec:
           env:
             - {name: PGPASSWORD, valueFrom: {secretKeyRef: {name: servers, key: password}}}
             - {name: REDISCLI_AUTH, valueFrom: {secretKeyRef: {name: servers, key: password}}}
+            - {name: S3_SECRET_KEY, valueFrom: {secretKeyRef: {name: servers, key: password}}}
           resources:
             requests: {cpu: 50m, ephemeral-storage: 10Mi}
           startupProbe: {tcpSocket: {port: 5432}, periodSeconds: 2, failureThreshold: 300}
