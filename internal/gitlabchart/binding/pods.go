@@ -21,11 +21,22 @@ func (r *reader) readPods() {
 	if !r.hasKind(RailsKeys) {
 		r.readKeySecret(RailsKeys, layout.SecretFile.MayHoldRailsKeys, railsApps()...)
 	}
-	r.readKeySecret(HostKeys, layout.SecretFile.IsHostKeys, layout.Shell)
+	r.readHostKeys()
 	r.readKeySecret(UnsealKey, layout.SecretFile.IsUnsealSecret, layout.OpenBao)
 
 	r.readDataVolumes()
 	r.readBackupDestination()
+}
+
+// readHostKeys records the Secret with the SSH host keys. Since chart 10.6, GitLab Shell mounts that Secret directly.
+// Earlier charts copy the keys in an init container, so only the name of the volume identifies the Secret.
+func (r *reader) readHostKeys() {
+	if mounted := r.secretKeyAt(layout.HostKeyFile, layout.Shell); mounted.Name != "" {
+		r.add(HostKeys, "", Place{Type: typeSecret, Name: mounted.Name})
+		return
+	}
+
+	r.readKeySecret(HostKeys, layout.SecretFile.IsHostKeys, layout.Shell)
 }
 
 // readKeySecret records the first matching Secret that the components mount as the location of a kind of keys.

@@ -61,6 +61,8 @@ const (
 	RepositoriesFolder = "/home/git/repositories"
 	// SecretsFolder is the folder from which Rails and the toolbox read the files of Secrets.
 	SecretsFolder = "/etc/gitlab/"
+	// HostKeyFile is the path of one of GitLab Shell's SSH host keys, from chart 10.6 on.
+	HostKeyFile = "/etc/gitlab-ssh-host-keys/ssh_host_rsa_key"
 	// S3cmdSettings is the file with the credentials of s3cmd, the program that uploads backups.
 	S3cmdSettings = ".s3cfg"
 )

@@ -73,12 +73,17 @@ spec:
             - name: ssh
               containerPort: {{ .Values.service.internalPort }}
           volumeMounts:
+[%- if since "10.6.0" %]
+            - name: server-identity
+              mountPath: /etc/gitlab-ssh-host-keys
+[%- else %]
             - name: host-keys
               mountPath: /etc/ssh/keys
+[%- end %]
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
       volumes:
-        - name: host-keys
+        - name: [% if since "10.6.0" %]server-identity[% else %]host-keys[% end %]
           secret:
             secretName: {{ .Values.global.shell.hostKeys.secret | default (printf "%s-gitlab-shell-host-keys" (include "gitlab.release" .)) }}
             defaultMode: 0400
