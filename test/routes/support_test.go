@@ -78,6 +78,7 @@ func reportSupport(t *testing.T, folder fs.FS, out io.Writer) (failed int) {
 			continue
 		}
 		row(version, "every component is understood", noneOf(detached(installed)))
+		row(version, "reads the values that the operator derives", checkDerivedValues(t, installed.Plan.Check()))
 		for _, e := range harmfulEdits {
 			row(version, "guards "+e.guard, checkGuard(t, r, installed.Plan.Chart, e))
 		}

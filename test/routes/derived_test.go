@@ -1,0 +1,152 @@
+package routes_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// firstReadBy lists the values that the operator also sets for charts that are too old to read them.
+// The file internal/gitlab/derive/sources.md has the same table.
+var firstReadBy = []struct{ path, chart string }{
+	{"global.gatewayApi.gatewayRef", "9.9.0"},
+	{"global.gatewayApi", "9.7.0"},
+	{"global.openbao.psql.port", "10.0.0"},
+	{"global.openbao.psql", "9.11.0"},
+	{"shared-secrets.provider", "10.5.0"},
+}
+
+// checkDerivedValues returns an error if the chart of a release ignores or refuses a value that the operator sets.
+// Admission looks for unknown keys only among the user's values, so it would miss a renamed global.edition.
+func checkDerivedValues(t *testing.T, release chartcheck.Release) error {
+	t.Helper()
+	renderer := render.NewInProcess()
+
+	problems := checkAsUserValues(t, renderer, release)
+	if len(problems) == 0 {
+		problems = findFieldsWithoutEffect(t, renderer, release)
+	}
+	if len(problems) == 0 {
+		return nil
+	}
+
+	slices.Sort(problems)
+	return errors.New(strings.Join(slices.Compact(problems), "; "))
+}
+
+// checkAsUserValues returns the errors and unknown keys that a user would be told of who wrote the operator's values.
+func checkAsUserValues(t *testing.T, renderer *render.InProcess, release chartcheck.Release) []string {
+	t.Helper()
+	tools := build.Tools(renderer.Render)
+
+	var problems []string
+	for _, instance := range coresWithEveryField(t, release.Chart.Ref.Version) {
+		derived := deriveValues(t, instance)
+		release.Effective = values.Merge(values.Tree(values.FreeForm, "values", derived.Values()))
+
+		faults, _, err := release.CheckValues(t.Context(), tools)
+		if err != nil {
+			t.Fatal(err)
+		}
+		faults, err = release.Confirmed(t.Context(), tools, renderer, faults)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for _, fault := range faults {
+			if fault.Severity == finding.Error || fault.Code == finding.UnknownValue {
+				problems = append(problems, fmt.Sprintf("%s: %s [%s]", fault.Field, fault.Message, fault.Code))
+			}
+		}
+	}
+
+	return problems
+}
+
+// deriveValues returns the values that the operator gives the chart, once the instance's Orbit reports its endpoint.
+// It leaves out the values that the chart is known to be too old for.
+func deriveValues(t *testing.T, instance *v2alpha1.GitLabCore) values.Effective {
+	t.Helper()
+	layers, err := derive.GitLabCore(instance, derive.GitLabCoreFacts{
+		Settings:     derive.Settings{ManagerServiceAccount: "gitlab-manager"},
+		ChartVersion: instance.Spec.Version.Version,
+		Orbit: &derive.OrbitEndpoint{
+			GRPCEndpoint:  "tls://orbit.example.com:50054",
+			JWTSecretName: "orbit",
+			JWTSecretKey:  "jwt",
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	derived := values.Merge(layers...)
+	for _, value := range firstReadBy {
+		if !versioning.Older(instance.Spec.Version.Version, value.chart) {
+			continue
+		}
+
+		for range layers { // Without removes a path from one layer at a time.
+			derived = derived.Without(strings.Split(value.path, "."))
+		}
+	}
+
+	return derived
+}
+
+// findFieldsWithoutEffect changes each value that comes from a field, and reports those that never change the render.
+// The search for unknown keys cannot see a rename inside a map that the templates copy or pass on as a whole.
+func findFieldsWithoutEffect(t *testing.T, prober chartcheck.Prober, release chartcheck.Release) []string {
+	t.Helper()
+
+	hasEffect := map[string]bool{}
+	for _, instance := range coresWithEveryField(t, release.Chart.Ref.Version) {
+		derived := deriveValues(t, instance)
+		release.Effective = derived
+		baseline, err := prober.Probe(t.Context(), release.Request())
+		if err != nil {
+			return []string{err.Error()}
+		}
+
+		for _, leaf := range derived.Leaves() {
+			path := leaf.Path.String()
+			isFromField := leaf.Origin.Field != "" && leaf.Origin.Kind == values.Derived
+			if !isFromField || hasEffect[path] {
+				continue
+			}
+
+			release.Effective = derived.With(leaf.Path, anotherValue(leaf.Value))
+			changed, err := prober.Probe(t.Context(), release.Request())
+			hasEffect[path] = err != nil || changed != baseline // A chart that refuses a value has read it.
+		}
+	}
+
+	var problems []string
+	for path, isRead := range hasEffect {
+		if !isRead {
+			problems = append(problems, "values."+path+": another value renders the same objects")
+		}
+	}
+
+	return problems
+}
+
+// anotherValue flips a switch, and appends a digit to a text or a number.
+func anotherValue(value any) any {
+	if enabled, isSwitch := value.(bool); isSwitch {
+		return !enabled
+	}
+
+	return fmt.Sprintf("%v1", value)
+}
