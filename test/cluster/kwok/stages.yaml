@@ -383,6 +383,7 @@ spec:
         {{ if hasKey $before.state "running" }}
         restartCount: {{ $before.restartCount }}
         state: {terminated: { {{ $exit }}, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+        lastState: {{ toJson $before.lastState }}
         {{ else if hasKey $before.state "terminated" }}
         restartCount: {{ $before.restartCount }}
         state: {waiting: {reason: CrashLoopBackOff, message: {{ printf "back-off 10s restarting failed container=%s pod=%s_%s(%s)" .name $.metadata.name $.metadata.namespace $.metadata.uid | Quote }}}}
@@ -432,6 +433,7 @@ spec:
         {{ if hasKey $before.state "running" }}
         restartCount: {{ $before.restartCount }}
         state: {terminated: {exitCode: 1, reason: Error, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
+        lastState: {{ toJson $before.lastState }}
         {{ else if hasKey $before.state "terminated" }}
         restartCount: {{ $before.restartCount }}
         state: {waiting: {reason: CrashLoopBackOff, message: {{ printf "back-off 10s restarting failed container=%s pod=%s_%s(%s)" .name $.metadata.name $.metadata.namespace $.metadata.uid | Quote }}}}

@@ -109,6 +109,34 @@ func TestTheFailuresOfARealKubelet(t *testing.T) {
 	}
 }
 
+// A kubelet refuses kubectl logs --previous for a container without a lastState.
+func TestARestartedContainerAlwaysHasALastState(t *testing.T) {
+	engine := podStages(t)
+	for _, simulate := range []string{"crash", "oom", "init", "fail", "liveness"} {
+		t.Run(simulate, func(t *testing.T) {
+			p := pod(simulate, corev1.RestartPolicyAlways, false)
+			_, visited := live(t, engine, p)
+			if len(visited) == 0 {
+				t.Fatal("no stage matches the pod")
+			}
+
+			for step := range visited {
+				stage, err := engine.Match(t.Context(), &lifecycle.Event{Annotations: p.Annotations, Data: p})
+				if err != nil {
+					t.Fatal(err)
+				}
+				p, _ = play(t, stage, p)
+
+				for _, status := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
+					if status.RestartCount > 0 && status.LastTerminationState.Terminated == nil {
+						t.Errorf("step %d: container %s has restarted, and has no lastState", step, status.Name)
+					}
+				}
+			}
+		})
+	}
+}
+
 func TestAnEvictedPodFailsBeforeItGoes(t *testing.T) {
 	p := pod("hang", corev1.RestartPolicyNever, true)
 	p.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}}
