@@ -15,12 +15,14 @@ import (
 // Catalogue is the set of charts there are. It is immutable and may be shared by any number of goroutines.
 type Catalogue struct {
 	charts map[string][]shelved // by chart name, versions ascending
+	// usable is nil if every chart has been read whole.
+	usable func() *Catalogue
 }
 
 type shelved struct {
+	*listing
 	version *semver.Version
 	entry   string
-	chart   *Chart
 }
 
 // installs reports whether a folder is a chart that installs the operator. These lie beside the archives of the others in the repository.
@@ -31,6 +33,10 @@ func installs(folder string) bool { return folder == "portcullis" || folder == "
 // from being used. A chart version that is a duplicate with different content is a Problem too: the entry that comes
 // first by name is used.
 func OpenCatalogue(fsys fs.FS, limits Limits) (*Catalogue, []Problem) {
+	return readCatalogue(fsys, limits, listWhole)
+}
+
+func readCatalogue(fsys fs.FS, limits Limits, list lister) (*Catalogue, []Problem) {
 	catalogue := &Catalogue{charts: map[string][]shelved{}}
 	entries, err := fs.ReadDir(fsys, ".")
 	if err != nil {
@@ -41,12 +47,15 @@ func OpenCatalogue(fsys fs.FS, limits Limits) (*Catalogue, []Problem) {
 		if strings.HasPrefix(entry.Name(), ".") || installs(entry.Name()) {
 			continue
 		}
-		c, err := Open(fsys, entry.Name(), limits)
-		if err == nil && c != nil {
-			err = catalogue.add(entry.Name(), c)
-		}
+		listed, err := list(fsys, entry.Name(), limits)
 		if err != nil {
 			problems = append(problems, *in(entry.Name(), err))
+		}
+		if listed == nil {
+			continue
+		}
+		if skipped := catalogue.add(entry.Name(), listed); skipped != nil {
+			problems = append(problems, *skipped)
 		}
 	}
 	return catalogue, problems
@@ -102,27 +111,46 @@ func openFolder(fsys fs.FS, name string, limits Limits) (*Chart, error) {
 	return c, nil
 }
 
-func (c *Catalogue) add(entry string, opened *Chart) error {
-	version, err := semver.NewVersion(opened.Ref.Version)
+// add lists a chart. It returns the problem of the entry that is skipped, if there is one.
+func (c *Catalogue) add(entry string, listed *listing) *Problem {
+	version, err := semver.NewVersion(listed.ref.Version)
 	if err != nil {
-		return problem(ErrUnreadable, "its version %q is not a semantic version", opened.Ref.Version)
+		return in(entry, problem(ErrUnreadable, "its version %q is not a semantic version", listed.ref.Version))
 	}
-	shelf := c.charts[opened.Ref.Name]
-	for _, other := range shelf {
-		if !sameVersion(other.version, version) {
-			continue
+	added := shelved{listing: listed, version: version, entry: entry}
+	shelf := c.charts[listed.ref.Name]
+	for i, other := range shelf {
+		if sameVersion(other.version, version) {
+			kept, skipped := firstUsable(other, added)
+			shelf[i] = kept
+			return skipped
 		}
-		if other.chart.Digest == opened.Digest {
-			return nil
-		}
-		return problem(ErrDuplicate, "chart %s is in %s as well, with other content; this one is not used", opened.Ref, other.entry)
 	}
-	shelf = append(shelf, shelved{version: version, entry: entry, chart: opened})
+	shelf = append(shelf, added)
 	slices.SortFunc(shelf, func(a, b shelved) int {
 		return cmp.Or(a.version.Compare(b.version), cmp.Compare(a.version.Metadata(), b.version.Metadata()))
 	})
-	c.charts[opened.Ref.Name] = shelf
+	c.charts[listed.ref.Name] = shelf
 	return nil
+}
+
+// firstUsable chooses between two entries with the same version. An exact copy is no problem.
+func firstUsable(first, second shelved) (kept shelved, skipped *Problem) {
+	firstChart, err := first.open()
+	if err != nil {
+		return second, in(first.entry, err)
+	}
+
+	secondChart, err := second.open()
+	if err != nil {
+		return first, in(second.entry, err)
+	}
+	if firstChart.Digest == secondChart.Digest {
+		return first, nil
+	}
+
+	duplicate := problem(ErrDuplicate, "chart %s is in %s as well, with other content; this one is not used", second.ref, first.entry)
+	return first, in(second.entry, duplicate)
 }
 
 // sameVersion also tells build metadata apart, which the order of versions does not.
@@ -135,9 +163,14 @@ func (c *Catalogue) Open(ref Ref) (*Chart, error) {
 	wanted, err := semver.NewVersion(ref.Version)
 	if err == nil {
 		for _, s := range shelf {
-			if sameVersion(s.version, wanted) {
-				return s.chart, nil
+			if !sameVersion(s.version, wanted) {
+				continue
 			}
+			opened, err := s.open()
+			if err != nil {
+				return c.Usable().Open(ref)
+			}
+			return opened, nil
 		}
 	}
 	missing := &NotFoundError{Ref: ref, Available: Nearest(versionsOf(shelf), ref.Version)}
@@ -154,7 +187,7 @@ func (c *Catalogue) Versions(name string) ([]string, error) { return versionsOf(
 func versionsOf(shelf []shelved) []string {
 	out := make([]string, len(shelf))
 	for i, s := range shelf {
-		out[i] = s.chart.Ref.Version
+		out[i] = s.ref.Version
 	}
 	return out
 }
@@ -174,7 +207,7 @@ func (c *Catalogue) Refs() []Ref {
 	var refs []Ref
 	for _, name := range c.Names() {
 		for _, s := range c.charts[name] {
-			refs = append(refs, s.chart.Ref)
+			refs = append(refs, s.ref)
 		}
 	}
 	return refs

@@ -156,6 +156,13 @@ func (c *Chart) Files() []File {
 	return slices.Clone(files)
 }
 
+// Unpacked returns the same chart with its files held in memory, for a caller that reads them often.
+func (c *Chart) Unpacked() *Chart {
+	unpacked := Described(nil, c.Description())
+	unpacked.files = c.Files()
+	return unpacked
+}
+
 // AllFiles returns the files of the chart, followed by those inside its packed subcharts.
 func (c *Chart) AllFiles() []File {
 	files := c.Files()

@@ -15,8 +15,8 @@ type Releases struct {
 func (c *Catalogue) Releases(name string) Releases {
 	var releases Releases
 	for _, stored := range c.charts[name] {
-		if !stored.chart.StandIn {
-			releases.Versions = append(releases.Versions, stored.chart.Ref.Version)
+		if !stored.standIn {
+			releases.Versions = append(releases.Versions, stored.ref.Version)
 		}
 	}
 

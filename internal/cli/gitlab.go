@@ -16,7 +16,7 @@ func gitlabCheckers(w *workspace.Workspace) lint.Checkers { return lint.Checkers
 
 func gitlab(w *workspace.Workspace) *offline.Checker {
 	// The manager has the same variable and default.
-	checker := offline.New(w.Catalogue, w.Variable("GITLAB_MANAGER_SERVICE_ACCOUNT", "gitlab-manager"))
+	checker := offline.New(w.Catalogue, w.Cache(), w.Variable("GITLAB_MANAGER_SERVICE_ACCOUNT", "gitlab-manager"))
 	checker.Published = w.GitLabCharts
 	return checker
 }

@@ -72,7 +72,7 @@ func (c *command) addHelmFlags(cmd *cobra.Command) *helmFlags {
 
 	validateFlags := c.validateCommand().Flags()
 	sharedNames := []string{
-		"kube-version", "api-versions", "crds", "allow-unchecked", "fail-on-warning", "report", "max-bytes",
+		"kube-version", "api-versions", "crds", "allow-unchecked", "fail-on-warning", "report", "max-bytes", "no-cache",
 	}
 	for _, name := range sharedNames {
 		flags.AddFlag(validateFlags.Lookup(name))

@@ -180,7 +180,10 @@ func inCatalogue(catalogue *chart.Catalogue, q chart.Query) (*chart.Chart, []str
 	if err != nil {
 		return nil, available
 	}
-	found, _ := catalogue.Open(chart.Ref{Name: name, Version: version})
+	found, err := catalogue.Open(chart.Ref{Name: name, Version: version})
+	if err != nil {
+		return inCatalogue(catalogue.Usable(), q) // The selected archive is damaged.
+	}
 	return found, available
 }
 

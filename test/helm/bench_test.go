@@ -4,25 +4,41 @@ import (
 	"flag"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
+
+	"helm.sh/helm/v4/pkg/strvals"
+	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
 var upgradeFlag = flag.String("upgrade", "", "OLD,NEW,VALUES: the charts and the values of the upgrade to measure, in place of GitLab's")
 
-// cpuSeconds runs a program with an empty home folder, and so without a cache.
-func cpuSeconds(b *testing.B, name string, arguments ...string) float64 {
+var editFlag = flag.String("edit", "gitlab.webservice.maxReplicas=12", "KEY=VALUE: the edit before the second check")
+
+// cost is the CPU time of all runs of a program, and the peak memory of the largest.
+type cost struct {
+	seconds float64
+	mib     float64
+}
+
+// add runs a program whose caches are in the folder home.
+func (c *cost) add(b *testing.B, home, name string, arguments ...string) {
 	b.Helper()
 	cmd := exec.CommandContext(b.Context(), name, arguments...)
-	cmd.Env = []string{"HOME=" + b.TempDir()}
+	cmd.Env = []string{"HOME=" + home}
 	output, err := cmd.CombinedOutput()
 	hasFindings := name != "helm" && cmd.ProcessState.ExitCode() == 1
 	if err != nil && !hasFindings {
 		b.Fatalf("%s: %v\n%s", name, err, output)
 	}
-	return (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
+
+	usage, _ := cmd.ProcessState.SysUsage().(*syscall.Rusage)
+	c.seconds += (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
+	c.mib = max(c.mib, float64(usage.Maxrss)/1024) // Linux counts in KiB.
 }
 
 // BenchmarkAgainstHelmTemplate compares the CPU time of whole processes, by default on the charts in PUBLISHED_CHARTS.
@@ -43,21 +59,56 @@ func BenchmarkAgainstHelmTemplate(b *testing.B) {
 	b.Run("long values", func(b *testing.B) { measureUpgrade(b, old, next, "testdata/gitlab-long-values.yaml") })
 }
 
+// measureUpgrade runs each check with an empty cache, and then again on edited values.
 func measureUpgrade(b *testing.B, old, next, values string) {
 	b.Helper()
 	command := program.Command(b)
-	var renderOld, renderNext, install, validate, diff float64
-	for b.Loop() {
-		renderOld += cpuSeconds(b, "helm", "template", "release", old, "-f", values)
-		renderNext += cpuSeconds(b, "helm", "template", "release", next, "-f", values)
-		install += cpuSeconds(b, command, "helm", "validate", "release", next, "-f", values)
-		validate += cpuSeconds(b, command, "helm", "validate", "release", next, "-f", values, "--base-chart", old, "--base-values", values)
-		diff += cpuSeconds(b, command, "helm", "diff", "release", next, "-f", values, "--base-chart", old, "--base-values", values)
+	edited := editedCopy(b, values)
+	base := []string{"--base-chart", old, "--base-values", values}
+
+	check := func(first, second *cost, subcommand string, flags ...string) {
+		home := b.TempDir()
+		arguments := append([]string{"helm", subcommand, "release", next}, flags...)
+		first.add(b, home, command, append(arguments, "-f", values)...)
+		second.add(b, home, command, append(arguments, "-f", edited)...)
 	}
-	b.ReportMetric(install/renderNext, "install/render")
-	b.ReportMetric(validate/(renderOld+renderNext), "validate/renders")
-	b.ReportMetric(diff/(renderOld+renderNext), "diff/renders")
+
+	var renderOld, renderNext, install, installEdited, validate, validateEdited, diff, diffEdited cost
+	for b.Loop() {
+		renderOld.add(b, b.TempDir(), "helm", "template", "release", old, "-f", values)
+		renderNext.add(b, b.TempDir(), "helm", "template", "release", next, "-f", values)
+		check(&install, &installEdited, "validate")
+		check(&validate, &validateEdited, "validate", base...)
+		check(&diff, &diffEdited, "diff", base...)
+	}
+
+	bothRenders := renderOld.seconds + renderNext.seconds
+	b.ReportMetric(install.seconds/renderNext.seconds, "install/render")
+	b.ReportMetric(validate.seconds/bothRenders, "validate/renders")
+	b.ReportMetric(diff.seconds/bothRenders, "diff/renders")
+
+	b.ReportMetric(installEdited.seconds/renderNext.seconds, "edited-install/render")
+	b.ReportMetric(installEdited.mib, "edited-install-MiB")
+	b.ReportMetric(validateEdited.seconds/bothRenders, "edited-validate/renders")
+	b.ReportMetric(diffEdited.seconds/bothRenders, "edited-diff/renders")
 	b.ReportMetric(0, "ns/op")
+}
+
+// editedCopy returns a copy of a values file with the change of -edit.
+func editedCopy(b *testing.B, file string) string {
+	b.Helper()
+	text, err := os.ReadFile(file)
+	must(b, err)
+
+	values := map[string]any{}
+	must(b, yaml.Unmarshal(text, &values))
+	must(b, strvals.ParseInto(*editFlag, values))
+	text, err = yaml.Marshal(values)
+	must(b, err)
+
+	edited := filepath.Join(b.TempDir(), "values.yaml")
+	must(b, os.WriteFile(edited, text, 0o600))
+	return edited
 }
 
 // BenchmarkTenTimesTheKeys compares the diffs of 5,000 and of 500 changed values.
@@ -65,15 +116,15 @@ func BenchmarkTenTimesTheKeys(b *testing.B) {
 	command := program.Command(b)
 	s := newShell(b, command)
 	s.write(b, "shop/templates/items.yaml", []byte("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: items}\ndata: {{ toYaml .Values.items | nindent 2 }}"))
-	measure := func(keys string) float64 {
+	measure := func(total *cost, keys string) {
 		s.succeed(b, `for side in old new; do (echo items:; seq `+keys+` | sed "s/.*/  item&: $side&/") >$side; done`)
-		return cpuSeconds(b, command, "helm", "diff", "shop", s.dir+"/shop", "-f", s.dir+"/new", "--base-values", s.dir+"/old")
+		total.add(b, b.TempDir(), command, "helm", "diff", "shop", s.dir+"/shop", "-f", s.dir+"/new", "--base-values", s.dir+"/old")
 	}
-	var few, many float64
+	var few, many cost
 	for b.Loop() {
-		few += measure("500")
-		many += measure("5000")
+		measure(&few, "500")
+		measure(&many, "5000")
 	}
-	b.ReportMetric(many/few, "times")
+	b.ReportMetric(many.seconds/few.seconds, "times")
 	b.ReportMetric(0, "ns/op")
 }

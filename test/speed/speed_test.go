@@ -210,6 +210,11 @@ func BenchmarkGitLabCore(b *testing.B) {
 		return run(b, dir, dir, *portcullis, "validate", "--no-cache", "--charts", "charts", "gitlab.yaml")
 	})
 	row(b, "the README's", ours, map[string]cost{"helm": theirs})
+
+	amongOthers := median(5, func() cost {
+		return run(b, dir, dir, *portcullis, "validate", "--no-cache", "--charts", *published, "gitlab.yaml")
+	})
+	row(b, "with every archive of -published", amongOthers, map[string]cost{"one-archive": ours})
 }
 
 func BenchmarkStartUp(b *testing.B) {

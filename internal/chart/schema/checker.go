@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -28,6 +29,8 @@ type Checker struct {
 	Helm4 bool
 	// KeepsCharts spends memory so that a chart is parsed once, for a program that renders a few of them and ends.
 	KeepsCharts bool
+	// Cache keeps the analysis of each chart's templates for later runs. It may be nil, and is set before the first check.
+	Cache *memo.Cache
 
 	mu      sync.Mutex
 	helm3   *Checker
@@ -47,6 +50,7 @@ func (k *Checker) ForHelm3() *Checker {
 	if k.helm3 == nil {
 		k.helm3 = NewChecker()
 		k.helm3.Fetch, k.helm3.FetchAdvice = k.Fetch, k.FetchAdvice
+		k.helm3.Cache = k.Cache
 	}
 	return k.helm3
 }
@@ -212,7 +216,7 @@ func (k *Checker) build(c *chart.Chart) (*plan, error) {
 	}
 	p.defaults = sync.OnceValue(func() map[string]any { return values.DeepCopy(p.root.defaults()) })
 	p.known = sync.OnceValue(func() *known { return newKnown(p) })
-	p.reads = sync.OnceValue(func() *reads.Tree { return readsOf(c) })
+	p.reads = sync.OnceValue(func() *reads.Tree { return storedReads(k.Cache, c) })
 	p.index = sync.OnceValue(func() *keyIndex { return newKeyIndex(p) })
 	return p, nil
 }

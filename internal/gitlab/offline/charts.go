@@ -40,11 +40,15 @@ func (k *Checker) chartSourceFor(
 	}
 
 	source := chartSource{local: local}
-	if k.Published == nil || resource.GetKind() != v2alpha1.KindGitLabCore {
+	if resource.GetKind() != v2alpha1.KindGitLabCore {
 		return source, nil
 	}
 
-	if slices.ContainsFunc(extraVersions, source.needsPull) || source.needsPull(versionSpecOf(resource)) {
+	specs := append([]v2alpha1.VersionSpec{versionSpecOf(resource)}, extraVersions...)
+	if slices.ContainsFunc(specs, source.selectsDamagedChart) {
+		source.local = local.Usable()
+	}
+	if k.Published != nil && slices.ContainsFunc(specs, source.needsPull) {
 		source.repository = k.Published()
 	}
 	return source, nil
@@ -94,6 +98,22 @@ func (s chartSource) Chart(ref chart.Ref) (*chart.Chart, error) {
 
 func (s chartSource) canPull(chartName string) bool {
 	return s.repository != nil && chartName == gitLabChart
+}
+
+// selectsDamagedChart reports whether a version spec selects a local GitLab chart that cannot be opened.
+func (s chartSource) selectsDamagedChart(spec v2alpha1.VersionSpec) bool {
+	localVersions, _ := s.local.Versions(gitLabChart) // An error counts as having no versions.
+
+	selected := spec.Version
+	if spec.Type != v2alpha1.VersionStatic {
+		selected, _ = version.Follow(spec, localVersions, version.Running{}) // The review reports the error.
+	}
+	if !slices.Contains(localVersions, selected) {
+		return false
+	}
+
+	_, err := s.local.Open(chart.Ref{Name: gitLabChart, Version: selected})
+	return err != nil
 }
 
 // needsPull reports whether no local GitLab chart satisfies a version spec.

@@ -24,6 +24,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
@@ -48,9 +49,10 @@ type Checker struct {
 var compiledCRDs = sync.OnceValues(func() (*definition.Set, error) { return definition.Load(crd.Files) })
 
 // New returns a Checker that assumes an operator with the given ServiceAccount. It calls loadCharts at most once.
-func New(loadCharts func() (*chart.Catalogue, error), serviceAccount string) *Checker {
+func New(loadCharts func() (*chart.Catalogue, error), cache *memo.Cache, serviceAccount string) *Checker {
 	schemaChecker := schemas.NewChecker()
 	schemaChecker.KeepsCharts = true
+	schemaChecker.Cache = cache
 
 	return &Checker{
 		localCharts: sync.OnceValues(loadCharts),

@@ -54,9 +54,13 @@ func (w *Workspace) openCharts() (*chart.Catalogue, error) {
 
 	catalogue, problems := w.readCatalogue(dir)
 	for _, problem := range problems {
-		w.Logf("warning: skipped chart %q: %s", problem.Entry, problem.Sentence)
+		w.logSkippedChart(problem)
 	}
 	return catalogue, nil
+}
+
+func (w *Workspace) logSkippedChart(problem chart.Problem) {
+	w.Logf("warning: skipped chart %q: %s", problem.Entry, problem.Sentence)
 }
 
 func newNotADirectoryError(setting, dir string) error {
@@ -67,7 +71,7 @@ func newNotADirectoryError(setting, dir string) error {
 // follows the links, provided that they can reach neither the outside of the directory nor Git's credentials.
 func (w *Workspace) readCatalogue(dir string) (*chart.Catalogue, []chart.Problem) {
 	limits := chart.DefaultLimits()
-	catalogue, problems := chart.OpenCatalogue(w.DirFS(dir), limits)
+	catalogue, problems := chart.ListCatalogue(w.DirFS(dir), limits, w.logSkippedChart)
 
 	isLink := func(problem chart.Problem) bool { return errors.Is(&problem, chart.ErrNoFile) }
 	canConfineLinks := !w.isGitCheckout(dir) && w.Root != nil
@@ -81,7 +85,7 @@ func (w *Workspace) readCatalogue(dir string) (*chart.Catalogue, []chart.Problem
 	}
 
 	limits.FollowLinks = true
-	withLinks, remainingProblems := chart.OpenCatalogue(confined, limits)
+	withLinks, remainingProblems := chart.ListCatalogue(confined, limits, w.logSkippedChart)
 	if len(remainingProblems) < len(problems) {
 		return withLinks, remainingProblems
 	}
@@ -92,6 +96,7 @@ func (w *Workspace) readCatalogue(dir string) (*chart.Catalogue, []chart.Problem
 func (w *Workspace) gitopsChecker(ctx context.Context) fleet.GitOps {
 	schemaChecker := schemas.NewChecker()
 	schemaChecker.Helm4 = true
+	schemaChecker.Cache = w.cache
 	if !w.Pull {
 		schemaChecker.FetchAdvice = "use --pull"
 	}

@@ -73,10 +73,7 @@ func (r *HelmRun) openChartOutsideRepository(argument string) (helmChart, error)
 
 // packedChart prepares a chart that comes as an archive.
 func packedChart(opened *chart.Chart) helmChart {
-	// Several checks read the chart's files, so they are unpacked once. If that fails, the archive still serves.
-	if unpacked, err := chart.FromFiles(opened.Files(), chart.DefaultLimits()); err == nil {
-		opened = unpacked
-	}
+	opened = opened.Unpacked() // Several checks read the chart's files.
 
 	loaded, _ := opened.Shared() // The check of the release reports an invalid chart.
 	return helmChart{

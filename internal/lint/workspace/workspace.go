@@ -135,6 +135,9 @@ func New(system System, options Options, operators func(*Workspace) lint.Checker
 	return w
 }
 
+// Cache returns the cache that all checks of the command share.
+func (w *Workspace) Cache() *memo.Cache { return w.cache }
+
 // Variable reads an environment variable, and returns the fallback if it is unset or empty.
 func (w *Workspace) Variable(name, fallback string) string {
 	if value, _ := w.Lookup(name); value != "" {
