@@ -14,6 +14,11 @@ const (
 	// headroomDivisor makes the headroom a fraction of all bytes allocated so far, so that a short run stays small.
 	headroomDivisor = 16
 
+	// shortHelmRun is what "portcullis helm" allocates for one render of a chart as large as GitLab's.
+	shortHelmRun = 256 << 20
+	// shortHelmHeadroom keeps such a run near Helm's own memory. Collecting costs about as much as new pages would.
+	shortHelmHeadroom = 56 << 20
+
 	// minGCPercent lets a large heap grow in proportion to its size, even if that exceeds the headroom.
 	minGCPercent = 70
 	// maxGrowthFactor limits the growth of a nearly empty heap to this multiple of its size.
@@ -31,12 +36,12 @@ func tuneGC() {
 
 	liveBytes, allocatedBytes := readHeapMetrics()
 
-	// "portcullis helm" checks one release and keeps little data alive, so it gets the largest headroom at once.
+	headroom := repositoryHeadroom(allocatedBytes)
 	isHelmCommand := len(os.Args) > 1 && os.Args[1] == "helm"
 	if isHelmCommand {
-		allocatedBytes = maxHeadroom * headroomDivisor
+		headroom = helmHeadroom(allocatedBytes)
 	}
-	debug.SetGCPercent(growthPercent(liveBytes, allocatedBytes))
+	debug.SetGCPercent(growthPercent(liveBytes, headroom))
 
 	// Nothing references the sentinel, so the next collection frees it and runs tuneGC again.
 	sentinel := new(*int)
@@ -50,12 +55,22 @@ func readHeapMetrics() (liveBytes, allocatedBytes float64) {
 	return float64(samples[0].Value.Uint64()), float64(samples[1].Value.Uint64())
 }
 
-// growthPercent returns the GOGC value that lets the live heap grow by the headroom.
-// With 100 MiB of live data, it rises from 96 at the start of a run to 192 in a long run.
-func growthPercent(liveBytes, allocatedBytes float64) int {
+// repositoryHeadroom rises slowly, because the check of a repository keeps much data alive.
+func repositoryHeadroom(allocatedBytes float64) float64 {
 	headroom := allocatedBytes / headroomDivisor
-	headroom = min(max(headroom, minHeadroom), maxHeadroom)
+	return min(max(headroom, minHeadroom), maxHeadroom)
+}
 
+// helmHeadroom rises in one step, because the check of one release keeps little data alive, however long it takes.
+func helmHeadroom(allocatedBytes float64) float64 {
+	if allocatedBytes < shortHelmRun {
+		return shortHelmHeadroom
+	}
+	return maxHeadroom
+}
+
+// growthPercent returns the GOGC value that lets the live heap grow by the headroom.
+func growthPercent(liveBytes, headroom float64) int {
 	heapSize := max(liveBytes, headroom/maxGrowthFactor)
 	return max(minGCPercent, int(100*headroom/heapSize))
 }

@@ -14,7 +14,7 @@ func TestOnlyALongRunTradesMemoryForCollections(t *testing.T) {
 	} {
 		collections, peak := 0, 0.0
 		for allocated := 0.0; allocated < c.total; collections++ {
-			growth := c.live * float64(growthPercent(c.live*mib, allocated*mib)) / 100
+			growth := c.live * float64(growthPercent(c.live*mib, repositoryHeadroom(allocated*mib))) / 100
 			allocated, peak = allocated+growth, max(peak, c.live+growth)
 		}
 		if collections > c.collections || peak > c.peak {

@@ -179,12 +179,17 @@ func (c *Chart) AllFiles() []File {
 // *Problem: values.yaml and the subcharts are parsed only here.
 func (c *Chart) Helm() (*helmchart.Chart, error) {
 	files := c.Files()
+	for i := range files {
+		files[i].Data = bytes.Clone(files[i].Data)
+	}
+	return c.loadFiles(files)
+}
+
+// loadFiles parses the files of the chart. The result shares their data.
+func (c *Chart) loadFiles(files []File) (*helmchart.Chart, error) {
 	c.aliasesChecked.Do(func() { c.aliasesErr = checkAliases(files, c.limits, &values.ExpansionBudget{}) })
 	if c.aliasesErr != nil {
 		return nil, notLoaded(fmt.Sprintf("chart %s cannot be loaded", c.Ref), c.aliasesErr)
-	}
-	for i := range files {
-		files[i].Data = bytes.Clone(files[i].Data)
 	}
 	loaded, err := load(files)
 	if err != nil {
@@ -201,7 +206,7 @@ func (c *Chart) Shared() (*helmchart.Chart, error) {
 	if loaded := c.loaded.Value(); loaded != nil {
 		return loaded, nil
 	}
-	loaded, err := c.Helm()
+	loaded, err := c.loadFiles(c.Files())
 	c.loaded = weak.Make(loaded)
 	return loaded, err
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // cacheFunctions check a misspelt key, which only the analysis of the templates can tell from a key without a default.
-// An entry that is written again has another inode.
+// An entry that is written again has another checksum, because it is encrypted anew.
 const cacheFunctions = `
 check() {
   portcullis helm validate shop ./shop --set greting=hi "$@"
@@ -16,7 +16,7 @@ check() {
   echo "exit code $?"
 }
 entries() { find "$HOME" -type f -path '*/portcullis/results/*'; }
-inodes() { for entry in $(entries | sort); do ls -i "$entry"; done; }
+checksums() { for entry in $(entries | sort); do cksum "$entry"; done; }
 `
 
 func TestNoStateOfTheCacheChangesTheOutput(t *testing.T) {
@@ -47,10 +47,10 @@ func TestNoStateOfTheCacheChangesTheOutput(t *testing.T) {
 	}
 }
 
-func TestTheCacheHoldsNothingThatDependsOnTheValues(t *testing.T) {
+func TestTheCacheHoldsTheAnalysisAndNoRender(t *testing.T) {
 	s := newShell(t, program.Command(t))
 	entriesAfter := func(flags string) string {
-		return s.succeed(t, cacheFunctions+"check "+flags+" >/dev/null 2>&1; inodes")
+		return s.succeed(t, cacheFunctions+"check "+flags+" >/dev/null 2>&1; checksums")
 	}
 
 	if entries := entriesAfter("--no-cache"); entries != "" {
@@ -63,5 +63,56 @@ func TestTheCacheHoldsNothingThatDependsOnTheValues(t *testing.T) {
 	}
 	if second := entriesAfter("--set password=second,replicas=2"); second != first {
 		t.Errorf("other values have changed the entries from\n%s\nto\n%s", first, second)
+	}
+}
+
+const greeterWithItsCRD = `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: greeters.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {kind: Greeter, plural: greeters}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema:
+        openAPIV3Schema:
+          type: object
+          properties:
+            text: {type: string, maxLength: {{ .Values.longest | default 20 }} }
+---
+apiVersion: example.com/v1
+kind: Greeter
+metadata: {name: shop}
+text: {{ .Values.greeting }}
+`
+
+func TestAnObjectThatHasPassedIsCheckedAgainAfterAnEdit(t *testing.T) {
+	s := newShell(t, program.Command(t))
+	s.write(t, "shop/templates/greeter.yaml", []byte(greeterWithItsCRD))
+	s.succeed(t, cacheFunctions+"check")
+
+	for _, edit := range []string{"greeting=a-greeting-that-is-much-too-long", "longest=2"} {
+		if output := s.succeed(t, cacheFunctions+"check --set "+edit); !strings.Contains(output, "Too long") {
+			t.Errorf("with %s, the CRD's limit is not reported:\n%s", edit, output)
+		}
+	}
+}
+
+func TestDecryptedValuesLeaveNoDigestInTheCache(t *testing.T) {
+	s := newShell(t, program.Command(t))
+	s.write(t, "shop/templates/greeter.yaml", []byte(greeterWithItsCRD))
+	entriesAfter := func(flags string) string {
+		return s.succeed(t, installPlugin+cacheFunctions+"check "+flags+" >/dev/null 2>&1; checksums")
+	}
+
+	before := entriesAfter("")
+	if entriesAfter("-f secrets://s.yaml") != before {
+		t.Error("a decrypted file has changed the cache")
+	}
+	if entriesAfter("-f s.yaml") == before {
+		t.Error("the pass of an object with plain values is not cached")
 	}
 }

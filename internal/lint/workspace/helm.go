@@ -218,6 +218,8 @@ func discardDiffOfInvalidValues(diff *compare.Diff) {
 
 // WithoutBase checks the release as an install.
 func (r *HelmRun) WithoutBase(ctx context.Context) (*lint.Result, error) {
+	defer r.savePassedChecks()
+
 	next, err := r.load(ctx, r.next, nil)
 	if err != nil {
 		return nil, err
@@ -231,11 +233,24 @@ func (r *HelmRun) WithoutBase(ctx context.Context) (*lint.Result, error) {
 	return result, nil
 }
 
+// savePassedChecks spares the next run the checks of unchanged objects against their CRDs. The cache keeps a digest
+// of each such object, against which a value could be guessed, so nothing is saved if a plugin has decrypted a file.
+func (r *HelmRun) savePassedChecks() {
+	for argument := range r.fileContents {
+		if isReadByPlugin(argument) {
+			return
+		}
+	}
+	r.workspace.cache.Save()
+}
+
 // Assumptions returns a note for each assumption that the last comparison made about the running release.
 func (r *HelmRun) Assumptions() []string { return r.notes }
 
 // withComparison compares the next revision of the release with the running revision, and passes the comparison to use.
 func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparison) error) (err error) {
+	defer r.savePassedChecks()
+
 	baseFiles, err := r.openRevision(ctx)
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
