@@ -95,7 +95,7 @@ func TestAnObjectThatHasPassedIsCheckedAgainAfterAnEdit(t *testing.T) {
 	s.succeed(t, cacheFunctions+"check")
 
 	for _, edit := range []string{"greeting=a-greeting-that-is-much-too-long", "longest=2"} {
-		if output := s.succeed(t, cacheFunctions+"check --set "+edit); !strings.Contains(output, "Too long") {
+		if output := s.succeed(t, cacheFunctions+"check --set "+edit); !strings.Contains(output, "at most") {
 			t.Errorf("with %s, the CRD's limit is not reported:\n%s", edit, output)
 		}
 	}
