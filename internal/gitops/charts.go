@@ -36,8 +36,8 @@ type UnreadError struct {
 	Reason string
 	// Remote says that a chart repository has the chart.
 	Remote bool
-	// Failed says that its download was tried.
-	Failed bool
+	// Remedy is the advice for a download that failed.
+	Remedy string
 }
 
 func (e *UnreadError) Error() string { return e.Reason }
@@ -51,8 +51,8 @@ func (r Release) Unchecked(err error, withoutChart Values) []finding.Fault {
 	}
 	if missing, ok := errors.AsType[*UnreadError](err); ok && missing.Remote {
 		why.Remedy = "use --pull or --charts DIR"
-	} else if ok && missing.Failed {
-		why.Remedy = "check the connection and Helm's credentials, or use --charts DIR"
+	} else if ok {
+		why.Remedy = missing.Remedy
 	}
 	if r.Chart.Unresolved != "" {
 		why.Unchecked, why.Remedy = cmp.Or(r.Chart.Cause, why.Unchecked), cmp.Or(r.Chart.Remedy, why.Remedy)
@@ -196,7 +196,12 @@ func asPulled(q chart.Query, err error) error {
 	if errors.Is(err, chart.ErrUnavailable) {
 		return &chart.Problem{Sentence: fmt.Sprintf("%v (repository %s)", err, repository), Cause: errNotServed}
 	}
-	return &UnreadError{Reason: fmt.Sprintf("chart %s cannot be pulled from %s: %v", q, repository, err), Failed: true}
+
+	unreadErr := &UnreadError{Reason: fmt.Sprintf("chart %s cannot be pulled from %s: %v", q, repository, err)}
+	if pullErr, ok := errors.AsType[*chart.PullError](err); ok {
+		unreadErr.Remedy = pullErr.Remedy
+	}
+	return unreadErr
 }
 
 // Query returns what the repository of the chart is asked for.
