@@ -12,11 +12,8 @@ validation:
   absolute_links: warn
   unrecognized_links: warn
   anchors: warn
-# The notes of an earlier build's chart link to these two pages, which only forward.
 exclude_docs: |
   *.go
-  /harbor.md
-  /operating.md
 not_in_nav: |
   /project/adr/0*.md
 
