@@ -82,7 +82,7 @@ tasks:
   test:golden:
     desc: Rewrite the golden files and docs/reference/cli.md from what the code does now. Read the diff before committing it.
     cmds:
-      - go test -tags bridge ./internal/gitlab/derive/... ./internal/cli/... ./internal/render ./webhooks -update
+      - go test -tags bridge ./internal/gitlab/derive/... ./internal/cli ./internal/render ./webhooks -update
 
   test:fuzz:
     desc: Run every fuzz target for FUZZ_TIME (1m) each.

@@ -5,7 +5,7 @@ package cli
 import (
 	"context"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/offline"
+	"github.com/portcullis-operator/portcullis/internal/cli/offline"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"

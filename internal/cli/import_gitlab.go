@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/offline"
+	"github.com/portcullis-operator/portcullis/internal/cli/offline"
 )
 
 func (c *command) importGitLabCommand() *cobra.Command {

@@ -11,6 +11,11 @@ type separation struct {
 func separations() []separation {
 	return []separation{
 		{
+			from: []string{"internal/gitlab", "internal/harbor", "internal/harborclient", "internal/controller"},
+			to:   []string{"internal/lint", "internal/gitops", "internal/repo"},
+			why:  "the operators import nothing of the checker",
+		},
+		{
 			from: []string{
 				"internal/lint", "internal/gitops", "internal/repo", "internal/chartcheck", "internal/render", "internal/chart",
 				"internal/policy", "internal/runtime", "internal/kube", "internal/values", "internal/finding",

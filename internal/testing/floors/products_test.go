@@ -8,7 +8,9 @@ func TestProductsStayApart(t *testing.T) {
 		{"internal/kube/diff", "internal/harbor/rules"}:  1,
 		{"internal/repo/build", "internal/chart"}:        1,
 		{"internal/gitops", "internal/repo"}:             1,
-		{"internal/gitlab/offline", "internal/lint"}:     0,
+		{"internal/gitlab/admit", "internal/gitops"}:     1,
+		{"internal/harbor/plan", "internal/lint"}:        1,
+		{"internal/cli/offline", "internal/lint"}:        0,
 		{"internal/lint", "internal/repo"}:               0,
 	} {
 		if got := crossings([]source{{path: edge[0], inside: edge[1:]}}); len(got) != want {

@@ -25,7 +25,7 @@ func TestOnePlaceHidesAFinding(t *testing.T) {
 		"lint/changechecks/merge.go": "an entry of the base joins the result without what was found there",
 		"lint/compare/existing.go":   "it sorts what Hide has left",
 		"lint/workspace/build.go":    "it keeps findings from the ignores, and puts them back",
-		"gitlab/offline/upgrade.go":  "a copy of an entry starts without findings",
+		"cli/offline/upgrade.go":     "a copy of an entry starts without findings",
 	}
 	for _, at := range productCodeThat(t, dropsFindings, excepted) {
 		t.Errorf("%s may drop findings; call Entry.Hide with the reason", at)

@@ -163,7 +163,7 @@ func table() []room {
 		{path: "internal/harbor/plan", floor: 14, nature: mixed},
 
 		{path: "internal/controller/*", floor: 15, nature: mixed},
-		{path: "internal/gitlab/offline", floor: 15, nature: pure},
+		{path: "internal/cli/offline", floor: 15, nature: pure},
 		{path: "internal/lint/diffreport", floor: 15, nature: pure},
 		{path: "internal/lint/workspace", floor: 15, nature: pure},
 
