@@ -166,12 +166,13 @@ func (c *Catalogue) Open(ref Ref) (*Chart, error) {
 			if !sameVersion(s.version, wanted) {
 				continue
 			}
-			opened, err := s.open()
-			if err != nil {
-				return c.Usable().Open(ref)
+			if opened, err := s.open(); err == nil {
+				return opened, nil
 			}
-			return opened, nil
 		}
+	}
+	if len(shelf) > 0 && c.usable != nil {
+		return c.usable().Open(ref) // The error must not suggest a damaged version.
 	}
 	missing := &NotFoundError{Ref: ref, Available: Nearest(versionsOf(shelf), ref.Version)}
 	if len(shelf) == 0 {

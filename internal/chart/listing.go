@@ -31,7 +31,7 @@ func ListCatalogue(fsys fs.FS, limits Limits, warn func(Problem)) (*Catalogue, [
 }
 
 // Usable returns the catalogue in which every listed version can be opened. It reads all archives, so call it only
-// to select again after a selected version has failed to open.
+// if the selected version cannot be opened, or if several versions matter.
 func (c *Catalogue) Usable() *Catalogue {
 	if c.usable == nil {
 		return c

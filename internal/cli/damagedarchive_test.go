@@ -30,7 +30,7 @@ func TestASelectedArchiveThatIsCutOffCountsAsMissing(t *testing.T) {
 	without := t.TempDir()
 	withDamaged := t.TempDir()
 	for _, shelf := range []string{without, withDamaged} {
-		if err := charts.WriteArchives(shelf, "10.4.0"); err != nil {
+		if err := charts.WriteArchives(shelf, "10.3.0", "10.4.0", "10.5.0"); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -43,7 +43,10 @@ func TestASelectedArchiveThatIsCutOffCountsAsMissing(t *testing.T) {
 
 	core := optional(t, filepath.Join("testdata", "good", "in", "gitlab.yaml"), "")
 	followMinor := strings.NewReplacer("type: Static", "type: Patch", "version: 10.4.1", `minor: "10.4"`)
+	upgrading := strings.Replace(core, "10.4.1", "10.5.0", 1) + "status: {version: 10.3.0}\n"
 	for name, resource := range map[string]string{
+		"an upgrade through it":       upgrading,
+		"a version near it":           strings.Replace(applicationOfNewestPatch, "10.4.x", "10.4.2", 1),
 		"a pinned GitLabCore":         core,
 		"a GitLabCore that follows":   followMinor.Replace(core),
 		"a pinned Application":        strings.Replace(applicationOfNewestPatch, "10.4.x", "10.4.1", 1),
@@ -53,6 +56,10 @@ func TestASelectedArchiveThatIsCutOffCountsAsMissing(t *testing.T) {
 		write(dir, "stdin", []byte(resource))
 
 		arguments := []string{"validate", "--charts", "charts", "-"}
+		if resource == upgrading {
+			arguments = []string{"plan", "upgrade", "--charts", "charts", "-"}
+		}
+
 		want := runIn(t, dir, without, arguments)
 		got := runIn(t, dir, withDamaged, arguments)
 		if got.stdout != want.stdout || got.code != want.code {

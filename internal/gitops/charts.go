@@ -174,16 +174,21 @@ func inCatalogue(catalogue *chart.Catalogue, q chart.Query) (*chart.Chart, []str
 	if catalogue == nil {
 		return nil, nil
 	}
+	found, available := selectChart(catalogue, q)
+	if found == nil && len(available) > 0 {
+		return selectChart(catalogue.Usable(), q) // A damaged archive must be neither selected nor suggested.
+	}
+	return found, available
+}
+
+func selectChart(catalogue *chart.Catalogue, q chart.Query) (*chart.Chart, []string) {
 	name := path.Base(q.Name) // In a registry, a name may include folders.
 	available, _ := catalogue.Versions(name)
 	version, err := q.Select(available)
 	if err != nil {
 		return nil, available
 	}
-	found, err := catalogue.Open(chart.Ref{Name: name, Version: version})
-	if err != nil {
-		return inCatalogue(catalogue.Usable(), q) // The selected archive is damaged.
-	}
+	found, _ := catalogue.Open(chart.Ref{Name: name, Version: version})
 	return found, available
 }
 

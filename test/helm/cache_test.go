@@ -92,7 +92,7 @@ text: {{ .Values.greeting }}
 func TestAnObjectThatHasPassedIsCheckedAgainAfterAnEdit(t *testing.T) {
 	s := newShell(t, program.Command(t))
 	s.write(t, "shop/templates/greeter.yaml", []byte(greeterWithItsCRD))
-	s.succeed(t, cacheFunctions+"check")
+	s.succeed(t, "portcullis helm validate shop ./shop")
 
 	for _, edit := range []string{"greeting=a-greeting-that-is-much-too-long", "longest=2"} {
 		if output := s.succeed(t, cacheFunctions+"check --set "+edit); !strings.Contains(output, "at most") {
@@ -101,18 +101,23 @@ func TestAnObjectThatHasPassedIsCheckedAgainAfterAnEdit(t *testing.T) {
 	}
 }
 
-func TestDecryptedValuesLeaveNoDigestInTheCache(t *testing.T) {
+func TestValuesThatAreNotOnDiskLeaveNoDigestInTheCache(t *testing.T) {
 	s := newShell(t, program.Command(t))
 	s.write(t, "shop/templates/greeter.yaml", []byte(greeterWithItsCRD))
 	entriesAfter := func(flags string) string {
-		return s.succeed(t, installPlugin+cacheFunctions+"check "+flags+" >/dev/null 2>&1; checksums")
+		validate := "portcullis helm validate shop ./shop -f v.yaml " + flags
+		return s.succeed(t, installPlugin+cacheFunctions+validate+" >/dev/null 2>&1 && checksums")
 	}
 
 	before := entriesAfter("")
-	if entriesAfter("-f secrets://s.yaml") != before {
-		t.Error("a decrypted file has changed the cache")
+	for _, flags := range []string{
+		"-f secrets://s.yaml", "-f <(cat s.yaml)", "-f - <s.yaml", "--set greeting=hunter2", "--set-file greeting=<(printf hunter2)",
+	} {
+		if entriesAfter(flags) != before {
+			t.Fatalf("%s has changed the cache", flags)
+		}
 	}
 	if entriesAfter("-f s.yaml") == before {
-		t.Error("the pass of an object with plain values is not cached")
+		t.Error("the pass of an object with values from files is not cached")
 	}
 }

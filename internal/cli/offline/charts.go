@@ -45,7 +45,7 @@ func (k *Checker) chartSourceFor(
 	}
 
 	specs := append([]v2alpha1.VersionSpec{versionSpecOf(resource)}, extraVersions...)
-	if slices.ContainsFunc(specs, source.selectsDamagedChart) {
+	if !source.needsOneIntactChart(resource, specs) {
 		source.local = local.Usable()
 	}
 	if k.Published != nil && slices.ContainsFunc(specs, source.needsPull) {
@@ -100,20 +100,36 @@ func (s chartSource) canPull(chartName string) bool {
 	return s.repository != nil && chartName == gitLabChart
 }
 
-// selectsDamagedChart reports whether a version spec selects a local GitLab chart that cannot be opened.
-func (s chartSource) selectsDamagedChart(spec v2alpha1.VersionSpec) bool {
-	localVersions, _ := s.local.Versions(gitLabChart) // An error counts as having no versions.
-
-	selected := spec.Version
-	if spec.Type != v2alpha1.VersionStatic {
-		selected, _ = version.Follow(spec, localVersions, version.Running{}) // The review reports the error.
+// needsOneIntactChart reports whether the specs and the resource's status all name the same local chart, and that
+// chart can be opened. Otherwise the review may use any chart, as on the way of an upgrade.
+func (s chartSource) needsOneIntactChart(resource *unstructured.Unstructured, specs []v2alpha1.VersionSpec) bool {
+	var needed []string
+	for _, spec := range specs {
+		needed = append(needed, s.selectedVersion(spec))
 	}
-	if !slices.Contains(localVersions, selected) {
+	if running := values.StringAt(resource.Object, "status", "version"); running != "" {
+		needed = append(needed, running)
+	}
+
+	needed = slices.Compact(needed)
+	if len(needed) != 1 {
 		return false
 	}
 
-	_, err := s.local.Open(chart.Ref{Name: gitLabChart, Version: selected})
-	return err != nil
+	_, err := s.local.Open(chart.Ref{Name: gitLabChart, Version: needed[0]})
+	return err == nil
+}
+
+// selectedVersion returns the version that a spec pins, or follows among the local charts. It may be empty.
+func (s chartSource) selectedVersion(spec v2alpha1.VersionSpec) string {
+	if spec.Type == v2alpha1.VersionStatic {
+		return spec.Version
+	}
+
+	// The review reports both errors.
+	localVersions, _ := s.local.Versions(gitLabChart)
+	selected, _ := version.Follow(spec, localVersions, version.Running{})
+	return selected
 }
 
 // needsPull reports whether no local GitLab chart satisfies a version spec.

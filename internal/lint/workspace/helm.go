@@ -166,9 +166,13 @@ func (r *HelmRun) findRepository() (root, path string) {
 }
 
 func (r *HelmRun) exists(name string) bool {
-	full := r.workspace.absolute(name)
-	_, err := fs.Stat(r.workspace.DirFS(filepath.Dir(full)), filepath.Base(full))
+	_, err := r.stat(name)
 	return err == nil
+}
+
+func (r *HelmRun) stat(name string) (fs.FileInfo, error) {
+	full := r.workspace.absolute(name)
+	return fs.Stat(r.workspace.DirFS(filepath.Dir(full)), filepath.Base(full)) //nolint:wrapcheck // it is never shown
 }
 
 // HasBase reports whether any flag describes a running release.
@@ -231,17 +235,6 @@ func (r *HelmRun) WithoutBase(ctx context.Context) (*lint.Result, error) {
 	r.workspace.applyConfig(result, next.Snapshot)
 	noteMissingRoutes(result, nil)
 	return result, nil
-}
-
-// savePassedChecks spares the next run the checks of unchanged objects against their CRDs. The cache keeps a digest
-// of each such object, against which a value could be guessed, so nothing is saved if a plugin has decrypted a file.
-func (r *HelmRun) savePassedChecks() {
-	for argument := range r.fileContents {
-		if isReadByPlugin(argument) {
-			return
-		}
-	}
-	r.workspace.cache.Save()
 }
 
 // Assumptions returns a note for each assumption that the last comparison made about the running release.
