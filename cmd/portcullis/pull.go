@@ -37,15 +37,19 @@ func newPuller(options cli.PullOptions, warnOfSettings func(format string, args 
 	if cache, err := os.UserCacheDir(); err == nil {
 		folder = filepath.Join(cache, "portcullis")
 	}
+
+	flags := cmp.Or(options.Helm, &cli.HelmDownload{})
+	logins := cmp.Or(flags.RegistryConfig, helmFile("HELM_REGISTRY_CONFIG", "registry/config.json"))
+	file := cmp.Or(flags.RepositoryConfig, helmFile("HELM_REPOSITORY_CONFIG", "repositories.yaml"))
+
 	var settings struct{ Repositories []once.Repository }
-	file := helmFile("HELM_REPOSITORY_CONFIG", "repositories.yaml")
 	if text, err := os.ReadFile(file); err == nil && yaml.Unmarshal(text, &settings) != nil && !options.Offline {
 		warnOfSettings("warning: skipped %s: it is not a valid list of Helm repositories", file) // The parser's error may quote a password.
 	}
 	return once.New(once.Options{
 		Folder: folder, Offline: options.Offline, AllowHTTP: options.PlainHTTP, Logf: options.Logf, Limits: chart.DefaultLimits(),
-		Repositories: settings.Repositories, Now: time.Now, Timeout: pull.HelmTimeout,
-		Keychain: &once.Logins{HelmFile: helmFile("HELM_REGISTRY_CONFIG", "registry/config.json"), Docker: authn.DefaultKeychain, Logf: options.Logf},
+		Repositories: settings.Repositories, Now: time.Now, Timeout: pull.HelmTimeout, NoChartsFlag: options.Helm != nil,
+		Keychain: &once.Logins{HelmFile: logins, Docker: authn.DefaultKeychain, Logf: options.Logf},
 	})
 }
 

@@ -82,6 +82,8 @@ type PullOptions struct {
 	Offline bool
 	// PlainHTTP allows servers without TLS.
 	PlainHTTP bool
+	// Helm holds the flags of helm validate or helm diff. It is nil for other commands.
+	Helm *HelmDownload
 	// Logf prints a warning.
 	Logf func(format string, args ...any)
 }
@@ -98,7 +100,7 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 		Logf:       c.logf,
 	}
 
-	pullOptions := PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: c.logf}
+	pullOptions := PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Helm: c.helmDownload, Logf: c.logf}
 	if c.Puller != nil {
 		// The workspace records these warnings, so that a run from the cache repeats them.
 		// c.work is still nil here, so the function reads it on each call.

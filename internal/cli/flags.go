@@ -34,6 +34,8 @@ type options struct {
 	files, existing                          []string
 	// paths are given with -f in place of arguments.
 	paths []string
+	// helmDownload is nil unless a helm command runs.
+	helmDownload *HelmDownload
 }
 
 func (o *options) addClusterFlags(cmd *cobra.Command) {

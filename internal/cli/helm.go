@@ -94,6 +94,7 @@ func (c *command) runHelm(flags *helmFlags, action helmAction) func(*cobra.Comma
 		// Helm downloads the schemas that a chart refers to, so these commands need no --pull.
 		c.Pull = true
 		c.plainHTTP = flags.download.PlainHTTP
+		c.helmDownload = &flags.download
 		return openAndRun(cmd, args)
 	}
 }

@@ -36,6 +36,8 @@ type Options struct {
 	Transport http.RoundTripper
 	// Timeout limits each download from a repository or registry. The default is 30 seconds.
 	Timeout time.Duration
+	// NoChartsFlag keeps --charts out of the advice, for a command without that flag.
+	NoChartsFlag bool
 	// Limits bound the archives.
 	Limits chart.Limits
 	// Now is the clock, by which the least recently used archives leave the folder.
@@ -83,7 +85,7 @@ func (p *Puller) Find(ctx context.Context, q chart.Query) (*chart.Chart, error) 
 		}
 		cached, cacheErr := p.cached(q)
 		if cacheErr != nil {
-			return nil, &chart.PullError{Err: err, Remedy: remedyFor(q, err)}
+			return nil, &chart.PullError{Err: err, Remedy: p.remedyFor(q, err)}
 		}
 		if p.options.Logf != nil {
 			p.options.Logf("warning: using cached chart %s: %v", cached.Ref, withRemedy(err))

@@ -16,7 +16,7 @@ import (
 const checkAddress = "check the address of the repository"
 
 // remedyFor returns the advice for a chart that could not be downloaded. It is empty if no advice is known.
-func remedyFor(query chart.Query, err error) string {
+func (p *Puller) remedyFor(query chart.Query, err error) string {
 	var remedies []string
 	if remedy := remedyForCause(query, err); remedy != "" {
 		remedies = append(remedies, remedy)
@@ -26,7 +26,7 @@ func remedyFor(query chart.Query, err error) string {
 	tagIsVersion := chart.IsVersion(strings.ReplaceAll(query.Tag, "_", "+"))
 	namesDigest := query.Digest != "" || strings.HasPrefix(query.Version, "sha256:")
 	namesVersion := !namesDigest && (query.Tag == "" || tagIsVersion)
-	if namesVersion && !errors.Is(err, pull.ErrTooLarge) {
+	if namesVersion && !p.options.NoChartsFlag && !errors.Is(err, pull.ErrTooLarge) {
 		remedies = append(remedies, "use --charts DIR")
 	}
 
@@ -70,7 +70,8 @@ func remedyForStatus(query chart.Query, status pull.StatusError) string {
 		// Many registries also deny access to a chart that does not exist.
 		return `check the chart's address and log in with "helm registry login HOST"`
 	case isDenied:
-		return `log in with "helm repo add NAME URL --username USER --force-update"`
+		return `log in with "helm repo add NAME URL --username USER --force-update" ` +
+			`(if "helm repo list" has the URL, use its NAME)`
 	case status == http.StatusTooManyRequests || status >= http.StatusInternalServerError:
 		return "try again later"
 	default:
