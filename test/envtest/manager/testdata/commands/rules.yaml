@@ -9,10 +9,11 @@ notRun:
   - ^kustomize (build failed|stopped)
   - ^portcullis (%s|starts|validate says why|validate shows them all)$
   # Messages that only name a command, and a prefix of other commands.
-  - ^helm (get values|get values without --all|history|show crds|uninstall|upgrade)$
+  - ^helm (get values|get values without --all|history|push|show crds|uninstall|upgrade)$
   - ^kubectl -n ‹namespace›$
   # These need a program or a server that this test does not have.
   - '^(argocd|flux|git lfs|gitlab-rake|gpg|helmfile|task) '
+  - ^helm registry login
 
 # Each pattern is replaced, in this order. setup.sh creates the files and the objects.
 fill:
@@ -66,6 +67,7 @@ fill:
   - {pattern: '^kubectl .*\bdelete .*', with: $0 --dry-run=server}
   - {pattern: '> gitlab\.yaml', with: '> imported.yaml'}
   - {pattern: ^kubectl edit, with: KUBE_EDITOR=true $0}
+  - {pattern: --username USER, with: --username web --password example}
   - {pattern: ' --watch', with: ' --watch=false'}
   - {pattern: '--timeout=\w+', with: --timeout=0}
   - {pattern: ^kustomize build, with: kubectl kustomize}
