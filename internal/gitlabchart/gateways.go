@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -188,7 +189,11 @@ func gatewayOrigin(r *review) values.Origin {
 }
 
 func nameGatewayRemedy(r *review) string {
-	return "name a Gateway that you created in " + r.Fields.Gateway
+	remedy := "name a Gateway that you created in " + r.Fields.Gateway
+	if versioning.Older(r.Version, firstChartWithGatewayRef) {
+		return "upgrade to chart " + firstChartWithGatewayRef + " or later, then " + remedy
+	}
+	return remedy
 }
 
 // enableGatewayRouteRemedy says how to give a component, such as "gitlab.kas", a route. The component's own switch is

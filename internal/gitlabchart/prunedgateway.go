@@ -99,12 +99,13 @@ func prunedGatewayFault(r *review, ref unrenderedRef) finding.Fault {
 		return r.PlaceChange(r.Revision, fault, r.Settings.PathOf("gatewayApiResources.class.name"))
 	}
 
-	keepGateway := finding.Fix{
-		When: "to keep this Gateway and manage it yourself",
-		Do: "first apply gatewayApiResources.gateway.annotations: {" + object.AnnotationResourcePolicy +
-			": keep} in a change of its own",
-	}
 	fault.Message += " with its address, while the routes still name it"
-	fault = fault.Advise("name a Gateway that you created").Advise("undo the change").WithFix(keepGateway)
+	fault = fault.Advise("name a Gateway that you created").Advise("undo the change")
+	if path := gatewayPathsOf(r).annotations; path != "" {
+		fault = fault.WithFix(finding.Fix{
+			When: "to keep this Gateway and manage it yourself",
+			Do:   "first apply " + path + ": {" + object.AnnotationResourcePolicy + ": keep} in a change of its own",
+		})
+	}
 	return r.PlaceChange(r.Revision, fault, r.Settings.PathOf("global.gatewayApi.gatewayRef.name"))
 }

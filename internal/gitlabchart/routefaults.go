@@ -63,7 +63,7 @@ func checkControllerClasses(r *review) []finding.Fault {
 	if gatewayClass != "" && gatewayClass != r.Key.ClusterName() {
 		origin := r.firstUserOrigin("global.gatewayApi.enabled")
 		fault := unservedClassFault(r, "Gateway", gatewayClass, origin)
-		faults = append(faults, fault.Advise("name the class of your controller in gatewayApiResources.class.name"))
+		faults = append(faults, fault.Advise("name the class of your controller in "+gatewayPathsOf(r).className))
 	}
 
 	return faults

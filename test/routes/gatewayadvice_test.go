@@ -1,0 +1,125 @@
+package routes_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
+)
+
+// onGatewayCharts runs a test on published charts from before and after each move of the Gateway's values.
+func onGatewayCharts(t *testing.T, since string, test func(t *testing.T, r *admit.Reviewer, version string)) {
+	t.Helper()
+	r := asWebhook(reviewerOf(t, published(t)), beside(t))
+	for _, version := range []string{"9.7.1", "9.8.2", "9.9.3", "9.10.0", "9.11.4", "10.3.0"} {
+		if versioning.Older(version, since) {
+			continue
+		}
+		t.Run(version, func(t *testing.T) {
+			archive := filepath.Join(os.Getenv("PUBLISHED_CHARTS"), "gitlab-"+version+".tgz")
+			if _, err := os.Stat(archive); err != nil {
+				t.Skipf("PUBLISHED_CHARTS lacks this chart: %v", err)
+			}
+			test(t, r, version)
+		})
+	}
+}
+
+// advisedPath returns the path that follows the given words in a finding, or "".
+func advisedPath(faults []finding.Fault, words string) string {
+	advice := regexp.MustCompile(regexp.QuoteMeta(words) + ` ([\w.-]+)`)
+	for _, fault := range faults {
+		if match := advice.FindStringSubmatch(fault.Text()); match != nil {
+			return match[1]
+		}
+	}
+	return ""
+}
+
+// withChartValue returns a part of a spec that sets one chart value.
+func withChartValue(path, value string) string {
+	for _, key := range slices.Backward(strings.Split("chart.values."+path, ".")) {
+		value = "{" + key + ": " + value + "}"
+	}
+	return value
+}
+
+// followAdvice sets the chart value that a finding names after the given words, and requires that this ends the
+// finding. It returns the parts of the spec with that value.
+func followAdvice(t *testing.T, r *admit.Reviewer, version string, parts []string, words, value string) []string {
+	t.Helper()
+	before := review(t, r, nil, core(t, version, parts...)).Verdict
+	path := advisedPath(before.Faults, words)
+	if path == "" {
+		t.Fatalf("no finding says %q: %v", words, verdict(before.Faults))
+	}
+
+	parts = append(parts, withChartValue(path, value))
+	after := review(t, r, nil, core(t, version, parts...)).Verdict
+	if after.Refused() || advisedPath(after.Faults, words) != "" {
+		t.Fatalf("setting %s does not help: %v", path, verdict(after.Faults))
+	}
+	return parts
+}
+
+func TestAdviceOnTheGatewayNamesAValueThatTheChartReads(t *testing.T) {
+	const pages = `chart: {values: {certmanager-issuer: {email: admin@example.com}, global: {
+  ingress: {enabled: false}, gatewayApi: {configureCertmanager: true},
+  pages: {enabled: true, objectStore: {connection: {secret: storage}}}}}}`
+
+	onGatewayCharts(t, "9.7.0", func(t *testing.T, r *admit.Reviewer, version string) {
+		t.Helper()
+		parts := followAdvice(t, r, version, []string{backups, byValues}, "name the class of your controller in", "envoy")
+
+		// Older charts give the listener of Pages no wildcard.
+		if !versioning.Older(version, "9.10.0") {
+			followAdvice(t, r, version, append(parts, pages), "name your certificate in", "[{name: wildcard}]")
+		}
+	})
+}
+
+func TestKeepingTheGatewayIsAdvisedOnlyWhereItWorks(t *testing.T) {
+	onGatewayCharts(t, "9.9.0", func(t *testing.T, r *admit.Reviewer, version string) {
+		t.Helper()
+		next := core(t, version, backups, `networking: {gateway: {name: gitlab-gw}}`)
+		before := review(t, r, running(t, version, backups, byValues), next).Verdict
+		path := advisedPath(before.Faults, "first apply")
+		canAnnotate := version != "9.9.3"
+		if !before.Refused() || (path != "") != canAnnotate {
+			t.Fatalf("want a refusal, with advice to keep the Gateway: %t; got %v", canAnnotate, before.Faults)
+		}
+		if !canAnnotate {
+			return
+		}
+
+		keep := withChartValue(path, "{helm.sh/resource-policy: keep}")
+		after := review(t, r, running(t, version, backups, byValues, keep), next).Verdict
+		if after.Refused() {
+			t.Errorf("setting %s does not help: %v", path, after.Errors())
+		}
+	})
+}
+
+func TestNamingAGatewayNeedsAnUpgradeWhereTheChartIgnoresIt(t *testing.T) {
+	const noIngress = `chart: {values: {global: {ingress: {enabled: false}}}}`
+	onGatewayCharts(t, "9.7.0", func(t *testing.T, r *admit.Reviewer, version string) {
+		t.Helper()
+		before := review(t, r, nil, core(t, version, backups, noIngress)).Verdict
+		if advisedPath(before.Faults, "name a Gateway that you created in") == "" {
+			t.Fatalf("no finding advises a Gateway: %v", before.Faults)
+		}
+		advisesUpgrade := advisedPath(before.Faults, "upgrade to chart") != ""
+
+		after := review(t, r, nil, core(t, version, backups, noIngress, gateway)).Verdict
+		lacksRoute := slices.ContainsFunc(after.Faults, func(fault finding.Fault) bool { return fault.Code == finding.NoRoute })
+		if after.Refused() || advisesUpgrade != lacksRoute {
+			t.Errorf("an upgrade is advised: %t; without one, the Gateway gets %v", advisesUpgrade, after.Faults)
+		}
+	})
+}
