@@ -199,7 +199,7 @@ func checkIngressCertificate(r *review, cert certificateRef) (finding.Fault, boo
 func checkListenerCertificate(r *review, cert certificateRef) (finding.Fault, bool) {
 	isForPages := r.isSetByUser("global.pages.enabled") && cert.listener == "pages-web"
 	if isForPages && asksChartIssuerForWildcard(r, cert) {
-		return pagesCertificateFault(r, gatewayPathsOf(r).listeners+".pages-web.tls.certificateRefs"), true
+		return pagesCertificateFault(r, gatewayPathsOf(r.Version).listeners+".pages-web.tls.certificateRefs"), true
 	}
 
 	// A user who disables the chart's issuer means to create the Secrets.

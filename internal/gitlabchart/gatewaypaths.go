@@ -1,7 +1,12 @@
 package gitlabchart
 
-// firstChartWithGatewayRef is the first chart that reads global.gatewayApi.gatewayRef.
-const firstChartWithGatewayRef = "9.9.0"
+import "github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
+
+const (
+	firstChartWithGatewayRef          = "9.9.0"
+	firstChartWithGatewayAnnotations  = "9.10.0"
+	firstChartWithGatewayAPIResources = "9.11.0"
+)
 
 // gatewayPaths are the paths of the values that configure the chart's own Gateway.
 type gatewayPaths struct {
@@ -11,10 +16,9 @@ type gatewayPaths struct {
 	annotations string
 }
 
-// gatewayPathsOf returns the paths that the release's chart reads. Chart 9.11 moved these values out of
-// global.gatewayApi. It does not render with the old class, so a release that has that value is on an older chart.
-func gatewayPathsOf(r *review) gatewayPaths {
-	if r.Settings.Value("global.gatewayApi.class.name") == nil {
+// gatewayPathsOf returns the paths that a version of the chart reads.
+func gatewayPathsOf(version string) gatewayPaths {
+	if !versioning.Older(version, firstChartWithGatewayAPIResources) {
 		return gatewayPaths{
 			className:   "gatewayApiResources.class.name",
 			listeners:   "gatewayApiResources.gateway.listeners",
@@ -26,9 +30,8 @@ func gatewayPathsOf(r *review) gatewayPaths {
 		className: "global.gatewayApi.class.name",
 		listeners: "global.gatewayApi.listeners",
 	}
-	const annotations = "global.gatewayApi.gateway.annotations"
-	if r.Settings.Value(annotations) != nil {
-		paths.annotations = annotations
+	if !versioning.Older(version, firstChartWithGatewayAnnotations) {
+		paths.annotations = "global.gatewayApi.gateway.annotations"
 	}
 	return paths
 }

@@ -1,6 +1,7 @@
 package gitlabchart
 
 import (
+	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -101,7 +102,10 @@ func prunedGatewayFault(r *review, ref unrenderedRef) finding.Fault {
 
 	fault.Message += " with its address, while the routes still name it"
 	fault = fault.Advise("name a Gateway that you created").Advise("undo the change")
-	if path := gatewayPathsOf(r).annotations; path != "" {
+
+	// The annotation is applied before this change, and so with the chart that runs now.
+	runningVersion := cmp.Or(r.Previous.Version, r.Version)
+	if path := gatewayPathsOf(runningVersion).annotations; path != "" {
 		fault = fault.WithFix(finding.Fix{
 			When: "to keep this Gateway and manage it yourself",
 			Do:   "first apply " + path + ": {" + object.AnnotationResourcePolicy + ": keep} in a change of its own",

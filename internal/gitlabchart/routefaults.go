@@ -63,7 +63,8 @@ func checkControllerClasses(r *review) []finding.Fault {
 	if gatewayClass != "" && gatewayClass != r.Key.ClusterName() {
 		origin := r.firstUserOrigin("global.gatewayApi.enabled")
 		fault := unservedClassFault(r, "Gateway", gatewayClass, origin)
-		faults = append(faults, fault.Advise("name the class of your controller in "+gatewayPathsOf(r).className))
+		classPath := gatewayPathsOf(r.Version).className
+		faults = append(faults, fault.Advise("name the class of your controller in "+classPath))
 	}
 
 	return faults

@@ -13,19 +13,21 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
+func skipWithoutChart(t *testing.T, version string) {
+	t.Helper()
+	archive := filepath.Join(os.Getenv("PUBLISHED_CHARTS"), "gitlab-"+version+".tgz")
+	if _, err := os.Stat(archive); err != nil {
+		t.Skipf("PUBLISHED_CHARTS lacks this chart: %v", err)
+	}
+}
+
 // onGatewayCharts runs a test on published charts from before and after each move of the Gateway's values.
-func onGatewayCharts(t *testing.T, since string, test func(t *testing.T, r *admit.Reviewer, version string)) {
+func onGatewayCharts(t *testing.T, test func(t *testing.T, r *admit.Reviewer, version string)) {
 	t.Helper()
 	r := asWebhook(reviewerOf(t, published(t)), beside(t))
 	for _, version := range []string{"9.7.1", "9.8.2", "9.9.3", "9.10.0", "9.11.4", "10.3.0"} {
-		if versioning.Older(version, since) {
-			continue
-		}
 		t.Run(version, func(t *testing.T) {
-			archive := filepath.Join(os.Getenv("PUBLISHED_CHARTS"), "gitlab-"+version+".tgz")
-			if _, err := os.Stat(archive); err != nil {
-				t.Skipf("PUBLISHED_CHARTS lacks this chart: %v", err)
-			}
+			skipWithoutChart(t, version)
 			test(t, r, version)
 		})
 	}
@@ -73,7 +75,7 @@ func TestAdviceOnTheGatewayNamesAValueThatTheChartReads(t *testing.T) {
   ingress: {enabled: false}, gatewayApi: {configureCertmanager: true},
   pages: {enabled: true, objectStore: {connection: {secret: storage}}}}}}`
 
-	onGatewayCharts(t, "9.7.0", func(t *testing.T, r *admit.Reviewer, version string) {
+	onGatewayCharts(t, func(t *testing.T, r *admit.Reviewer, version string) {
 		t.Helper()
 		parts := followAdvice(t, r, version, []string{backups, byValues}, "name the class of your controller in", "envoy")
 
@@ -85,30 +87,42 @@ func TestAdviceOnTheGatewayNamesAValueThatTheChartReads(t *testing.T) {
 }
 
 func TestKeepingTheGatewayIsAdvisedOnlyWhereItWorks(t *testing.T) {
-	onGatewayCharts(t, "9.9.0", func(t *testing.T, r *admit.Reviewer, version string) {
-		t.Helper()
-		next := core(t, version, backups, `networking: {gateway: {name: gitlab-gw}}`)
-		before := review(t, r, running(t, version, backups, byValues), next).Verdict
-		path := advisedPath(before.Faults, "first apply")
-		canAnnotate := version != "9.9.3"
-		if !before.Refused() || (path != "") != canAnnotate {
-			t.Fatalf("want a refusal, with advice to keep the Gateway: %t; got %v", canAnnotate, before.Faults)
-		}
-		if !canAnnotate {
-			return
-		}
+	r := asWebhook(reviewerOf(t, published(t)), beside(t))
+	for _, c := range []struct {
+		from, to    string
+		canAnnotate bool
+	}{
+		{"9.9.3", "9.9.3", false},
+		{"9.9.3", "9.10.0", false},
+		{"9.10.0", "9.10.0", true},
+		{"9.10.0", "9.11.4", true},
+		{"9.11.4", "9.11.4", true},
+	} {
+		t.Run(c.from+" to "+c.to, func(t *testing.T) {
+			skipWithoutChart(t, c.from)
+			skipWithoutChart(t, c.to)
+			next := core(t, c.to, backups, `networking: {gateway: {name: gitlab-gw}}`)
+			before := review(t, r, running(t, c.from, backups, byValues), next).Verdict
+			path := advisedPath(before.Faults, "first apply")
+			if !before.Refused() || (path != "") != c.canAnnotate {
+				t.Fatalf("want a refusal, with advice to keep the Gateway: %t; got %v", c.canAnnotate, before.Errors())
+			}
+			if !c.canAnnotate {
+				return
+			}
 
-		keep := withChartValue(path, "{helm.sh/resource-policy: keep}")
-		after := review(t, r, running(t, version, backups, byValues, keep), next).Verdict
-		if after.Refused() {
-			t.Errorf("setting %s does not help: %v", path, after.Errors())
-		}
-	})
+			keep := withChartValue(path, "{helm.sh/resource-policy: keep}")
+			after := review(t, r, running(t, c.from, backups, byValues, keep), next).Verdict
+			if after.Refused() {
+				t.Errorf("setting %s does not help: %v", path, after.Errors())
+			}
+		})
+	}
 }
 
 func TestNamingAGatewayNeedsAnUpgradeWhereTheChartIgnoresIt(t *testing.T) {
 	const noIngress = `chart: {values: {global: {ingress: {enabled: false}}}}`
-	onGatewayCharts(t, "9.7.0", func(t *testing.T, r *admit.Reviewer, version string) {
+	onGatewayCharts(t, func(t *testing.T, r *admit.Reviewer, version string) {
 		t.Helper()
 		before := review(t, r, nil, core(t, version, backups, noIngress)).Verdict
 		if advisedPath(before.Faults, "name a Gateway that you created in") == "" {
