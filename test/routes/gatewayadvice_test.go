@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/client-go/util/jsonpath"
+
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
@@ -52,6 +54,38 @@ func withChartValue(path, value string) string {
 	return value
 }
 
+// renderedField prints a field of the rendered objects of a kind. The field is a JSONPath template.
+func renderedField(t *testing.T, found admit.Review, kind, field string) []string {
+	t.Helper()
+	if found.Plan.Rendered == nil {
+		t.Fatalf("nothing is rendered: %v", found.Verdict.Errors())
+	}
+	template := jsonpath.New(kind).AllowMissingKeys(true)
+	if err := template.Parse(field); err != nil {
+		t.Fatal(err)
+	}
+
+	var printed []string
+	for _, obj := range found.Plan.Rendered.Objects {
+		if obj.GetKind() != kind {
+			continue
+		}
+		var text strings.Builder
+		if err := template.Execute(&text, obj.Object); err != nil {
+			t.Fatal(err)
+		}
+		printed = append(printed, text.String())
+	}
+	return printed
+}
+
+func expectOnGateway(t *testing.T, found admit.Review, field, want string) {
+	t.Helper()
+	if got := renderedField(t, found, "Gateway", field); !slices.Equal(got, []string{want}) {
+		t.Errorf("the Gateway's %s is %q, want %q", field, got, want)
+	}
+}
+
 // followAdvice sets the chart value that a finding names after the given words, and requires that this ends the
 // finding. It returns the parts of the spec with that value.
 func followAdvice(t *testing.T, r *admit.Reviewer, version string, parts []string, words, value string) []string {
@@ -78,10 +112,13 @@ func TestAdviceOnTheGatewayNamesAValueThatTheChartReads(t *testing.T) {
 	onGatewayCharts(t, func(t *testing.T, r *admit.Reviewer, version string) {
 		t.Helper()
 		parts := followAdvice(t, r, version, []string{backups, byValues}, "name the class of your controller in", "envoy")
+		expectOnGateway(t, review(t, r, nil, core(t, version, parts...)), "{.spec.gatewayClassName}", "envoy")
 
 		// Older charts give the listener of Pages no wildcard.
 		if !versioning.Older(version, "9.10.0") {
-			followAdvice(t, r, version, append(parts, pages), "name your certificate in", "[{name: wildcard}]")
+			parts = followAdvice(t, r, version, append(parts, pages), "name your certificate in", "[{name: wildcard}]")
+			const certificate = `{.spec.listeners[?(@.name=="pages-web")].tls.certificateRefs[*].name}`
+			expectOnGateway(t, review(t, r, nil, core(t, version, parts...)), certificate, "wildcard")
 		}
 	})
 }
@@ -112,6 +149,9 @@ func TestKeepingTheGatewayIsAdvisedOnlyWhereItWorks(t *testing.T) {
 			}
 
 			keep := withChartValue(path, "{helm.sh/resource-policy: keep}")
+			annotated := review(t, r, nil, core(t, c.from, backups, byValues, keep))
+			expectOnGateway(t, annotated, `{.metadata.annotations.helm\.sh/resource-policy}`, "keep")
+
 			after := review(t, r, running(t, c.from, backups, byValues, keep), next).Verdict
 			if after.Refused() {
 				t.Errorf("setting %s does not help: %v", path, after.Errors())
@@ -130,7 +170,13 @@ func TestNamingAGatewayNeedsAnUpgradeWhereTheChartIgnoresIt(t *testing.T) {
 		}
 		advisesUpgrade := advisedPath(before.Faults, "upgrade to chart") != ""
 
-		after := review(t, r, nil, core(t, version, backups, noIngress, gateway)).Verdict
+		named := review(t, r, nil, core(t, version, backups, noIngress, gateway))
+		parents := renderedField(t, named, "HTTPRoute", "{.spec.parentRefs[0].name}")
+		if advisesUpgrade == slices.Contains(parents, "shared") {
+			t.Errorf("an upgrade is advised: %t; without one, the routes attach to %q", advisesUpgrade, parents)
+		}
+
+		after := named.Verdict
 		lacksRoute := slices.ContainsFunc(after.Faults, func(fault finding.Fault) bool { return fault.Code == finding.NoRoute })
 		if after.Refused() || advisesUpgrade != lacksRoute {
 			t.Errorf("an upgrade is advised: %t; without one, the Gateway gets %v", advisesUpgrade, after.Faults)
