@@ -130,22 +130,25 @@ func (f *helmFlags) addUpgradeFlags(flags *pflag.FlagSet) {
 func (d *HelmDownload) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.Username, "username", "", "")
 	flags.StringVar(&d.Password, "password", "", "")
-	flags.BoolVar(&d.PassCredentials, "pass-credentials", false, "")
 
-	flags.StringVar(&d.CAFile, "ca-file", "", "")
-	flags.StringVar(&d.CertFile, "cert-file", "", "")
-	flags.StringVar(&d.KeyFile, "key-file", "", "")
+	// Helm 4.3.3 renamed this flag, and both names work.
+	flags.BoolVar(&d.PassCredentials, "pass-credentials", false, "")
+	flags.BoolVar(&d.PassCredentials, "pass-credentials-all", false, "")
+
+	flags.StringVar(&d.CAFile, "ca-file", "", "`FILE`")
+	flags.StringVar(&d.CertFile, "cert-file", "", "`FILE`")
+	flags.StringVar(&d.KeyFile, "key-file", "", "`FILE`")
 	flags.BoolVar(&d.InsecureSkipTLSVerify, "insecure-skip-tls-verify", false, "")
 	flags.BoolVar(&d.PlainHTTP, "plain-http", false, "")
 
 	flags.BoolVar(&d.Verify, "verify", false, "")
-	flags.StringVar(&d.Keyring, "keyring", "", "")
+	flags.StringVar(&d.Keyring, "keyring", "", "`FILE`")
 
-	flags.StringVar(&d.RepositoryConfig, "repository-config", "", "")
-	flags.StringVar(&d.RepositoryCache, "repository-cache", "", "")
-	flags.StringVar(&d.RegistryConfig, "registry-config", "", "")
+	flags.StringVar(&d.RepositoryConfig, "repository-config", "", "`FILE`")
+	flags.StringVar(&d.RepositoryCache, "repository-cache", "", "`DIR`")
+	flags.StringVar(&d.RegistryConfig, "registry-config", "", "`FILE`")
 
-	flags.StringVar(&d.KubeConfig, "kubeconfig", "", "")
+	flags.StringVar(&d.KubeConfig, "kubeconfig", "", "`FILE`")
 	flags.StringVar(&d.KubeContext, "kube-context", "", "")
 }
 

@@ -1,69 +1,63 @@
 package cli
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
 
-// singleValue is the value of a flag that takes one argument. It records the distinct arguments, because pflag would
+// pathValue is the value of a flag that takes one file or folder. It records every argument, because pflag would
 // silently keep only the last.
-type singleValue struct {
+type pathValue struct {
 	pflag.Value
 	arguments []string
 }
 
 // Set records an argument, and passes it on to the flag.
-func (v *singleValue) Set(argument string) error {
-	if !slices.Contains(v.arguments, argument) {
-		v.arguments = append(v.arguments, argument)
-	}
+func (v *pathValue) Set(argument string) error {
+	v.arguments = append(v.arguments, argument)
 	return v.Value.Set(argument) //nolint:wrapcheck // pflag names the flag
 }
 
-// recordArguments prepares the flags of a command and of its subcommands for refuseRepeatedFlags.
-func recordArguments(cmd *cobra.Command) {
-	record := func(flag *pflag.Flag) {
-		if !mayRepeat(flag) {
-			flag.Value = &singleValue{Value: flag.Value}
-		}
-	}
-	cmd.LocalFlags().VisitAll(record)
-
-	for _, subcommand := range cmd.Commands() {
-		recordArguments(subcommand)
-	}
-}
-
-// mayRepeat reports whether a flag uses all of its arguments, or is a setting that a later argument may override.
-// Scripts rely on overriding: they pass a default, followed by their user's flags.
-func mayRepeat(flag *pflag.Flag) bool {
-	_, isList := flag.Value.(pflag.SliceValue)
-	if isList || flag.Name == "report" {
-		return true
-	}
-
-	settings := []string{
-		"output", "max-bytes", "request-timeout", "server-side", "namespace", "context", "kube-context",
-		"version", "kube-version", "chart-version", "base-version",
-	}
-	isSwitch := flag.NoOptDefVal != ""
-	return isSwitch || slices.Contains(settings, flag.Name)
-}
-
-// refuseRepeatedFlags returns an error for each flag that would discard an argument.
-// The error does not quote the arguments, because they may be passwords.
-func refuseRepeatedFlags(cmd *cobra.Command, _ []string) error {
-	var repeated []error
-	cmd.Flags().Visit(func(flag *pflag.Flag) {
-		value, isSingle := flag.Value.(*singleValue)
-		if isSingle && len(value.arguments) > 1 {
-			const format = "--%s takes one value, but was given %d; pass it only once"
-			repeated = append(repeated, fmt.Errorf(format, flag.Name, len(value.arguments)))
+// recordPaths prepares the flags of a command and of its subcommands for noteOverriddenPaths.
+func recordPaths(cmd *cobra.Command) {
+	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+		if takesOnePath(flag) {
+			flag.Value = &pathValue{Value: flag.Value}
 		}
 	})
-	return errors.Join(repeated...)
+
+	for _, subcommand := range cmd.Commands() {
+		recordPaths(subcommand)
+	}
+}
+
+// takesOnePath reports whether a flag selects one file or folder, judging by the placeholder in its help.
+func takesOnePath(flag *pflag.Flag) bool {
+	_, isList := flag.Value.(pflag.SliceValue)
+	placeholder, _ := pflag.UnquoteUsage(flag)
+	return !isList && slices.Contains([]string{"FILE", "DIR", "REV", "REV|DIR", "CHART"}, placeholder)
+}
+
+// noteOverriddenPaths names each file or folder that a later argument of the same flag has replaced.
+// That is no error, because scripts pass a default, followed by their user's flags.
+func (c *command) noteOverriddenPaths(cmd *cobra.Command, _ []string) {
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		value, isPath := flag.Value.(*pathValue)
+		if !isPath {
+			return
+		}
+
+		last := value.arguments[len(value.arguments)-1]
+		for _, argument := range value.arguments {
+			if argument != last && argument != "" {
+				c.noteOverridden(flag.Name, argument, last)
+			}
+		}
+	})
+}
+
+func (c *command) noteOverridden(flag, earlier, later string) {
+	c.logf("note: --%s %s is not used, because --%s %s follows it", flag, earlier, flag, later)
 }

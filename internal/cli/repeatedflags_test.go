@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
@@ -44,24 +45,38 @@ func argumentsOf(cmd *cobra.Command) string {
 	return ""
 }
 
-func TestAFlagWithOneValueRefusesASecond(t *testing.T) {
-	// A later argument overrides these settings. None of them names a file or a folder.
-	settings := []string{"output", "max-bytes", "kube-version", "version", "chart-version", "base-version", "namespace", "context", "kube-context", "request-timeout", "server-side"}
+func TestARepeatedFlagNamesOnlyThePathThatItDrops(t *testing.T) {
+	pathFlags := []string{
+		"base", "base-chart", "ca-file", "cert-file", "certificate-authority", "charts", "client-certificate",
+		"client-key", "config", "headers-file", "key-file", "keyring", "kubeconfig", "output-dir", "registry-config",
+		"repository-cache", "repository-config",
+	}
 
-	tested := 0
+	noted := map[string]bool{}
 	eachFlag(func(command string, flag *pflag.Flag) {
-		_, isList := flag.Value.(pflag.SliceValue)
-		if isList || flag.Name == "report" || slices.Contains(settings, flag.Name) {
-			return
-		}
-
 		// These arguments are valid for --shard too.
-		option := " --" + flag.Name
-		tree{}.expect(t, command+option+" 1/7"+option+" 2/7", cli.ExitFailure, option+" takes one value", "![12]/7")
-		tested++
+		option := "--" + flag.Name
+		args := append(strings.Fields(command), option, "1/7", option, "2/7")
+
+		if notes := cli.NotesOnFlags(args); strings.Contains(notes, option+" 1/7 is not used") {
+			noted[flag.Name] = true
+		}
 	})
-	if tested == 0 {
-		t.Error("no flag was tested")
+
+	if got := slices.Sorted(maps.Keys(noted)); !slices.Equal(got, pathFlags) {
+		t.Errorf("flags with a note = %q, want %q", got, pathFlags)
+	}
+}
+
+func TestTheNoteOnADroppedURLHasNoCredentials(t *testing.T) {
+	notes := cli.NotesOnFlags(strings.Fields("helm diff web ./web " +
+		"--base-chart https://me:hunter2@example.com/web.tgz?token=hunter2 --base-chart ./web"))
+
+	if !strings.Contains(notes, "example.com/web.tgz") {
+		t.Errorf("notes = %q, want them to name the dropped chart", notes)
+	}
+	if strings.Contains(notes, "hunter2") {
+		t.Errorf("notes = %q, want no password", notes)
 	}
 }
 
@@ -127,8 +142,17 @@ type offlineHelm struct{ workspace.HelmClient }
 
 func (offlineHelm) Namespace() string { return "default" }
 
-func TestRepeatsThatDiscardNothingAreAccepted(t *testing.T) {
+func TestTheLastValueOfARepeatedFlagWins(t *testing.T) {
 	files := webChart().with(tree{"app.yaml": argoApp("app", "web", "{}")})
-	files.expect(t, "validate . --charts web --charts web -o json -o text", cli.ExitOK, "1 passed")
-	files.expect(t, "validate . --report json=a --report sarif=./a", cli.ExitFailure, "the same file")
+	files.expect(t, "validate . --charts web --charts web -o json -o text", cli.ExitOK, "^1 passed", "!note")
+	files.expect(t, "validate . --charts missing --charts web", cli.ExitOK, "^1 passed", "--charts missing is not used")
+}
+
+func TestALaterReportReplacesAnEarlierOneInTheSameFile(t *testing.T) {
+	notes := cli.NotesOnFlags(strings.Fields("validate . --report json=a --report sarif=./a --report sarif=a"))
+
+	const want = "portcullis: note: --report json=a is not used, because --report sarif=./a follows it\n"
+	if notes != want {
+		t.Errorf("notes = %q, want %q", notes, want)
+	}
 }

@@ -51,13 +51,20 @@ func (c *command) parseReportFlag(value string) error {
 		return fmt.Errorf("use FORMAT=FILE with the format %s", joinWords(formats))
 	}
 
-	for _, earlier := range c.reports {
-		if filepath.Clean(earlier.name) == filepath.Clean(name) {
-			return errors.New("an earlier --report writes the same file; name another file")
+	later := reportFile{format: format, name: name}
+	for i, earlier := range c.reports {
+		if filepath.Clean(earlier.name) != filepath.Clean(name) {
+			continue
 		}
+
+		if earlier.format != format {
+			c.noteOverridden("report", earlier.format+"="+earlier.name, value)
+		}
+		c.reports[i] = later
+		return nil
 	}
 
-	c.reports = append(c.reports, reportFile{format: format, name: name})
+	c.reports = append(c.reports, later)
 	return nil
 }
 

@@ -116,8 +116,8 @@ func (c *command) root() *cobra.Command {
 	root.AddCommand(c.versionCommand())
 	root.AddCommand(c.formerPlanCommand(c.planUpgradeCommand()), c.formerPlanCommand(c.planSecretsCommand()))
 
-	recordArguments(root)
-	root.PersistentPreRunE = refuseRepeatedFlags
+	recordPaths(root)
+	root.PersistentPreRun = c.noteOverriddenPaths
 
 	return root
 }
