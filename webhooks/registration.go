@@ -106,8 +106,7 @@ func ownConditions() []admissionregistrationv1.MatchCondition {
 
 // Configurations returns both webhook configurations, with one entry for each API group of the resources and one for the policies about them: every
 // further one costs the callers of the API server latency. They spell out the API server's defaults, so that a GitOps tool
-// sees no difference between what is written and what is stored. Empty selectors are left out: a selector is atomic,
-// so a server-side apply of {} conflicts with a platform or an administrator that has set it.
+// sees no difference between what is written and what is stored. The selectors are empty, and never nil.
 func Configurations(
 	target Target, checked ...schema.GroupVersionResource,
 ) (*admissionregistrationv1.MutatingWebhookConfiguration, *admissionregistrationv1.ValidatingWebhookConfiguration) {
@@ -152,6 +151,8 @@ func mutate(group string, target Target, rules []admissionregistrationv1.RuleWit
 		Name: "mutate." + group, ClientConfig: target.client(MutatePath(group)), Rules: rules,
 		FailurePolicy:           new(admissionregistrationv1.Fail),
 		MatchPolicy:             new(admissionregistrationv1.Equivalent),
+		NamespaceSelector:       &metav1.LabelSelector{},
+		ObjectSelector:          &metav1.LabelSelector{},
 		SideEffects:             new(admissionregistrationv1.SideEffectClassNone),
 		TimeoutSeconds:          new(int32(TimeoutSeconds)),
 		AdmissionReviewVersions: []string{"v1"},
@@ -165,6 +166,8 @@ func validate(group string, target Target, rules []admissionregistrationv1.RuleW
 		Name: "validate." + group, ClientConfig: target.client(ValidatePath(group)), Rules: rules,
 		FailurePolicy:           new(admissionregistrationv1.Fail),
 		MatchPolicy:             new(admissionregistrationv1.Equivalent),
+		NamespaceSelector:       &metav1.LabelSelector{},
+		ObjectSelector:          &metav1.LabelSelector{},
 		SideEffects:             new(admissionregistrationv1.SideEffectClassNone),
 		TimeoutSeconds:          new(int32(TimeoutSeconds)),
 		AdmissionReviewVersions: []string{"v1"},

@@ -52,16 +52,14 @@ func TestEveryRegisteredPathIsServedAndNoOther(t *testing.T) {
 	}
 }
 
-// A GitOps tool can take a default for drift. The selectors are left to the platform and the administrator.
-func TestEveryDefaultIsWrittenExceptTheSelectors(t *testing.T) {
+// A GitOps tool can take a default for drift.
+func TestEveryDefaultIsWritten(t *testing.T) {
 	mutating, validating := Configurations(service, kinds.Checked()...)
 	for _, written := range []any{mutating.Webhooks[0], validating.Webhooks[0], mutating.Webhooks[0].Rules[0].Rule, *mutating.Webhooks[0].ClientConfig.Service} {
 		v := reflect.ValueOf(written)
 		for i := range v.NumField() {
-			field := v.Type().Field(i).Name
-			isSelector := strings.HasSuffix(field, "Selector")
-			if omitted := v.Field(i).IsZero(); omitted != isSelector {
-				t.Errorf("%s.%s: omitted is %t, want %t", v.Type().Name(), field, omitted, isSelector)
+			if v.Field(i).IsZero() {
+				t.Errorf("%s.%s is left to the API server", v.Type().Name(), v.Type().Field(i).Name)
 			}
 		}
 	}

@@ -102,15 +102,6 @@ var _ = Describe("The webhook configurations", func() {
 					Expect(*bundle).NotTo(BeEmpty())
 					*bundle = nil
 				}
-
-				// The selectors are left to the API server, whose default matches everything.
-				for _, selector := range []**metav1.LabelSelector{
-					&storedMutating.Webhooks[i].NamespaceSelector, &storedMutating.Webhooks[i].ObjectSelector,
-					&storedValidating.Webhooks[i].NamespaceSelector, &storedValidating.Webhooks[i].ObjectSelector,
-				} {
-					Expect(*selector).To(Equal(&metav1.LabelSelector{}))
-					*selector = nil
-				}
 			}
 			Expect(storedMutating.Webhooks).To(Equal(mutating.Webhooks))
 			Expect(storedValidating.Webhooks[:len(validating.Webhooks)]).To(Equal(validating.Webhooks), "the entry after them is the optional one for ConfigMaps")
