@@ -131,6 +131,11 @@ func sanitizeHelmError(err error) error {
 
 // downloadChart downloads a chart into Helm's cache and returns the archive.
 func (h helmClient) downloadChart(reference, version string) ([]byte, error) {
+	registryClient, err := h.newRegistryClient(reference)
+	if err != nil {
+		return nil, err
+	}
+
 	credentials := getter.WithBasicAuth(h.flags.Username, h.flags.Password)
 	if h.flags.Repo != "" {
 		chartURL, err := h.findChartURL(reference, version)
@@ -145,12 +150,7 @@ func (h helmClient) downloadChart(reference, version string) ([]byte, error) {
 		}
 	}
 
-	chartDownloader, err := h.newDownloader(credentials)
-	if err != nil {
-		return nil, err
-	}
-
-	archivePath, _, err := chartDownloader.DownloadToCache(reference, version)
+	archivePath, _, err := h.newDownloader(registryClient, credentials).DownloadToCache(reference, version)
 	if err != nil {
 		usesRepoAlias := h.flags.Repo == "" && !hasScheme(reference)
 		if usesRepoAlias {
@@ -174,12 +174,9 @@ func (h helmClient) findChartURL(name, version string) (string, error) {
 	)
 }
 
-func (h helmClient) newDownloader(credentials getter.Option) (*downloader.ChartDownloader, error) {
-	registryClient, err := h.newRegistryClient()
-	if err != nil {
-		return nil, err
-	}
-
+func (h helmClient) newDownloader(
+	registryClient *registry.Client, credentials getter.Option,
+) *downloader.ChartDownloader {
 	chartDownloader := &downloader.ChartDownloader{
 		Out:              io.Discard,
 		Getters:          h.getters,
@@ -200,7 +197,7 @@ func (h helmClient) newDownloader(credentials getter.Option) (*downloader.ChartD
 		chartDownloader.Verify = downloader.VerifyAlways
 		chartDownloader.Keyring = cmp.Or(h.flags.Keyring, defaultKeyring())
 	}
-	return chartDownloader, nil
+	return chartDownloader
 }
 
 // defaultKeyring returns the path of the user's public GnuPG keyring.
@@ -214,7 +211,12 @@ func defaultKeyring() string {
 }
 
 // newRegistryClient returns a client for OCI registries that uses the logins of "helm registry login".
-func (h helmClient) newRegistryClient() (*registry.Client, error) {
+func (h helmClient) newRegistryClient(reference string) (*registry.Client, error) {
+	login, err := h.registryLogin(reference)
+	if err != nil {
+		return nil, err
+	}
+
 	tlsSettings := once.Repository{
 		CAFile:        h.flags.CAFile,
 		CertFile:      h.flags.CertFile,
@@ -231,13 +233,29 @@ func (h helmClient) newRegistryClient() (*registry.Client, error) {
 		registry.ClientOptEnableCache(true),
 		registry.ClientOptHTTPClient(&http.Client{Transport: transport}),
 		registry.ClientOptCredentialsFile(h.settings.RegistryConfig),
-		registry.ClientOptBasicAuth(h.flags.Username, h.flags.Password),
+		login,
 	}
 	if h.flags.PlainHTTP {
 		options = append(options, registry.ClientOptPlainHTTP())
 	}
 
 	return registry.NewClient(options...)
+}
+
+// registryLogin offers --username and --password only to the server that the command line names, as Helm does.
+// An index can point to any other registry.
+func (h helmClient) registryLogin(reference string) (registry.ClientOption, error) {
+	if h.flags.PassCredentials {
+		return registry.ClientOptBasicAuthAllHosts(h.flags.Username, h.flags.Password), nil
+	}
+
+	// A reference such as gitlab/gitlab has no host, so no registry gets the login.
+	named, err := url.Parse(cmp.Or(h.flags.Repo, reference))
+	if err != nil {
+		// The parser's error would quote the address, which may contain credentials.
+		return nil, errors.New("the address is invalid")
+	}
+	return registry.ClientOptBasicAuthForHost(named.Host, h.flags.Username, h.flags.Password), nil
 }
 
 func hasScheme(reference string) bool {
