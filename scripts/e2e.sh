@@ -2,14 +2,15 @@
 # Brings up a cluster of its own, runs the parts that the arguments name on it, and removes the cluster:
 #   core      the specs for install, upgrade and a killed manager
 #   operator  all specs that need neither Flux nor Argo CD, on the newest Kubernetes
+#   published only the upgrade through the charts in the folder PUBLISHED_CHARTS
 #   flux      the specs with real Flux
 #   demo      the demo, the scenes of test/demo and the operator's tutorials, which must come last because they stop the cluster
 # Without arguments it runs operator and flux. Runs with different arguments can go side by side.
 set -euo pipefail
 (($#)) && [[ $1 != all ]] || set -- operator flux
 for part in "$@"; do
-  if [[ ! $part =~ ^(core|operator|flux|demo)$ ]]; then
-    echo "usage: bash scripts/e2e.sh [core|operator|flux|demo] ..." >&2
+  if [[ ! $part =~ ^(core|operator|published|flux|demo)$ ]]; then
+    echo "usage: bash scripts/e2e.sh [core|operator|published|flux|demo] ..." >&2
     exit 2
   fi
 done
@@ -59,6 +60,12 @@ operator_part() {
   prepare_install
   run controllers -p 1 ./internal/controller/gitlabcore ./test/e2e/harbor
   run operator ./test/e2e -ginkgo.label-filter='!flux && !argocd'
+}
+
+published_part() {
+  echo "== the upgrade through the charts in ${PUBLISHED_CHARTS:?must name a folder with archives of the GitLab chart}"
+  prepare
+  run published ./test/e2e -ginkgo.label-filter=published -ginkgo.fail-on-empty
 }
 
 flux_part() {

@@ -24,6 +24,33 @@ jobs:
           go-version-file: go.mod
       - name: Check that the maintained minors are supported
         run: bash scripts/check_support.sh
+  operator:
+    strategy:
+      fail-fast: false
+      matrix:
+        charts: [fixed, maintained]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
+        with:
+          go-version-file: go.mod
+      - name: Retrieve the fixed charts
+        if: matrix.charts == 'fixed'
+        run: |
+          printf '%s\n' 9.11.4 10.0.2 10.1.2 10.2.4 10.3.0 >"$RUNNER_TEMP/versions"
+          go run ./scripts/retrieve-charts -versions "$RUNNER_TEMP/versions" -to "$RUNNER_TEMP/charts"
+      - name: Retrieve the maintained charts
+        if: matrix.charts == 'maintained'
+        run: go run ./scripts/retrieve-charts -maintained -to "$RUNNER_TEMP/charts"
+      - name: Check the operator's role against the kinds in the charts
+        run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./internal/operator -run 'TheRoleCovers|PublishedCharts'
+      - name: Upgrade one instance from the first chart to the last
+        if: ${{ !cancelled() }}
+        run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts bash scripts/e2e.sh published
   # The stand-ins and the manual imitate and quote these versions.
   compare:
     runs-on: ubuntu-24.04

@@ -11,6 +11,11 @@ defaults:
     shell: bash
 jobs:
   kind:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The fixed charts show what a change of ours breaks. The maintained charts are what a user installs.
+        charts: [fixed, maintained]
     runs-on: ubuntu-24.04
     # Longer than the waits of the test, which saves the logs when it gives up.
     timeout-minutes: 240
@@ -36,11 +41,13 @@ jobs:
           cache: false
       - name: Install, verify and upgrade GitLab
         run: bash test/kubelet/healthy.sh real
+        env:
+          GITLAB_CHARTS: ${{ matrix.charts }}
       - name: Keep the status, the events and the logs
-        if: failure()
+        if: always()
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
-          name: diagnostics
+          name: diagnostics-${{ matrix.charts }}
           path: .cache/healthy
           include-hidden-files: true
           retention-days: 14

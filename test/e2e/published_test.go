@@ -38,7 +38,7 @@ func newestPatches(versions []string) []string {
 	return newest
 }
 
-var _ = Describe("The published charts of GitLab", func() {
+var _ = Describe("The published charts of GitLab", Label("published"), func() {
 	It("are upgraded from the first to the last in a folder, minor by minor", func(ctx context.Context) {
 		folder := os.Getenv("PUBLISHED_CHARTS")
 		if folder == "" {

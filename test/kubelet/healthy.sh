@@ -4,8 +4,9 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 
 mode=${1:-}
-if [[ $mode != real && $mode != stand-in ]]; then
-  echo "usage: bash test/kubelet/healthy.sh real|stand-in [FLAGS OF GO TEST]" >&2
+charts=${GITLAB_CHARTS:-fixed}
+if [[ ! $mode =~ ^(real|stand-in)$ || ! $charts =~ ^(fixed|maintained)$ ]]; then
+  echo "usage: [GITLAB_CHARTS=fixed|maintained] bash test/kubelet/healthy.sh real|stand-in [FLAGS OF GO TEST]" >&2
   exit 2
 fi
 shift
@@ -31,7 +32,13 @@ trap clean_up EXIT
 
 echo "== charts"
 # The operator pulls no chart here, so it needs no signing key.
-printf '%s\n' 10.2.4 10.3.0 >"$work/versions"
+if [[ $charts == maintained ]]; then
+  go run ./scripts/retrieve-charts -maintained -to "$work/maintained" -keyserver '' >/dev/null
+  printf '%s\n' "$work"/maintained/gitlab-*.tgz | sed -E 's/.*gitlab-(.*)\.tgz$/\1/' | sort -V | tail -n 2 >"$work/versions"
+else
+  printf '%s\n' 10.2.4 10.3.0 >"$work/versions"
+fi
+from=$(head -n 1 "$work/versions") to=$(tail -n 1 "$work/versions")
 go run ./scripts/retrieve-charts -versions "$work/versions" -keyserver ''
 
 echo "== programs and images"
@@ -42,7 +49,7 @@ if [[ $mode == real ]]; then
   images=registry.example.com/servers:stand-in
   docker build --tag "$images" test/kubelet/image
 else
-  images=$(bash test/kubelet/image/build.sh charts)
+  images=$(bash test/kubelet/image/build.sh charts "${from%.*}" "${to%.*}")
 fi
 
 echo "== cluster"
@@ -54,4 +61,5 @@ xargs docker image rm "$OPERATOR_IMAGE" <<<"$images"
 echo "== scenario"
 mkdir -p "$results"
 # Each wait of the test has its own limit. The timeout of go test would end it before it saves the logs.
-go test ./test/kubelet -count=1 -v -timeout 0 -run TestHealthy -artifacts -outputdir "$results" "$@"
+go test ./test/kubelet -count=1 -v -timeout 0 -run TestHealthy -artifacts -outputdir "$results" \
+  -from-chart "$from" -to-chart "$to" "$@"

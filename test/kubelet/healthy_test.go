@@ -12,9 +12,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// The default is below the hour for which Kubernetes keeps events.
-var readyTimeout = flag.Duration("ready-timeout", 50*time.Minute,
-	"how long TestHealthy waits for the installation, and for the upgrade")
+var (
+	fromChart = flag.String("from-chart", oldVersion, "the chart version that TestHealthy installs")
+	toChart   = flag.String("to-chart", newVersion, "the chart version that TestHealthy upgrades to")
+
+	// The default is below the hour for which Kubernetes keeps events.
+	readyTimeout   = flag.Duration("ready-timeout", 50*time.Minute, "how long TestHealthy waits for the installation")
+	upgradeTimeout = flag.Duration("upgrade-timeout", 90*time.Minute, "how long TestHealthy waits for the upgrade")
+)
 
 // The manual's example installs, works, and upgrades with a backup.
 // The node's images decide whether GitLab or the stand-in runs. The steps are the same for both.
@@ -25,14 +30,14 @@ func TestHealthy(t *testing.T) {
 	i.SetDefaultEventuallyTimeout(*readyTimeout)
 	checkPostgreSQL(i)
 
-	t.Log("installing chart", oldVersion)
-	applyExample(i, oldVersion)
-	i.awaitReady(oldVersion)
+	t.Log("installing chart", *fromChart)
+	applyExample(i, *fromChart)
+	i.awaitReady(*fromChart)
 	verifyInstance(i)
 	fetchSignInPage(i)
 
-	t.Log("upgrading to chart", newVersion)
-	applyExample(i, newVersion)
+	t.Log("upgrading to chart", *toChart)
+	applyExample(i, *toChart)
 	awaitUpgrade(i)
 	checkBackup(i)
 	verifyInstance(i)
@@ -60,9 +65,10 @@ func applyExample(i instance, version string) {
 
 // awaitUpgrade waits for the sign that docs/gitlab/upgrade.md names. An instance can be Ready before the last stage.
 func awaitUpgrade(i instance) {
-	i.Eventually(i.try).WithArguments("portcullis", "status", "gitlab", "-n", i.namespace).
+	i.Eventually(i.try, *upgradeTimeout).WithArguments("portcullis", "status", "gitlab", "-n", i.namespace).
 		Should(MatchRegexp(`Last upgrade:\s+Complete`))
-	i.awaitReady(newVersion)
+	i.SetDefaultEventuallyTimeout(10 * time.Minute)
+	i.awaitReady(*toChart)
 
 	// Later commands must not reach a pod of the old version.
 	i.Eventually(i.fields, "5m").WithArguments("pods", "app in (toolbox,webservice)", ".metadata.deletionTimestamp").
@@ -105,7 +111,7 @@ func checkBackup(i instance) {
 	lastBackup := func(field string) string {
 		return i.kubectl("get", "gitlabcore", "gitlab", "-o", "jsonpath={.status.lastBackup."+field+"}")
 	}
-	i.Expect(lastBackup("version")).To(Equal(oldVersion))
+	i.Expect(lastBackup("version")).To(Equal(*fromChart))
 	archive := lastBackup("archive")
 	i.Expect(archive).To(HavePrefix("s3://example-gitlab-backups/"))
 

@@ -12,7 +12,7 @@ import (
 	. "github.com/onsi/gomega"
 )
 
-// The published charts that the suite installs. healthy.sh and image/build.sh name them too.
+// The published charts that the suite installs by default. healthy.sh and image/build.sh name them too.
 const (
 	oldVersion = "10.2.4"
 	newVersion = "10.3.0"
@@ -49,8 +49,8 @@ func newInstance(t *testing.T) instance {
 	i := instance{cluster: connect(t), namespace: fmt.Sprintf("kubelet-%05d", rand.IntN(100000))}
 	i.run("kubectl", "create", "namespace", i.namespace)
 	t.Cleanup(func() {
+		i.saveDiagnostics()
 		if t.Failed() {
-			i.saveDiagnostics()
 			i.logStatus()
 			t.Log(i.kubectl("get", "pods,jobs"))
 			return
