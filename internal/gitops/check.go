@@ -91,6 +91,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		return Checked{}, err
 	}
 	found = append(found, req.Tools.Schemas.IgnoredConditions(req.Chart, release.Effective)...)
+	found = append(found, r.schemaReferenceFaults(req, release, out.Values)...)
 	out.Rendered, out.Input, out.Tools = judged.rendered, judged.release, req.Tools
 	if !r.failsWithAnyContent(ctx, req, judged, out.Values) {
 		found = out.lowerForUnknownSources(found)
@@ -193,7 +194,11 @@ func (r Release) renderDespite(ctx context.Context, req Request, release chartch
 }
 
 // tolerated turns into warnings what does not stop the controller of the release.
+// A schema that the controller never reads leaves no gap in the check.
 func (r Release) tolerated(faults []finding.Fault) []finding.Fault {
+	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool {
+		return f.Code == finding.SchemaUnreadable && r.alwaysSkipsSchema()
+	})
 	finding.Soften(faults, finding.Because("the release skips schema validation"), func(f finding.Fault) bool {
 		return r.SkipsSchema && f.Code == finding.SchemaViolation
 	})

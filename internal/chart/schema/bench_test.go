@@ -11,7 +11,7 @@ import (
 )
 
 // helmVersion is the peer of the benchmark.
-const helmVersion = "v3.22.0"
+const helmVersion = "v3.22.2"
 
 // BenchmarkSchemaCheck measures a whole warm Check of effective values, for each chart of the corpus, against Helm's own
 // ValidateAgainstSchema on the coalesced values, in the same run. The ratio is what counts; times differ from machine to

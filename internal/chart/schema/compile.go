@@ -41,6 +41,7 @@ type compiled struct {
 	documents map[string]any
 	gaps      []string // what is not checked, and why, one sentence each
 	outside   []string // the documents that it refers to and that were not read
+	external  []string // the documents that Helm would have to load, whether or not they were read
 	dynamic   bool     // whether what a reference means may depend on the way to it
 }
 
@@ -68,8 +69,9 @@ func compile(text []byte, fetch func(address string) ([]byte, error)) *compiled 
 	if facts.reason != "" {
 		return unusable(facts.reason)
 	}
-	var gaps []string
-	if dropUnknownDialect(doc) {
+	var gaps, metaschemas []string
+	if dialect := values.StringAt(doc, "$schema"); dropUnknownDialect(doc) {
+		metaschemas = append(metaschemas, dialect)
 		gaps = append(gaps, "its $schema names no known version of JSON Schema; it is read as 2020-12")
 	}
 	removeInvalidIDs(doc)
@@ -77,7 +79,10 @@ func compile(text []byte, fetch func(address string) ([]byte, error)) *compiled 
 		l := loader{fragments: facts.fragments, documents: map[string]any{schemaURL: doc}, unknown: map[string]bool{}, fetch: fetch}
 		schema, err := l.compile()
 		if err == nil {
-			return &compiled{schema: schema, documents: l.documents, gaps: gaps, outside: sortedKeys(l.unknown), dynamic: facts.dynamic}
+			return &compiled{
+				schema: schema, documents: l.documents, gaps: gaps, outside: sortedKeys(l.unknown), dynamic: facts.dynamic,
+				external: externalAddresses(append(metaschemas, sortedKeys(l.documents)...)),
+			}
 		}
 		gap, ok := repair(doc, err)
 		if !ok {

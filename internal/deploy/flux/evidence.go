@@ -76,13 +76,21 @@ func (e *VersionEvidence) addArguments(kind string, deployment map[string]any) {
 }
 
 // fluxVersionOf reads the version of Flux from the image of kustomize-controller, or else from its version label.
+// Only the label has Flux's patch version, so it is preferred if it agrees with the image.
 func fluxVersionOf(deployment map[string]any) string {
+	label := values.StringAt(deployment, "metadata", "labels", "app.kubernetes.io/version")
 	for _, container := range containersOf(deployment) {
-		if groups := controllerImage.FindStringSubmatch(values.StringAt(container, "image")); groups != nil {
-			return "2." + groups[1]
+		groups := controllerImage.FindStringSubmatch(values.StringAt(container, "image"))
+		if groups == nil {
+			continue
+		}
+
+		minor := "2." + groups[1]
+		if !strings.HasPrefix(strings.TrimPrefix(label, "v"), minor+".") {
+			return minor
 		}
 	}
-	return values.StringAt(deployment, "metadata", "labels", "app.kubernetes.io/version")
+	return label
 }
 
 func containersOf(deployment map[string]any) []map[string]any {
@@ -160,6 +168,7 @@ func (e *VersionEvidence) Version() Version {
 			combined.Exact = false
 		}
 		combined.Minor = min(combined.Minor, version.Minor)
+		combined.RefusesExternalSchemas = combined.RefusesExternalSchemas && version.RefusesExternalSchemas
 	}
 
 	combined.Gates = maps.Clone(e.gates)

@@ -13,6 +13,8 @@ const (
 	majorVersion = 2
 	// strictVariablesSince is the minor version that turned on the gate StrictPostBuildSubstitutions by default.
 	strictVariablesSince = 9
+	// externalSchemasRefusedSince is the first release with Helm 4.3.3.
+	externalSchemasRefusedSince = "2.10.2"
 )
 
 // Version describes the Flux of a cluster, as far as the repository shows it. The zero value means any Flux 2.
@@ -24,6 +26,9 @@ type Version struct {
 	// LikelyBefore is a minor version that the cluster has probably not reached, judging by the repository's other
 	// clusters. It is 0 if there is no such hint.
 	LikelyBefore int
+	// RefusesExternalSchemas is true if this is certainly Flux 2.10.2 or later, whose Helm refuses a chart with a
+	// values.schema.json that refers to another document.
+	RefusesExternalSchemas bool
 	// Gates are the feature gates that the controllers' arguments set.
 	Gates map[string]bool
 	// OwnNamespaceOnly contains the kinds whose controller refuses a source in another namespace.
@@ -44,7 +49,11 @@ func ParseVersion(text string) (Version, bool) {
 	}
 
 	minor := int(min(version.Minor(), maxMinor)) //nolint:gosec // maxMinor fits into an int
-	return Version{Minor: minor, Exact: true}, true
+	return Version{Minor: minor, Exact: true, RefusesExternalSchemas: refusesExternalSchemas(version)}, true
+}
+
+func refusesExternalSchemas(version *semver.Version) bool {
+	return version.GreaterThanEqual(semver.MustParse(externalSchemasRefusedSince))
 }
 
 // parseRange assumes that the highest allowed version is installed. If the range reaches beyond the known releases,
@@ -55,14 +64,19 @@ func parseRange(text string) (Version, bool) {
 		return Version{}, false
 	}
 
-	// The library does not reveal the bounds of a range, so each minor version is tried.
+	// The library does not reveal the bounds of a range, so each minor is tried with the patches that matter.
 	const highestTried = 99
-	var allowed []int
+	patches := []uint64{highestTried, semver.MustParse(externalSchemasRefusedSince).Patch(), 0}
+
+	var allowed []Version
 	for minor := range highestTried + 1 {
-		firstPatch := semver.New(majorVersion, uint64(minor), 0, "", "")
-		lastPatch := semver.New(majorVersion, uint64(minor), highestTried, "", "")
-		if constraint.Check(firstPatch) || constraint.Check(lastPatch) {
-			allowed = append(allowed, minor)
+		for _, patch := range patches {
+			candidate := semver.New(majorVersion, uint64(minor), patch, "", "")
+			if constraint.Check(candidate) {
+				newest := Version{Minor: minor, RefusesExternalSchemas: refusesExternalSchemas(candidate)}
+				allowed = append(allowed, newest)
+				break
+			}
 		}
 	}
 	if len(allowed) == 0 {
@@ -71,10 +85,11 @@ func parseRange(text string) (Version, bool) {
 
 	lowest := allowed[0]
 	highest := allowed[len(allowed)-1]
-	if highest <= NewestMinor || highest == lowest {
-		return Version{Minor: highest, Exact: true}, true
+	if highest.Minor <= NewestMinor || len(allowed) == 1 {
+		highest.Exact = true
+		return highest, true
 	}
-	return Version{Minor: lowest}, true
+	return lowest, true
 }
 
 // AtLeast reports whether the cluster certainly runs Flux 2.minor or a later release.

@@ -39,7 +39,13 @@ func TestEvidence(t *testing.T) {
 	}{
 		"the image wins over the label": {controller("kustomize-controller", "example.com/kustomize-controller:v1.8.2", ""), flux.Version{Minor: 8, Exact: true}},
 		"the label of a pinned image":   {controller("kustomize-controller", "example.com/kustomize-controller@sha256:0", ""), flux.Version{Minor: 5, Exact: true}},
-		"another Deployment":            {controller("web", "example.com/web:v1.8.2", "--feature-gates=A=true"), flux.Version{}},
+		"the label has the patch": {
+			"{kind: Deployment, metadata: {name: kustomize-controller, labels: {app.kubernetes.io/version: v2.10.2}}, " +
+				"spec: {template: {spec: {containers: [{image: 'example.com/kustomize-controller:v1.10.0'}]}}}}",
+			flux.Version{Minor: 10, Exact: true, RefusesExternalSchemas: true},
+		},
+		"two patches":        {instance("2.10.2") + "\n" + instance("2.10.1"), flux.Version{Minor: 10, Exact: true}},
+		"another Deployment": {controller("web", "example.com/web:v1.8.2", "--feature-gates=A=true"), flux.Version{}},
 		"gates": {
 			controller("helm-controller", "", "--feature-gates=OOMWatch=true,UseHelm3Defaults=false"),
 			flux.Version{Gates: map[string]bool{"OOMWatch": true, "UseHelm3Defaults": false}},
@@ -91,6 +97,21 @@ func TestTheGateOfStrictVariablesWinsOverTheVersion(t *testing.T) {
 	} {
 		if got := c.version.StrictVariables(); got != c.want {
 			t.Errorf("%+v: got %v", c.version, got)
+		}
+	}
+}
+
+func TestOnlyACertainPatchRefusesExternalSchemas(t *testing.T) {
+	for text, want := range map[string]bool{
+		"2.9.9": false, "2.10": false, "2.10.1": false, "2.x": false, ">=2.10.0 <2.10.2": false,
+		"v2.10.2": true, "2.11": true, "2.10.x": true, ">=2.10.0 <2.10.5": true, ">=2.10.2": true,
+	} {
+		version, valid := flux.ParseVersion(text)
+		if !valid {
+			t.Fatalf("ParseVersion(%q) failed", text)
+		}
+		if version.RefusesExternalSchemas != want {
+			t.Errorf("Flux %s refuses external schemas: %t, want %t", text, version.RefusesExternalSchemas, want)
 		}
 	}
 }

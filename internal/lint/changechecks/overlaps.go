@@ -44,6 +44,7 @@ func replacementRules() []overlapRule {
 		// The change explains more about a Helm value.
 		{incoming: finding.ValueDropped, existing: finding.UnknownValue, matches: isAboutEnclosingValue},
 		{incoming: finding.SchemaViolation, matches: isAboutSameValue},
+		{incoming: finding.ChartFault, matches: isAboutSameValue},
 
 		// A finding moves from a broken reference to the edit that breaks it.
 		{matches: isAboutCoveredField, keepsFingerprint: true},

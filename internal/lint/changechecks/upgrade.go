@@ -54,7 +54,7 @@ func checkUpgradeRender(ctx context.Context, release *compare.ReleaseNode) []Fin
 	}
 }
 
-// checkSkippedSchema reports the schema violations of a release that disables validation for the wrong action.
+// checkSkippedSchema reports the schema errors of a release that disables validation for the wrong action.
 // For example, spec.install.disableSchemaValidation does not help if the change starts an upgrade.
 func checkSkippedSchema(ctx context.Context, release *compare.ReleaseNode) []Finding {
 	var action, otherAction string
@@ -78,11 +78,16 @@ func checkSkippedSchema(ctx context.Context, release *compare.ReleaseNode) []Fin
 		return []Finding{{Entry: release.Entry, Failure: err}}
 	}
 
+	faults = slices.DeleteFunc(faults, func(fault finding.Fault) bool { return fault.Code != finding.SchemaViolation })
+
+	version := release.Resource.HelmRelease().Version
+	references := release.GitOps.CheckSchemaReferences(release.Tools, release.Check, release.UnknownSources, version)
+
 	note := "this change is an " + action + ", and only spec." + otherAction + " skips schema validation"
 
 	var findings []Finding
-	for _, fault := range faults {
-		if fault.Code == finding.SchemaViolation && fault.Severity == finding.Error {
+	for _, fault := range slices.Concat(faults, references) {
+		if fault.Severity == finding.Error {
 			violation := Finding{Fault: fault.WithNote(note), Entry: release.Entry, Rendered: true}
 			findings = append(findings, violation.covering(release.Resource))
 		}

@@ -98,7 +98,7 @@ func (w *Workspace) gitopsChecker(ctx context.Context) fleet.GitOps {
 	schemaChecker.Helm4 = true
 	schemaChecker.Cache = w.cache
 	if !w.Pull {
-		schemaChecker.FetchAdvice = "use --pull"
+		schemaChecker.FetchAdvice = "if your Helm is older than 3.22.2 or 4.3.3, use --pull"
 	}
 
 	sources := gitops.Charts{Limits: chart.DefaultLimits(), Folders: &gitops.Folders{}}
