@@ -63,6 +63,7 @@ func allChecks() []stagedCheck {
 		{stage: OfValues, run: checkHosts},
 		{stage: OfValues, run: checkBundledServers},
 		{stage: OfValues, run: checkSettings},
+		{stage: OfValues, run: checkSwitches},
 		{stage: OfValues, run: checkJobNameSuffix},
 
 		{stage: OfVersions, run: checkGitLabVersions},
@@ -70,6 +71,8 @@ func allChecks() []stagedCheck {
 
 		{stage: OfObjects, run: checkChartLayout, onlyIf: isRendered},
 		{stage: OfObjects, run: checkPodDependencies, onlyIf: isFullyRendered},
+		{stage: OfObjects, run: checkGlobalPullSecrets, onlyIf: isRendered},
+		{stage: OfObjects, run: checkGlobalRegistries, onlyIf: isRendered},
 
 		{stage: OfSurroundings, run: checkHostnameRoute, onlyIf: isFullyRendered},
 		{stage: OfSurroundings, run: checkMountedSecrets, onlyIf: isFullyRendered},
@@ -106,6 +109,11 @@ func isRenderedUpdate(r *review) bool {
 // checkSettings reports values that the chart accepts but GitLab cannot use, such as an unknown time zone.
 func checkSettings(r *review) []finding.Fault {
 	return r.Settings.Check(r.Incomplete)
+}
+
+// checkSwitches reports settings of a feature that is off by default, such as a backup schedule without "enabled".
+func checkSwitches(r *review) []finding.Fault {
+	return r.Settings.CheckSwitches(r.hasUnknownSwitch)
 }
 
 // checkPodDependencies reports the servers and stores that pods use by default although nothing provides them.

@@ -87,10 +87,12 @@ func (r Release) unwrapGitLab(
 		return version, revision.Settings // The check of the values reports this error.
 	}
 
+	var gitLabDefaults map[string]any
 	valuesKey := revision.Settings.Prefix()[0]
 	for _, dependency := range wrapper.Dependencies() {
 		if dependency.Name() == gitLabChartName || dependency.Name() == valuesKey {
 			version = gitlabchart.Step{Version: dependency.Metadata.Version, AppVersion: dependency.AppVersion()}
+			gitLabDefaults = dependency.Values
 		}
 	}
 
@@ -103,7 +105,7 @@ func (r Release) unwrapGitLab(
 	file := r.Chart.label(path.Join(r.Chart.Path, "values.yaml"))
 	layer := values.ReferenceTree(r.Fields.Chart, file, notSensitive, map[string]any{"global": globals})
 	withGlobals, _ := GitLabOf(tools, revision.Chart, revision.Effective.Over(layer))
-	return version, withGlobals
+	return version, withGlobals.WithDefaultGlobals(gitLabDefaults)
 }
 
 // gitLabInstaller describes how the release is installed, so that findings have the right fields and advice.

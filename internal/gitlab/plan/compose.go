@@ -47,7 +47,10 @@ func compose(ctx context.Context, tools chartcheck.Tools, in Inputs, opts Option
 	p.Faults = append(p.Faults, shadowFaults(p.Effective)...)
 	p.Faults = append(p.Faults, in.Resource.check(p.Effective, p.defaults(tools))...)
 	if p.Release.Kind == ReleaseKindGitLabCore {
-		defaults := p.defaults(tools)()
+		var defaults map[string]any
+		if p.Chart != nil {
+			defaults = tools.Schemas.Known(p.Chart) // Some global switches have their default in a subchart.
+		}
 		p.settings = new(settings.New(p.Effective, defaults))
 		p.Faults = append(p.Faults, settingFaults(&p, defaults)...)
 	}

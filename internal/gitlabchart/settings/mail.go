@@ -10,6 +10,7 @@ const (
 	smtpPrefix         = "global.smtp."
 	smtpTemplateSource = "chart, _smtp.tpl"
 	smtpLibrarySource  = "mail gem, delivery_methods/smtp.rb"
+	defaultSMTPServer  = "smtp.mailgun.org"
 )
 
 // The well-known mail ports. SMTPS and IMAPS use implicit TLS, which begins with the first byte. The other ports begin
@@ -30,9 +31,9 @@ func mailRules() []rule {
 			path:           smtpPrefix + "address",
 			severity:       finding.Warning,
 			dependsOnUnset: true,
-			violatedBy:     isUnusedSMTPAddress,
-			problem:        "SMTP is off by default, so GitLab does not use this server",
-			remedy:         "set " + smtpPrefix + "enabled",
+			violatedBy:     ifSMTPEnabled(usesDefaultServer),
+			problem:        "is not set, so GitLab sends its mail and any SMTP password to " + defaultSMTPServer,
+			remedy:         "set " + smtpPrefix + "address to your mail server",
 			source:         smtpTemplateSource,
 		},
 		{
@@ -102,9 +103,10 @@ func mailRules() []rule {
 	}
 }
 
-// isUnusedSMTPAddress reports whether the user names a mail server but has forgotten to enable SMTP.
-func isUnusedSMTPAddress(address setting) bool {
-	return address.isTruthy() && address.isExplicit() && address.sibling("enabled").isFalseByDefault()
+// usesDefaultServer reports whether mail goes to the chart's default server, which the user has not chosen.
+func usesDefaultServer(smtp setting) bool {
+	address := smtp.get("address")
+	return address.text() == defaultSMTPServer && !address.isExplicit()
 }
 
 // ifSMTPEnabled turns a test of the whole section global.smtp into the test of a rule for one of its keys.

@@ -16,15 +16,6 @@ const omniAuthPrefix = "global.appConfig.omniauth."
 func omniAuthRules() []rule {
 	return []rule{
 		{
-			path:           omniAuthPrefix + "providers",
-			severity:       finding.Warning,
-			dependsOnUnset: true,
-			violatedBy:     hasUnusedProviders,
-			problem:        "OmniAuth is off by default, so the sign-in page offers no provider",
-			remedy:         "set " + omniAuthPrefix + "enabled",
-			source:         "chart, _omniauth.tpl",
-		},
-		{
 			path:           omniAuthPrefix + "autoSignInWithProvider",
 			severity:       finding.Warning,
 			dependsOnUnset: true,
@@ -43,11 +34,6 @@ func omniAuthRules() []rule {
 			source: "chart, _checkConfig_omniauth.tpl",
 		},
 	}
-}
-
-// hasUnusedProviders reports whether the user lists providers but has forgotten to enable OmniAuth.
-func hasUnusedProviders(providers setting) bool {
-	return providers.isTruthy() && providers.sibling("enabled").isFalseByDefault()
 }
 
 // isUnconfiguredProvider reports whether autoSignInWithProvider names a provider that is certainly not in the list.

@@ -65,6 +65,16 @@ func (s setting) key() string {
 	return s.path[len(s.path)-1]
 }
 
+// dottedPath returns the path in the form that get and fromRoot take.
+func (s setting) dottedPath() string {
+	return strings.Join(s.path, ".")
+}
+
+// defaultValue returns the chart's default, or nil if there is none.
+func (s setting) defaultValue() any {
+	return values.At(s.release.defaults, s.path...)
+}
+
 // children returns the items of a list, or the entries of a map sorted by key.
 func (s setting) children() []setting {
 	list, _ := s.value.([]any)

@@ -22,11 +22,21 @@ type Release struct {
 	prefix values.Path
 	// tree holds the values as the templates of GitLab's chart see them, merged over the defaults.
 	tree map[string]any
+	// defaults holds the values that GitLab's chart sees if the release sets none.
+	defaults map[string]any
 }
 
 // New returns the Release for values that are passed directly to GitLab's chart. The defaults may be nil.
 func New(effective values.Effective, defaults map[string]any) Release {
-	return Release{effective: effective, tree: values.MergePatch(defaults, effective.Values())}
+	return Release{effective: effective, tree: values.MergePatch(defaults, effective.Values()), defaults: defaults}
+}
+
+// WithDefaultGlobals returns the release with the global defaults of GitLab's own chart. It is for a wrapper chart
+// whose globals count as the user's values, and so must not be taken for defaults.
+func (r Release) WithDefaultGlobals(chartDefaults map[string]any) Release {
+	withoutGlobals := values.MergePatch(r.defaults, map[string]any{"global": nil})
+	r.defaults = values.MergePatch(withoutGlobals, onlyGlobals(chartDefaults))
+	return r
 }
 
 // Find returns the Release if a chart is GitLab's, or has GitLab's chart as an enabled subchart.
@@ -67,13 +77,15 @@ func (r Release) Check(incomplete bool) []finding.Fault {
 func subchartRelease(key string, effective values.Effective, defaults map[string]any) (Release, bool) {
 	userValues := effective.Values()
 
-	// The user's values override the defaults. Within each, the wrapper's globals override the subchart's.
-	tree := values.MergePatch(mapOf(defaults[key]), onlyGlobals(defaults))
-	tree = values.MergePatch(tree, mapOf(userValues[key]))
+	// The top-level globals include GitLab's own defaults, which give way to the wrapper's values for the subchart.
+	subchartDefaults := values.MergePatch(onlyGlobals(defaults), mapOf(defaults[key]))
+
+	// The user's values override the defaults. Among them, the wrapper's globals override the subchart's.
+	tree := values.MergePatch(subchartDefaults, mapOf(userValues[key]))
 	isEnabled := tree["enabled"] != false
 	tree = values.MergePatch(tree, onlyGlobals(userValues))
 
-	return Release{effective: effective, prefix: values.Path{key}, tree: tree}, isEnabled
+	return Release{effective: effective, prefix: values.Path{key}, tree: tree, defaults: subchartDefaults}, isEnabled
 }
 
 // hasWebservice reports whether a chart's defaults have a section for GitLab's main component.

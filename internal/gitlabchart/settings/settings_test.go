@@ -74,7 +74,7 @@ func examples() []example {
 	global, app := in("global: {%s}"), in("global: {appConfig: {%s}}")
 	server := in("global: {appConfig: {ldap: {servers: {main: {%s}}}}}")
 	ldap := in("global: {appConfig: {ldap: {servers: {main: {host: h, base: b, uid: u, %s}}}}}")
-	mail, jobs := in("global: {smtp: {enabled: true, user_name: u, %s}}"), in("global: {appConfig: {cron_jobs: {%s}}}")
+	mail, jobs := in("global: {smtp: {enabled: true, address: a, user_name: u, %s}}"), in("global: {appConfig: {cron_jobs: {%s}}}")
 	sidekiq, routed := in("gitlab: {sidekiq: {%s}}"), "global: {appConfig: {sidekiq: {routingRules: [[urgency=high, urgent], ['*', default]]}}}\n"
 	store := "global: {appConfig: {object_store: {enabled: true, connection: {secret: s}}}}\n"
 	const renamed = "artifacts: {bucket: a}, lfs: {bucket: b}"
@@ -110,12 +110,12 @@ func examples() []example {
 		server("base: b, uid: u", "warning main", "hosts: [[h, 389]], base: b, uid: u"),
 		server("host: h, uid: u", "warning main", "host: h, base: b, uid: u"),
 		server("host: h, base: b", "warning main", "host: h, base: b, uid: u"),
-		app("omniauth: {providers: [{secret: s}]}", "warning providers", "omniauth: {enabled: false, providers: [{secret: s}]}"),
 		app("omniauth: {enabled: true, autoSignInWithProvider: saml}", "warning autoSignInWithProvider",
 			"omniauth: {enabled: true, autoSignInWithProvider: saml, providers: [{secret: s}]}"),
 		app("omniauth: {enabled: true, providers: [{name: saml}]}", "warning name", "omniauth: {enabled: true, providers: [{name: kerberos}]}"),
-		global("smtp: {address: a}", "warning address", "smtp: {enabled: false, address: a, port: 465, authentication: LOGIN}"),
-		global("smtp: {enabled: true}", "warning user_name", "smtp: {enabled: true, authentication: ''}"),
+		global("smtp: {enabled: true, user_name: u}", "warning address", "smtp: {enabled: true, user_name: u, address: smtp.mailgun.org}"),
+		global("smtp: {enabled: true, authentication: ''}", "warning address", "smtp: {enabled: false, port: 465, authentication: LOGIN}"),
+		global("smtp: {enabled: true, address: a}", "warning user_name", "smtp: {enabled: true, address: a, authentication: ''}"),
 		mail("authentication: LOGIN", "warning authentication", "authentication: login"),
 		mail("port: 465, tls: true, starttls_auto: true", "error starttls_auto", "port: 465, tls: true"),
 		mail("port: 465, tls: 'true'", "warning port", "port: 465, tls: '${TLS}'"),

@@ -1,0 +1,86 @@
+package gitlabchart
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+func TestAGlobalForImagesThatWebserviceIgnoresGetsAWarning(t *testing.T) {
+	const (
+		defaultPod = "{containers: [{name: webservice, image: registry.gitlab.com/webservice}]}"
+		bothSet    = "global: {imagePullSecrets: [{name: login}], imageRegistry: mirror}"
+	)
+	tests := []struct {
+		name, values, pod string
+		unknown           values.UnknownSources
+		want              []string
+	}{
+		{name: "warns of each value", values: bothSet, want: []string{"v.global.imagePullSecrets", "v.global.imageRegistry"}},
+		{name: "warns of mailroom's registry", values: "global: {image: {registry: mirror}}", want: []string{"v.global.image.registry"}},
+		{
+			name:   "warns if only the other edition has a repository",
+			values: "global: {edition: ce, imageRegistry: mirror, enterpriseImages: {webservice: {repository: a}}}",
+			want:   []string{"v.global.imageRegistry"},
+		},
+		{name: "accepts empty values", values: "global: {imagePullSecrets: [], imageRegistry: ''}"},
+		{name: "accepts a written empty list", values: "global: {imagePullSecrets: [{name: login}], image: {pullSecrets: []}}"},
+		{name: "accepts a chosen repository", values: "global: {imageRegistry: mirror, enterpriseImages: {webservice: {repository: a}}}"},
+		{name: "accepts an unknown values file", values: bothSet, unknown: values.UnknownSources{{Name: "Secret more"}}},
+		{
+			name:   "accepts a chart that passes the values on",
+			values: bothSet,
+			pod:    "{imagePullSecrets: [{name: login}], containers: [{name: webservice, image: mirror/webservice}]}",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			revision := revisionWithWebservice(t, tt.values, cmp.Or(tt.pod, defaultPod))
+			revision.Unknown = tt.unknown
+
+			var got []string
+			for _, fault := range Check(Input{Current: revision}, OfObjects) {
+				if fault.Code == finding.SettingInvalid {
+					got = append(got, fault.Field)
+				}
+			}
+
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("warnings at %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func revisionWithWebservice(t *testing.T, userValues, podSpec string) Revision {
+	t.Helper()
+	tree, err := values.Decode([]byte(userValues))
+	if err != nil {
+		t.Fatal(err)
+	}
+	deployment, err := values.Decode([]byte(`
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: webservice, labels: {app: webservice}}
+spec:
+  template:
+    metadata: {labels: {app: webservice}}
+    spec: ` + podSpec))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	effective := values.Merge(values.Tree(values.FreeForm, "v", tree))
+	return Revision{
+		Effective: effective,
+		Settings:  settings.New(effective, nil),
+		Rendered:  &render.Result{Objects: []*unstructured.Unstructured{{Object: deployment}}},
+	}
+}

@@ -1,0 +1,143 @@
+package settings
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// switchKey is the key that turns on the feature that the other keys of its map configure.
+const switchKey = "enabled"
+
+// CheckSwitches warns about each map in which the user configures a feature that is off by default, without setting
+// its switch. An example is gitlab.toolbox.backups.cron with a schedule but without "enabled".
+//
+// isUnknown reports whether an input that cannot be read may set any of the dotted paths.
+func (r Release) CheckSwitches(isUnknown func(dottedPaths []string) bool) []finding.Fault {
+	var faults []finding.Fault
+	for _, section := range findSectionsLeftOff(r.root()) {
+		unused, found := findUnusedSetting(section, isUnknown)
+		if found && !isUnknown([]string{section.child(switchKey).dottedPath()}) {
+			faults = append(faults, reportUnusedSetting(unused))
+		}
+	}
+	return faults
+}
+
+// findSectionsLeftOff returns the maps below parent in which the release sets values, and whose switch is left off.
+// It skips the parts of the chart that are turned off, because no switch inside them changes anything.
+func findSectionsLeftOff(parent setting) []setting {
+	var sections []setting
+	for _, key := range slices.Sorted(maps.Keys(mapOf(parent.defaultValue()))) {
+		if mapOf(values.At(parent.value, key)) == nil {
+			continue
+		}
+		section := parent.child(key)
+		if !section.isExplicit() || isTurnedOff(section) {
+			continue
+		}
+
+		if isLeftOff(section.child(switchKey)) {
+			sections = append(sections, section)
+		}
+		sections = append(sections, findSectionsLeftOff(section)...)
+	}
+	return sections
+}
+
+// isLeftOff reports whether a switch is false in the chart, and the user could have set it but has not.
+func isLeftOff(enabled setting) bool {
+	if !enabled.isFalse() || enabled.defaultValue() != false {
+		return false
+	}
+	if !enabled.isExplicit() {
+		return true
+	}
+
+	// The operator repeats some of the chart's defaults.
+	return enabled.origin().Kind == values.Derived && !enabled.hasUserField()
+}
+
+// isTurnedOff reports whether a map is disabled in writing, or configures a component that is not installed.
+func isTurnedOff(section setting) bool {
+	if enabled := section.child(switchKey); enabled.isFalse() && !isLeftOff(enabled) {
+		return true
+	}
+	if path := outsideSwitchOf(section.dottedPath()); path != "" {
+		return section.fromRoot(path).isFalse()
+	}
+	return section.child("install").isFalse()
+}
+
+// findUnusedSetting returns the first entry of a map that the user has configured, and that needs the map's switch.
+func findUnusedSetting(section setting, isUnknown func([]string) bool) (setting, bool) {
+	entries := section.children()
+	if i := slices.IndexFunc(entries, isMainSetting); i >= 0 {
+		return entries[i], true
+	}
+
+	exempt := findExemptSettings(section, isUnknown)
+	for _, entry := range entries {
+		if isConfigured(entry, exempt) {
+			return entry, true
+		}
+	}
+	return setting{}, false
+}
+
+// isMainSetting reports whether the user has set the mail server or the sign-in providers. The warning then points to
+// that value instead of its map, because released ignores name the value's key, line or fingerprint.
+func isMainSetting(entry setting) bool {
+	isMain := isOneOf(entry.dottedPath(), smtpPrefix+"address", omniAuthPrefix+"providers")
+	return isMain && entry.isTruthy() && entry.isExplicit()
+}
+
+// isConfigured reports whether the user has changed a default at or below a setting, apart from the exempt paths.
+// A value that only turns something off, such as false or "", asks for no feature and does not count.
+func isConfigured(entry setting, exempt []values.Path) bool {
+	if !entry.isExplicit() || slices.ContainsFunc(exempt, entry.path.Within) {
+		return false
+	}
+
+	if mapOf(entry.value) != nil {
+		if isTurnedOff(entry) {
+			return false
+		}
+		return slices.ContainsFunc(entry.children(), func(child setting) bool { return isConfigured(child, exempt) })
+	}
+
+	layer := entry.origin().Kind
+	isWritten := layer == values.FreeForm || layer == values.Reference
+	return isWritten && entry.isTruthy() && !reflect.DeepEqual(entry.value, entry.defaultValue())
+}
+
+// reportUnusedSetting builds the warning for the map that contains an unused setting.
+func reportUnusedSetting(unused setting) finding.Fault {
+	section := unused.parent()
+	switchPath := section.child(switchKey).effectivePath().String()
+
+	origin := section.origin()
+	if isMainSetting(unused) {
+		origin = unused.origin()
+	}
+
+	// A key that the chart does not declare may be content of a Secret.
+	subject := "a setting"
+	if _, isDeclared := mapOf(section.defaultValue())[unused.key()]; isDeclared || !unused.origin().Sensitive {
+		subject = strconv.Quote(unused.key())
+	}
+
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.SettingInvalid,
+		Message:  fmt.Sprintf("this feature is off by default, so %s has no effect", subject),
+		Remedy:   fmt.Sprintf("set %s to true, or to false to keep the feature off", switchPath),
+		Value:    finding.Digest(switchPath),
+	}
+	return fault.At(origin)
+}
