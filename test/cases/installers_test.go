@@ -216,6 +216,9 @@ var mistakes = map[string]mistake{
 	"no Secret for Redis": {"", "10.3.0", `global: {redis: {auth: null}}`, "warning NotProvided"},
 	"text for a port":     {"", "10.3.0", `global: {psql: {port: abc}}`, "warning ValueMisread"},
 	"bundled server":      {"", "9.11.4", `redis: null`, "warning BundledServer"},
+	"backup left off": {
+		"", "10.3.0", `gitlab: {toolbox: {backups: {cron: {schedule: "0 2 * * *"}}}}`, "warning SettingInvalid",
+	},
 	"shared certificate": {
 		"", "10.3.0", `global: {ingress: {annotations: {cert-manager.io/cluster-issuer: acme}}}`, "warning NotProvided",
 	},

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,6 +39,8 @@ var configureEffects = map[string][]string{
 	"Enter the licence key":           {"Gitlab.gitlab-license"},
 	"Back up every night":             {"--maximum-backups", "concurrencyPolicy: Forbid", "storage: 100Gi", "ttlSecondsAfterFinished: 43200", "timeZone: Europe/Berlin"},
 	"Place pods on nodes":             {"pool: gitlab"},
+	"Pull images with a Secret":       {"name: gitlab-pull"},
+	"Pull images from a mirror":       {"mirror.example.com/cng/"},
 	"Use TLS to PostgreSQL and Redis": {"rediss://", "name: PGSSLMODE"},
 	"Change the hostname":             {"host: git.example.org", "host: kas.example.org"},
 	"Collect GitLab's metrics":        {"kind: ServiceMonitor", "kind: PodMonitor"},
@@ -113,10 +116,40 @@ func TestConfigureGitLabOnThePublishedCharts(t *testing.T) {
 						}
 					}
 					checkNamesInCommands(t, example.text, after)
+					checkEveryPod(t, example.title, after)
 				})
 			}
 			t.Run("Add a Runner", func(t *testing.T) { checkRunnerExample(t, command, filepath.Join(charts, archive)) })
 		})
+	}
+}
+
+// checkEveryPod requires that the examples for a pull Secret and a mirror leave out no pod and no container.
+func checkEveryPod(t *testing.T, title, rendered string) {
+	t.Helper()
+	for document := range strings.SplitSeq(rendered, "\n---\n") {
+		var workload struct {
+			Metadata metav1.ObjectMeta
+			Spec     struct{ Template *corev1.PodTemplateSpec }
+		}
+		must(t, yaml.Unmarshal([]byte(document), &workload))
+		if workload.Spec.Template == nil {
+			continue
+		}
+
+		pod := workload.Spec.Template.Spec
+		switch title {
+		case "Pull images with a Secret":
+			if !slices.Contains(pod.ImagePullSecrets, corev1.LocalObjectReference{Name: "gitlab-pull"}) {
+				t.Errorf("%s has the pull Secrets %v, want gitlab-pull", workload.Metadata.Name, pod.ImagePullSecrets)
+			}
+		case "Pull images from a mirror":
+			for _, container := range slices.Concat(pod.InitContainers, pod.Containers) {
+				if !strings.HasPrefix(container.Image, "mirror.example.com/") {
+					t.Errorf("%s pulls %s, want an image of the mirror", workload.Metadata.Name, container.Image)
+				}
+			}
+		}
 	}
 }
 
@@ -189,6 +222,9 @@ func createdSecrets(t *testing.T, section string) string {
 // secretContent returns the file of that name that the manual shows. Passwords and other files are the reader's own.
 func secretContent(t *testing.T, source string) string {
 	t.Helper()
+	if source == "config.json" {
+		return `{"auths": {}}`
+	}
 	if source == "oidc.yaml" {
 		return manual.Example(t, filepath.Join(root, configurePage), source)
 	}

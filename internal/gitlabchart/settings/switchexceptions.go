@@ -154,7 +154,12 @@ func componentExceptions() []switchException {
 		{section: "registry.tls", ifAny: []string{"registry.debug.tls.enabled"}},
 
 		// gitlab-sshd also answers its probes on this port.
-		{section: "gitlab.gitlab-shell.metrics", keys: []string{"port"}},
+		{
+			section: "gitlab.gitlab-shell.metrics",
+			keys:    []string{"port"},
+			ifAny:   []string{"gitlab.gitlab-shell.sshDaemon"},
+			equals:  "gitlab-sshd",
+		},
 
 		// No template reads this switch. The Runner's values belong at the top level.
 		{section: "gitlab.gitlab-runner"},
@@ -167,13 +172,17 @@ func bundledExceptions() []switchException {
 		{section: "certmanager.crds", ifAny: []string{"certmanager.installCRDs"}},
 		{section: "certmanager.prometheus.servicemonitor", keys: []string{"targetPort"}},
 		{section: "gitlab-runner.metrics", keys: []string{"port", "portName"}},
-		{section: "gitlab-zoekt.gateway.tls.certificate", ifAny: []string{"gitlab-zoekt.gateway.tls.certificate.create"}},
+		{
+			section: "gitlab-zoekt.gateway.tls.certificate",
+			ifAny:   []string{"gitlab-zoekt.gateway.tls.certificate.create"},
+		},
 		{section: "postgresql.volumePermissions", keys: []string{"image.pullSecrets"}},
 		{section: "postgresql.volumePermissions", ifAny: []string{"postgresql.tls.enabled"}},
 		{section: "prometheus.kube-state-metrics.selfMonitor", keys: []string{"telemetryHost", "telemetryPort"}},
 		{section: "prometheus.prometheus-pushgateway.persistentVolume", keys: []string{"mountPath", "subPath"}},
 		{section: "redis.*", keys: []string{"image.pullSecrets"}},
 		{section: "redis.podSecurityPolicy", keys: []string{"create"}},
+		{section: "redis.sentinel", keys: []string{"service.createMaster", "service.headless"}},
 		{section: "traefik.persistence", keys: []string{"name", "path", "subPath"}},
 		{section: "traefik.pilot", keys: []string{"dashboard"}},
 	}
