@@ -78,6 +78,12 @@ jobs:
           cp "$RUNNER_TEMP"/charts/*.tgz "$RUNNER_TEMP/verdicts"
           cp test/published/testdata/published.yaml "$RUNNER_TEMP/verdicts/values"
           go test -tags bridge -count=1 -v -timeout 30m ./test/published -run AgreesWithHelm -charts "$RUNNER_TEMP/verdicts"
+      - name: Compare the warnings about switches with Helm's render
+        run: |
+          for archive in "$RUNNER_TEMP"/charts/*.tgz; do
+            go test -tags bridge -count=1 ./test/published -run BehindASwitch//changes_nothing -slip-chart "$archive"
+          done
+          go test -tags bridge -count=1 -timeout 30m ./test/published -run BehindASwitch -slip-chart "$RUNNER_TEMP/charts/gitlab-10.3.0.tgz"
       - name: Compare the stand-ins
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes ./test/pods
       - name: Repeat the refusals of the README and the demo
