@@ -39,7 +39,7 @@ global:
   monitoring: {enabled: true}
   appConfig: {incomingEmail: {enabled: true, password: {secret: mailbox}}}`,
 	"second switches": `
-global: {serviceAccount: {enabled: true}, keda: {enabled: true}, pages: {host: pages.example.net}, ingress: {enabled: null}}
+global: {serviceAccount: {enabled: true}, keda: {enabled: true}, pages: {host: pages.example.net}, ingress: {enabled: null, path: /}}
 gitlab: {webservice: {ingress: {enabled: true}, workhorse: {metrics: {enabled: true}}}}
 registry: {database: {configure: true}, metrics: {enabled: true}}`,
 	"bundled charts": `
@@ -92,6 +92,7 @@ var needMoreThanTheirSwitch = []string{
 	"gitlab.gitlab-shell.keda.*",               // Needs a trigger or a CPU request.
 	"gitlab.webservice.extraIngress.*",         // Needs the main Ingress.
 	"gitlab.webservice.workhorse.metrics.path", // Needs the ServiceMonitor.
+	"gitlab.webservice.workhorse.metrics.port", // No template reads it.
 	"global.appConfig.knowledgeGraph.*",        // The stand-in only declares these values.
 	"haproxy.podSecurityPolicy.*",              // Needs Kubernetes before 1.25.
 	"traefik.ingressClass.fallbackApiVersion",  // Needs a cluster without the IngressClass API.
