@@ -168,6 +168,7 @@ func newSwitchBench(t *testing.T, installation string) *switchBench {
 	b := &switchBench{helm: newSlipBench(t).helm, unstable: map[string]bool{}}
 	b.base = chartutil.CoalesceTables(decodeValues(t, []byte(installation)), decodeValues(t, correctValues(t)))
 	setValue(b.base, []string{"certmanager-issuer", "email"}, "admin@example.org") // Chart 9 requires it.
+	setValue(b.base, []string{"registry", "database", "ssl"}, map[string]any{})    // A single key there fails the render.
 
 	b.helm.capabilities.APIVersions = slices.Concat(b.helm.capabilities.APIVersions, []string{
 		"autoscaling.k8s.io/v1", "keda.sh/v1alpha1", "monitoring.coreos.com/v1", "monitoring.coreos.com/v1/ServiceMonitor",
