@@ -360,7 +360,16 @@ func (b *switchBench) checkNeedNoSwitch(t *testing.T, quiet []changedSetting) {
 			continue
 		}
 		for _, setting := range group {
-			if setting.isIn(on) {
+			if !setting.isIn(on) {
+				continue
+			}
+
+			// A value can take effect without being printed, as externalHttp does for external Pages.
+			alone, err := b.render([]changedSetting{setting})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if alone == b.unchanged {
 				t.Errorf("%s needs %s, want a warning", setting, setting.switches)
 			}
 		}
