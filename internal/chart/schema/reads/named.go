@@ -32,7 +32,7 @@ func (t *Tree) Tests(path []string) bool {
 
 // Prints reports whether a template asks for the value at a path, and may print it or its items.
 func (t *Tree) Prints(path []string) bool {
-	return slices.ContainsFunc(t.named(path), func(node *read) bool { return node.whole || node.each != nil })
+	return slices.ContainsFunc(t.named(path), func(node *read) bool { return node.isWhole() || node.each != nil })
 }
 
 // Converts reports whether a template may convert the value at a path to a number, as the function int does.

@@ -20,8 +20,10 @@ type place struct {
 	// keys and each are the places below one in the values, made when a template looks there: by name, or at any.
 	keys map[string]*place
 	each *place
-	// whole says that all below it is used, as by toYaml.
-	whole bool
+	// reachedBy are the charts that ask for it, by name or in a loop.
+	reachedBy chartSet
+	// wholeBy are the charts that use all below it, as by toYaml.
+	wholeBy chartSet
 	// typed says that a template asks for its type.
 	typed bool
 	// tested says that a template branches on it.
@@ -33,6 +35,8 @@ type place struct {
 	// inSubchart says that a subchart asks for it by name.
 	inSubchart bool
 	used       int // the pass in which that was seen last
+	// usedBy are the charts that have used it in that pass.
+	usedBy chartSet
 
 	// made says that templates made the map, so that it has only what they put there.
 	made bool
@@ -192,7 +196,7 @@ func firstOf(v value, step func(*place) value) value {
 
 func (r *reader) child(p *place, key string) *place {
 	if p.depth >= maxDepth {
-		p.whole = true
+		p.wholeBy |= r.running
 		return p
 	}
 	if p.keys[key] == nil {
@@ -202,18 +206,21 @@ func (r *reader) child(p *place, key string) *place {
 		p.keys[key] = r.place(p.depth + 1)
 		p.keys[key].parent = p
 	}
-	return p.keys[key]
+	child := p.keys[key]
+	child.reachedBy |= r.running
+	return child
 }
 
 func (r *reader) any(p *place) *place {
 	if p.depth >= maxDepth {
-		p.whole = true
+		p.wholeBy |= r.running
 		return p
 	}
 	if p.each == nil {
 		p.each = r.place(p.depth + 1)
 		p.each.parent = p
 	}
+	p.each.reachedBy |= r.running
 	return p.each
 }
 
@@ -260,12 +267,19 @@ func (r *reader) put(p *place, key string, v value) {
 // use says that a value is used as it is, with all that is in it.
 func (r *reader) use(v value) {
 	for _, p := range v.places {
-		if p.used == r.pass {
+		if p.used != r.pass {
+			p.used = r.pass
+			p.usedBy = 0
+		}
+		if p.usedBy&r.running != 0 {
 			continue
 		}
-		p.used = r.pass
+
+		p.usedBy |= r.running
 		p.readers |= scopeBit(r.scope)
-		p.whole = p.whole || !p.made
+		if !p.made {
+			p.wholeBy |= r.running
+		}
 		for _, held := range p.held {
 			r.use(held)
 		}

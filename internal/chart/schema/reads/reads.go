@@ -16,6 +16,8 @@ import (
 type Tree struct {
 	root  *read
 	words map[string]bool
+	// optionalCharts are the paths of the subcharts that have a bit of their own in a chartSet.
+	optionalCharts [][]string
 }
 
 // read is what is known of one place in the values: the keys below it that templates ask for, what they read of any key, and
@@ -23,7 +25,8 @@ type Tree struct {
 type read struct {
 	keys          map[string]*read
 	each          *read
-	whole         bool
+	reachedBy     chartSet
+	wholeBy       chartSet
 	typed, tested bool
 	numeric       bool
 	inSubchart    bool
@@ -33,19 +36,34 @@ type read struct {
 // summary turns places into what is kept of them, as long as the chart is. Equal ones with nothing below them are kept once.
 type summary map[any]*read
 
+// leafID is equal for equal places that have nothing below them.
+type leafID struct {
+	reachedBy, wholeBy chartSet
+	flags              [5]bool
+}
+
 func (s summary) of(p *place) *read {
 	if p == nil {
 		return nil
 	}
 	id := any(p)
 	if len(p.keys) == 0 && p.each == nil {
-		id = [6]bool{p.whole, p.typed, p.tested, p.numeric, p.inSubchart, p.reparsed}
+		flags := [5]bool{p.typed, p.tested, p.numeric, p.inSubchart, p.reparsed}
+		id = leafID{reachedBy: p.reachedBy, wholeBy: p.wholeBy, flags: flags}
 	}
 	if s[id] != nil {
 		return s[id]
 	}
-	out := &read{whole: p.whole, typed: p.typed, tested: p.tested, numeric: p.numeric, inSubchart: p.inSubchart, each: s.of(p.each)}
-	out.reparsed = p.reparsed
+	out := &read{
+		each:       s.of(p.each),
+		reachedBy:  p.reachedBy,
+		wholeBy:    p.wholeBy,
+		typed:      p.typed,
+		tested:     p.tested,
+		numeric:    p.numeric,
+		inSubchart: p.inSubchart,
+		reparsed:   p.reparsed,
+	}
 	s[id] = out
 	if len(p.keys) > 0 {
 		out.keys = make(map[string]*read, len(p.keys))
@@ -119,7 +137,7 @@ func (t *Tree) PassesOn(path []string) bool {
 func (t *Tree) at(path []string) (places []*read, whole bool) {
 	for i := range len(path) + 1 {
 		places = t.named(path[:i])
-		whole = whole || slices.ContainsFunc(places, func(p *read) bool { return p.whole })
+		whole = whole || slices.ContainsFunc(places, (*read).isWhole)
 	}
 	return places, whole || t.root == nil
 }
@@ -143,11 +161,17 @@ type reader struct {
 	outdated  scopeSet
 	frames    map[call]*frame
 	makers    map[maker]*place
+
+	// running is the bit of the chart whose templates run.
+	running chartSet
+	// optionalCharts becomes Tree.optionalCharts.
+	optionalCharts [][]string
 }
 
 // scope is a chart under one name: what its own templates see as the dot.
 type scope struct {
 	dot   value
+	bit   chartSet
 	files []string // the templates that Helm renders by themselves
 	texts []*parse.Tree
 }
@@ -156,7 +180,8 @@ type scope struct {
 func Of(c *helmchart.Chart) *Tree {
 	r := &reader{templates: map[string][]*parse.Tree{}, files: map[string]parsed{}, words: map[string]bool{}, makers: map[maker]*place{}}
 	root, globals := r.place(0), r.place(1)
-	r.chart(c, c.Name(), root, globals)
+	r.running = topChart // Helm reads the conditions of dependencies, whichever subcharts are enabled.
+	r.chart(c, c.Name(), chartPosition{bit: topChart}, root, globals)
 	r.outdated = ^scopeSet(0)
 	for r.pass = 1; r.pass <= maxPasses; r.pass++ {
 		due := r.outdated
@@ -167,6 +192,7 @@ func Of(c *helmchart.Chart) *Tree {
 				continue
 			}
 			r.scope = i
+			r.running = s.bit
 			for _, file := range s.files {
 				r.use(r.call(file, s.dot))
 			}
@@ -178,17 +204,20 @@ func Of(c *helmchart.Chart) *Tree {
 			break
 		}
 	}
-	root.whole = root.whole || r.steps > maxSteps // What was not followed may read anything.
-	return &Tree{root: summary{}.of(root), words: r.words}
+	if r.steps > maxSteps {
+		root.wholeBy |= topChart // What was not followed may read anything.
+	}
+	return &Tree{root: summary{}.of(root), words: r.words, optionalCharts: r.optionalCharts}
 }
 
 // chart adds a chart that has a name in its parent, and its subcharts. It returns the dot of its templates.
-func (r *reader) chart(c *helmchart.Chart, fullName string, at, globals *place) value {
+func (r *reader) chart(c *helmchart.Chart, fullName string, position chartPosition, at, globals *place) value {
 	at.keys = map[string]*place{chartutil.GlobalKey: globals}
 	subcharts := map[string]value{}
 	for _, sub := range c.Dependencies() {
 		for _, name := range names(c, sub) {
-			subcharts[name] = r.chart(sub, fullName+"/charts/"+name, r.child(at, name), globals)
+			subPosition := r.registerSubchart(c, position, name)
+			subcharts[name] = r.chart(sub, fullName+"/charts/"+name, subPosition, r.child(at, name), globals)
 		}
 	}
 	for _, wanted := range c.Metadata.Dependencies {
@@ -198,7 +227,7 @@ func (r *reader) chart(c *helmchart.Chart, fullName string, at, globals *place) 
 			}
 		}
 	}
-	s := scope{dot: r.context(fullName, at, subcharts)}
+	s := scope{dot: r.context(fullName, at, subcharts), bit: position.bit}
 	for _, file := range c.Templates {
 		name := path.Join(fullName, file.Name)
 		r.parse(name, string(file.Data))
@@ -207,6 +236,9 @@ func (r *reader) chart(c *helmchart.Chart, fullName string, at, globals *place) 
 		}
 	}
 	for _, file := range c.Files {
+		if strings.HasSuffix(file.Name, ".md.gotmpl") {
+			continue // helm-docs evaluates this file, and Helm does not.
+		}
 		if strings.HasPrefix(file.Name, "crds/") && !bytes.Contains(file.Data, []byte(".Values")) {
 			continue
 		}

@@ -12,16 +12,18 @@ var errUnknownNode = errors.New("the stored tree refers to a node that it does n
 // storedTree is the form of a Tree in a cache. Its nodes refer to each other by their index, because all subcharts
 // share the nodes of the globals. The index 0 stands for no node.
 type storedTree struct {
-	Nodes []storedRead
-	Root  uint
-	Words map[string]bool
+	Nodes          []storedRead
+	Root           uint
+	Words          map[string]bool
+	OptionalCharts [][]string
 }
 
 // storedRead has the fields of a read.
 type storedRead struct {
 	Keys       map[string]uint
 	Each       uint
-	Whole      bool
+	ReachedBy  chartSet
+	WholeBy    chartSet
 	Typed      bool
 	Tested     bool
 	Numeric    bool
@@ -31,7 +33,7 @@ type storedRead struct {
 
 // MarshalBinary encodes the Tree for a later run of the same build.
 func (t *Tree) MarshalBinary() ([]byte, error) {
-	stored := storedTree{Nodes: make([]storedRead, 1), Words: t.words}
+	stored := storedTree{Nodes: make([]storedRead, 1), Words: t.words, OptionalCharts: t.optionalCharts}
 	stored.Root = stored.add(t.root, map[*read]uint{nil: 0})
 
 	var encoded bytes.Buffer
@@ -55,7 +57,8 @@ func (s *storedTree) add(node *read, indexes map[*read]uint) uint {
 	stored := storedRead{
 		Keys:       make(map[string]uint, len(node.keys)),
 		Each:       s.add(node.each, indexes),
-		Whole:      node.whole,
+		ReachedBy:  node.reachedBy,
+		WholeBy:    node.wholeBy,
 		Typed:      node.typed,
 		Tested:     node.tested,
 		Numeric:    node.numeric,
@@ -88,7 +91,7 @@ func (t *Tree) UnmarshalBinary(data []byte) error {
 		*nodes[i] = stored.Nodes[i].restore(nodes)
 	}
 
-	*t = Tree{root: nodes[stored.Root], words: stored.Words}
+	*t = Tree{root: nodes[stored.Root], words: stored.Words, optionalCharts: stored.OptionalCharts}
 	return nil
 }
 
@@ -106,7 +109,8 @@ func (s *storedTree) highestIndex() uint {
 func (s storedRead) restore(nodes []*read) read {
 	node := read{
 		each:       nodes[s.Each],
-		whole:      s.Whole,
+		reachedBy:  s.ReachedBy,
+		wholeBy:    s.WholeBy,
 		typed:      s.Typed,
 		tested:     s.Tested,
 		numeric:    s.Numeric,

@@ -14,7 +14,8 @@ func randomTree(seed uint64) *Tree {
 	nodes := make([]*read, 1+random.IntN(20))
 	for i := range nodes {
 		nodes[i] = &read{
-			whole: coin(), typed: coin(), tested: coin(), numeric: coin(), inSubchart: coin(), reparsed: coin(),
+			reachedBy: chartSet(random.Uint64()), wholeBy: chartSet(random.Uint64()),
+			typed: coin(), tested: coin(), numeric: coin(), inSubchart: coin(), reparsed: coin(),
 		}
 	}
 
@@ -27,7 +28,7 @@ func randomTree(seed uint64) *Tree {
 			node.keys = map[string]*read{"image": anyNode(), "": anyNode(), "\xff": anyNode()}
 		}
 	}
-	return &Tree{root: nodes[0], words: map[string]bool{"Values": true}}
+	return &Tree{root: nodes[0], words: map[string]bool{"Values": true}, optionalCharts: [][]string{{"db", "metrics"}}}
 }
 
 func TestAStoredTreeIsRestoredWhole(t *testing.T) {
