@@ -28,6 +28,8 @@ type Release struct {
 	Published, Patched bool
 	// Effective are the values above the chart's defaults.
 	Effective values.Effective
+	// UnknownSources are the sources of further values, which cannot be read.
+	UnknownSources values.UnknownSources `json:"-"`
 	// Capabilities are what the cluster serves.
 	Capabilities render.Capabilities
 	// Fields are where a person finds the release in their resource.
@@ -123,7 +125,7 @@ func (r Release) CheckValues(ctx context.Context, tools Tools) (faults []finding
 	if err != nil {
 		return r.chartUnusable(err)
 	}
-	unknown, err := tools.Schemas.Unknown(ctx, r.Chart, r.Effective, violations)
+	unknown, err := tools.Schemas.Unknown(ctx, r.Chart, r.Effective, violations, r.UnknownSources...)
 	if err != nil {
 		return r.chartUnusable(err)
 	}

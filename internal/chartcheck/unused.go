@@ -41,7 +41,7 @@ func (r Release) Confirmed(
 	prober Prober,
 	faults []finding.Fault,
 ) ([]finding.Fault, error) {
-	unusedKeys, err := tools.Schemas.Suspects(ctx, r.Chart, r.Effective)
+	unusedKeys, err := tools.Schemas.Suspects(ctx, r.Chart, r.Effective, r.UnknownSources...)
 	if _, isChartUnusable := errors.AsType[*chart.Problem](err); isChartUnusable {
 		return faults, nil // The faults already report the chart.
 	}

@@ -62,6 +62,7 @@ func (s storedCheck) restore(release Release, req Request, vals Values, rendered
 	input := s.Input.Release
 	input.Chart = req.Chart
 	input.Effective = vals.Effective
+	input.UnknownSources = vals.Unknown
 
 	// Callers may render the release again with these tools, and need the same post-rendering then.
 	tools := req.Tools

@@ -5,7 +5,6 @@ package published_test
 import (
 	"io"
 	"log"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,8 +15,8 @@ import (
 )
 
 var (
-	pastedYAML  = regexp.MustCompile(`from the top of the values reads: (.*)$`)
-	listCommand = regexp.MustCompile(`helm show values .*$`)
+	pastedYAML = regexp.MustCompile(`from the top of the values reads: (.*)$`)
+	listedKeys = regexp.MustCompile(`known keys: ([\w-]+(?:, [\w-]+)*)`)
 )
 
 // merged returns the correct values with some YAML on top.
@@ -33,17 +32,17 @@ func (b mapBench) merged(text string) []byte {
 	return out
 }
 
-// adviceFor returns the fix for the unknown key in some YAML, or "" without such a key.
-func (b mapBench) adviceFor(text string) string {
+// warningFor returns the warning about the unknown key in some YAML. It is empty without such a key.
+func (b mapBench) warningFor(text string) reported {
 	findings := b.validate(b.merged(text))
 	at := slices.IndexFunc(findings, func(f reported) bool {
 		lastKey := f.Field[strings.LastIndex(f.Field, ".")+1:]
 		return f.Code == "UnknownValue" && strings.Contains(text, strings.Trim(lastKey, `"]`)+":")
 	})
 	if at < 0 {
-		return ""
+		return reported{}
 	}
-	return findings[at].Remedy
+	return findings[at]
 }
 
 // Laws A1 and A2. The judge is Helm's render.
@@ -56,7 +55,7 @@ func TestPastingTheSuggestedKeyGivesWhatWasMeant(t *testing.T) {
 		{"global.hosts.domain: example.net", "example.net", "global: {hosts: {domain: example.net}}"},
 		{"global: {prometheus: {enabled: true}}", "", "prometheus: {install: true}"},
 	} {
-		advice := b.adviceFor(tc.wrong)
+		advice := b.warningFor(tc.wrong).Remedy
 		match := pastedYAML.FindStringSubmatch(advice)
 		if match == nil {
 			t.Errorf("%s: nothing to paste in %q", tc.wrong, advice)
@@ -71,25 +70,68 @@ func TestPastingTheSuggestedKeyGivesWhatWasMeant(t *testing.T) {
 	}
 }
 
-func TestThePrintedCommandListsTheKeysOfTheMap(t *testing.T) {
-	if _, err := exec.LookPath("helm"); err != nil {
-		t.Skip("needs helm on the PATH")
-	}
-	b := newMapBench(t)
-	unpacked := t.TempDir()
-	for _, file := range b.helm.files {
-		b.write(unpacked, file.Name, file.Data)
-	}
+// The judge is Helm's render.
+func TestPastingTheSuggestedResourcesChangesTheMainContainer(t *testing.T) {
+	log.SetOutput(io.Discard) // Helm logs values that it ignores.
+	const resources = "{requests: {memory: 3Gi}, limits: {cpu: 2, memory: 4Gi}}"
+	for _, component := range []string{"sidekiq", "webservice", "gitaly"} {
+		t.Run(component, func(t *testing.T) {
+			b := newMapBench(t)
+			settings := "{resources: " + resources + "}"
+			wrong := component + ": " + settings
+			valueOfField := map[string]string{component: settings, component + ".resources": resources}
 
-	for wrong, listedKey := range map[string]string{
-		"flavour: mild":                                    "global",
-		"global: {hosts: {flavour: mild}}":                 "domain",
-		"gitlab: {gitaly: {persistence: {flavour: mild}}}": "size",
-	} {
-		command := strings.Replace(listCommand.FindString(b.adviceFor(wrong)), "CHART", unpacked, 1)
-		output, err := exec.CommandContext(t.Context(), "sh", "-c", command).CombinedOutput()
-		if err != nil || !strings.Contains(string(output), listedKey) {
-			t.Errorf("%s: %q does not list %s: %v\n%s", wrong, command, listedKey, err, output)
-		}
+			warning := b.warningFor(wrong)
+			match := pastedYAML.FindStringSubmatch(warning.Remedy)
+			if match == nil {
+				t.Fatalf("remedy = %q, want YAML to paste", warning.Remedy)
+			}
+			pasted := strings.ReplaceAll(match[1], "...", valueOfField[warning.Field])
+			followed := b.install(b.merged(pasted))
+
+			if meant := "gitlab: {" + wrong + "}"; followed != b.install(b.merged(meant)) {
+				t.Errorf("pasted %s, want the effect of %s", pasted, meant)
+			}
+			if followed == b.install(b.merged(wrong)) {
+				t.Errorf("pasted %s, want the render to change", pasted)
+			}
+		})
+	}
+}
+
+// The judge is Helm's render.
+func TestTheListedKeysIncludeTheKeyThatDoesTheJob(t *testing.T) {
+	log.SetOutput(io.Discard) // Helm logs values that it ignores.
+	tests := []struct {
+		name     string
+		values   string
+		wrongKey string
+		wantKey  string
+	}{
+		{name: "a global map", values: "global: {hosts: {zone: example.net}}", wrongKey: "zone", wantKey: "domain"},
+		{name: "a map of a subchart", values: "gitlab: {gitaly: {persistence: {capacity: 77Gi}}}", wrongKey: "capacity", wantKey: "size"},
+		{name: "a map with many keys", values: "gitlab: {webservice: {mostReplicas: 17}}", wrongKey: "mostReplicas", wantKey: "maxReplicas"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			b := newMapBench(t)
+
+			message := b.warningFor(tt.values).Message
+			match := listedKeys.FindStringSubmatch(message)
+			if match == nil {
+				t.Fatalf("message = %q, want a list of keys", message)
+			}
+			if keys := strings.Split(match[1], ", "); !slices.Contains(keys, tt.wantKey) {
+				t.Fatalf("listed keys = %q, want %q among them", keys, tt.wantKey)
+			}
+
+			followed := b.install(b.merged(strings.Replace(tt.values, tt.wrongKey, tt.wantKey, 1)))
+			if followed.refusal != "" {
+				t.Fatalf("Helm refuses the listed key: %s", followed.refusal)
+			}
+			if followed == b.install(b.merged(tt.values)) {
+				t.Errorf("the render is the same with %q, want it to change", tt.wantKey)
+			}
+		})
 	}
 }

@@ -107,18 +107,7 @@ func (c globalCondition) ignoredWarning(wantEnabled bool) finding.Fault {
 
 // isSubchartEnabled reports whether Helm's dependency processing keeps a subchart, given the values.
 func (p *plan) isSubchartEnabled(effective values.Effective, subchartPath values.Path) bool {
-	current := p.variant(effective.Values()).root
-	if current == nil { // Helm cannot process the chart at all.
-		return false
-	}
-
-	for _, name := range subchartPath {
-		i := slices.IndexFunc(current.subcharts, func(child *node) bool { return child.name == name })
-		if i < 0 {
-			return false
-		}
-		current = current.subcharts[i]
-	}
-
-	return true
+	selection := p.variant(effective.Values())
+	isProcessed := selection.root != nil
+	return isProcessed && p.firstDisabled(selection, subchartPath) == nil
 }

@@ -103,7 +103,7 @@ func TestFaultsAreAtTheFieldThePersonWrote(t *testing.T) {
 		"a subchart under its alias": {
 			values: "certmanager: {install: true, installCRDs: 5}",
 			want: []string{
-				`error: spec.chart.values.certmanager.install: unknown key; known keys: global, installCRDs; no similar key was found; unpack the chart, and look for the setting among the subchart's keys: helm show values CHART/charts/cert-manager; to do without the setting, remove the key (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`,
+				`error: spec.chart.values.certmanager.install: unknown key; known keys: installCRDs, global; if no other key does the job, remove this key (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`,
 				`error: spec.chart.values.certmanager.installCRDs: must be a boolean, not a number (chart gitlab 10.4.1, subchart certmanager, values.schema.json /properties/installCRDs) [SchemaViolation]`,
 			},
 		},
@@ -190,7 +190,7 @@ func TestASubchartThatRefusesGlobalFailsAsInHelm(t *testing.T) {
 		t.Errorf("a disabled subchart: %v", lines(got))
 	}
 	got = check(t, NewChecker(), c, freeFormValues(decode(t, "certmanager: {install: true, global: {x: 1}}")))
-	want := []string{`error: spec.chart.values.certmanager.global: unknown key; known keys: install, installCRDs; no similar key was found; unpack the chart, and look for the setting among the subchart's keys: helm show values CHART/charts/cert-manager; to do without the setting, remove the key (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`}
+	want := []string{`error: spec.chart.values.certmanager.global: unknown key; known keys: install, installCRDs; if no other key does the job, remove this key (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`}
 	if diff := cmp.Diff(want, lines(got)); diff != "" {
 		t.Errorf("a global the person wrote there (-want +got):\n%s", diff)
 	}

@@ -2,7 +2,6 @@ package schema
 
 import (
 	"fmt"
-	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -12,7 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// plainKey matches a key that needs no quotes in YAML, in a JSONPath or in a shell.
+// plainKey matches a key that needs no quotes in YAML.
 var plainKey = regexp.MustCompile(`^[A-Za-z_][\w-]*$`)
 
 // adviseMoves adds the fix that makes the chart read the value of an unknown key.
@@ -154,40 +153,4 @@ func yamlKey(key string) string {
 		return key
 	}
 	return strconv.Quote(key)
-}
-
-// listKeysFix says how to list the keys that the chart declares next to a key.
-// Helm shows the values of a subchart only if it is given that subchart's folder.
-func (p *plan) listKeysFix(keyPath values.Path) finding.Fix {
-	fix := finding.Fix{Do: "look for the setting among the chart's keys:"}
-	mapPath, _ := splitPath(keyPath)
-
-	folder := "CHART"
-	owner := p.root
-	depth := 0
-	for ; depth < len(mapPath); depth++ {
-		sub, isSubchart := p.find(mapPath[:depth+1])
-		if !isSubchart || !plainKey.MatchString(sub.of.meta.Name) {
-			break
-		}
-		owner = sub.of
-		folder = path.Join(folder, "charts", owner.meta.Name)
-		fix.Do = "unpack the chart, and look for the setting among the subchart's keys:"
-	}
-
-	var declared values.Path
-	for _, key := range mapPath[depth:] {
-		defaults, _ := values.At(owner.values, join(declared, key)...).(map[string]any)
-		if len(defaults) == 0 || !plainKey.MatchString(key) {
-			declared = nil // Only the comments of the whole file can describe this map.
-			break
-		}
-		declared = append(declared, key)
-	}
-
-	fix.Copy = "helm show values " + folder
-	if len(declared) > 0 {
-		fix.Copy += " --jsonpath '{." + declared.String() + "}'"
-	}
-	return fix
 }

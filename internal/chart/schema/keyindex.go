@@ -79,10 +79,14 @@ func (o *outline) isUmbrella() bool {
 		if isSubchart || key == chartutil.GlobalKey {
 			continue
 		}
-		if key == "image" || values.At(value, "image") != nil {
+		if key == "image" || values.Any(value, nil, hasImage) {
 			return false
 		}
 	}
 
 	return len(o.subcharts) > 0
+}
+
+func hasImage(_ values.Path, value any) bool {
+	return values.At(value, "image") != nil
 }

@@ -56,8 +56,5 @@ func (s keyRules) hint(name string) (note, remedy string) {
 	if remedy = finding.DidYouMean(Nearest(name, s.names)); remedy != "" {
 		return "", remedy
 	}
-	if len(s.names) > 0 && len(s.names) <= listed {
-		return "known keys: " + strings.Join(s.names, ", "), ""
-	}
-	return "", ""
+	return keyList{settings: s.names}.note(name), ""
 }

@@ -33,6 +33,15 @@ func (s *unknownFinder) isRead(path values.Path, siblingDefaults map[string]any)
 	return !slices.ContainsFunc(knownKeys, func(knownKey string) bool { return misspelled(key, knownKey) })
 }
 
+// isItemKeyRead is isRead for a key inside a list item. If the item is printed as a whole, only a render can tell a
+// near miss from a key that the rendered object takes, such as "ports" next to "port".
+func (s *unknownFinder) isItemKeyRead(path values.Path) bool {
+	if !s.confirmedByRender && s.plan.reads().PassesOn(path) {
+		return true
+	}
+	return s.isRead(path, nil)
+}
+
 // isUnreadOverride reports whether the user changes a default that no template reads.
 // An unchanged default does not count, because users often start from a copy of values.yaml.
 func (s *unknownFinder) isUnreadOverride(path values.Path, value, defaultValue any) bool {

@@ -19,13 +19,22 @@ func (s *unknownFinder) accepting(wrong wrongKey, targets []values.Path) []value
 
 // accepts reports whether the chart would read a wrong key's value at another path.
 func (s *unknownFinder) accepts(wrong wrongKey, target values.Path) bool {
-	unknownKey := wrong.path[:wrong.knownDepth+1]
-	if target.Within(unknownKey) || wrong.path.Within(target) {
+	if wrong.overlaps(target) {
 		return false
 	}
 
 	isCandidate := s.hasDefault(target) || s.mayLackDefault(target, wrong.value)
 	return isCandidate && s.readsValue(target, wrong.value)
+}
+
+// isSetting reports whether the chart declares and reads a path, or prints it.
+// That excludes a removed key, which templates only look for to reject it.
+func (s *unknownFinder) isSetting(path values.Path) bool {
+	tree := s.plan.reads()
+	if s.hasDefault(path) {
+		return tree.Of(path) != reads.Never
+	}
+	return tree.Prints(path) || tree.Converts(path)
 }
 
 // mayLackDefault reports whether a path that only the templates know is worth a suggestion.
@@ -57,16 +66,24 @@ func (s *unknownFinder) readsValue(path values.Path, value any) bool {
 		return false
 	}
 
+	_, name := splitPath(path)
 	entries, valueIsMap := value.(map[string]any)
 	if !valueIsMap {
 		// Templates also test for keys that were removed, only to reject them.
+		// An undeclared "enabled" is seldom the switch of a component, and more often one of several conditions.
 		_, isBool := value.(bool)
-		isUsed := tree.Prints(path) || tree.Converts(path) || isBool && tree.Tests(path)
+		isFlag := isBool && !isSwitchWord(name) && tree.Tests(path)
+		isUsed := isFlag || s.isSetting(path)
 		return s.hasDefault(path) || isUsed && !selectsImageGlobally(path)
 	}
 
+	// A chart that prints resources takes all their keys, even if it also looks at resources.requests.cpu.
+	// An image is different, because charts assemble its name from single keys.
+	if isPodSetting(name) && name != "image" && tree.Prints(path) {
+		return true
+	}
+
 	namedKeys := tree.Keys(path)
-	_, name := splitPath(path)
 	takesAnyKey := len(namedKeys) == 0 || isFreeFormKey(name)
 	for key, entry := range entries {
 		entryPath := join(path, key)
@@ -86,7 +103,7 @@ func (s *unknownFinder) readsValue(path values.Path, value any) bool {
 // component's image seems to read such a key, although the component's own tag always wins.
 func selectsImageGlobally(path values.Path) bool {
 	_, key := splitPath(path)
-	return path[0] == chartutil.GlobalKey && slices.Contains([]string{"repository", "tag", "digest"}, key)
+	return path[0] == chartutil.GlobalKey && slices.Contains([]string{"registry", "repository", "tag", "digest"}, key)
 }
 
 // hasShapeOf reports whether the chart expects a value of this shape at a path.
@@ -113,6 +130,11 @@ func (s *unknownFinder) siblingKeys(wrong wrongKey) []string {
 	if len(parent) > wrong.knownDepth {
 		return nil
 	}
+	return s.knownKeysAt(parent)
+}
+
+// knownKeysAt returns the keys that the defaults, the schemas and the templates name in the map at a path.
+func (s *unknownFinder) knownKeysAt(parent values.Path) []string {
 	if keys, isCached := s.keysOfMaps[parent.String()]; isCached {
 		return keys
 	}

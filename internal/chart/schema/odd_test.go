@@ -64,7 +64,7 @@ func TestOddSchemasAreUsedAsFarAsTheyGo(t *testing.T) {
 		},
 		"a $schema in every definition": {
 			schema: `{"$ref": "#/$defs/a.b", "$defs": {"a.b": {"$schema": "http://json-schema.org/draft-07/schema#", "additionalProperties": false}}}`,
-			values: "x: 1", want: []string{"SchemaViolation x: unknown key; no similar key was found; look for the setting among the chart's keys: helm show values CHART; to do without the setting, remove the key"},
+			values: "x: 1", want: []string{"SchemaViolation x: unknown key; if no other key does the job, remove this key"},
 		},
 		"a relative $id": {
 			schema: `{"$id": "values.strict.json", "$ref": "#/definitions/a", "definitions": {"a": {"properties": {"a": {"$ref": "values.strict.json#/definitions/b"}}}, "b": {"type": "string"}}, "$schema": "https://json-schema.org/draft/2020-12/schema"}`,
@@ -235,7 +235,7 @@ func TestEveryKeywordHasPlainWords(t *testing.T) {
 			`{"oneOf": [{"properties": {"a": {}, "b": {}}, "required": ["b"]}], "unevaluatedProperties": false}`, `{a: 1}`, `v.b: is required and not set`,
 		},
 		"a condition":      {`{"if": {"required": ["a"]}, "then": {"required": ["b"]}}`, `{a: 1}`, `v.b: is required and not set`},
-		"a closed map":     {`{"properties": {"a": {}}, "unevaluatedProperties": false}`, `{b: 1}`, `v.b: unknown key; known keys: a; no similar key was found; look for the setting among the chart's keys: helm show values CHART; to do without the setting, remove the key`},
+		"a closed map":     {`{"properties": {"a": {}}, "unevaluatedProperties": false}`, `{b: 1}`, `v.b: unknown key; known keys: a; if no other key does the job, remove this key`},
 		"a forbidden key":  {`{"properties": {"a": false}}`, `{a: 1}`, `v.a: is not allowed here`},
 		"an odd key":       {`{"properties": {"a.b/c": {"type": "string"}}}`, `{"a.b/c": 1}`, `v["a.b/c"]: must be a string, not a number; put it in quotes`},
 		"many known names": {`{"enum": ["a1","a2","a3","a4","a5","a6","a7","a8","a9","b1","b2","b3","b4"]}`, `5`, `v: must be one of "a1", "a2", "a3", "a4", "a5", "a6", "a7", "a8", "a9", "b1", "b2", "b3" or 1 more, not 5`},

@@ -109,13 +109,19 @@ func (s *unknownFinder) keepsMeaning(r relocation) bool {
 		}
 	}
 	for _, path := range r.entered {
-		if !s.mayEnter(r, path) {
+		if !s.mayEnter(r, path) || s.passesNearerMap(r, path) {
 			return false
 		}
 	}
 
-	// Between two sections, as from redis.timeout to psql.timeout, a key configures something else.
+	// A shared helper seems to read its keys wherever it is called, so a key only moves up to a declared key.
 	leavesSection := slices.ContainsFunc(r.left, func(path values.Path) bool { return !s.isWrapper(path) })
+	leavesGlobals := r.path[0] == chartutil.GlobalKey && len(r.target) == 1
+	if (leavesSection || leavesGlobals) && !s.hasDefault(r.target) {
+		return false
+	}
+
+	// Between two sections, as from redis.timeout to psql.timeout, a key configures something else.
 	return !leavesSection || len(r.entered) == 0 || r.entersSectionOfTopic()
 }
 
@@ -173,6 +179,20 @@ func (s *unknownFinder) mayEnter(r relocation, path values.Path) bool {
 	// An exporter or an optional component repeats the keys of the main workload.
 	isOptionalComponent := s.isComponent(path) && !s.isInEnabledMap(join(path, key))
 	return name != "metrics" && !isOptionalComponent
+}
+
+// passesNearerMap reports whether a written map also exists next to a map that the move would enter.
+// An entry of worker.resources does not go to worker.init.resources, even if only that map declares the entry.
+func (s *unknownFinder) passesNearerMap(r relocation, entered values.Path) bool {
+	writtenMaps, _ := splitPath(r.path)
+	above, _ := splitPath(entered)
+
+	for _, name := range r.target[len(entered):] {
+		if slices.Contains(writtenMaps, name) {
+			return s.isSetting(join(above, name))
+		}
+	}
+	return false
 }
 
 // entersSectionOfTopic reports whether the only entered map is named after the key's first word, as in a move from

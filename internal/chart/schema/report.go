@@ -75,9 +75,7 @@ func (f pendingFault) withHint(finder func() *unknownFinder) finding.Fault {
 		return f.Advise(remedy)
 	}
 
-	listKeys := finder().plan.listKeysFix(f.unknownKey)
-	removeKey := finding.Fix{When: "to do without the setting", Do: "remove the key"}
-	return f.WithNote(note).WithNote(noSuggestionNote).WithFix(listKeys, removeKey)
+	return f.WithNote(note).WithFix(removeKeyFix())
 }
 
 // report adds the fault of one finding in the values of the chart at a path.

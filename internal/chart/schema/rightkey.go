@@ -35,6 +35,12 @@ func (w wrongKey) isSingleWord() bool {
 	return !isMap(w.value) && !hasSeveralWords(key)
 }
 
+// overlaps reports whether a path lies inside the unknown key, or is a map around the value.
+func (w wrongKey) overlaps(path values.Path) bool {
+	unknownKey := w.path[:w.knownDepth+1]
+	return path.Within(unknownKey) || w.path.Within(path)
+}
+
 // move says where the chart reads a value that the user wrote elsewhere.
 type move struct {
 	wrongKey
@@ -73,9 +79,18 @@ func (s *unknownFinder) applyRules(wrong wrongKey) []move {
 	}
 
 	for _, rule := range s.rules() {
-		if targets := rule(wrong); len(targets) > 0 && len(targets) <= maxTargets {
-			return []move{{wrongKey: wrong, targets: targets}}
+		targets := rule(wrong)
+		if len(targets) == 0 {
+			continue
 		}
+
+		targets = slices.DeleteFunc(targets, func(target values.Path) bool {
+			return s.needsUnnamedSubchart(wrong, target)
+		})
+		if len(targets) == 0 || len(targets) > maxTargets {
+			return nil // A later rule could only find a less likely key.
+		}
+		return []move{{wrongKey: wrong, targets: targets}}
 	}
 
 	// The entries of a map such as podLabels are data, and only resemble settings by chance.
@@ -173,13 +188,18 @@ func (s *unknownFinder) pathsWithSameWords(wrong wrongKey) []values.Path {
 
 // sameKeysElsewhere finds the written keys at another depth, such as registry.hpa.minReplicas for
 // gitlab.registry.minReplicas. The shortest move that keeps the value's meaning wins.
+// If the value does not fit there, a longer move does not take its place.
 func (s *unknownFinder) sameKeysElsewhere(wrong wrongKey) []values.Path {
 	_, key := splitPath(wrong.path)
 
 	var best []relocation
 	for _, target := range s.plan.index().bySubject[subjectOf(key)] {
 		candidate := s.newRelocation(wrong, target)
-		if !s.keepsMeaning(candidate) || !s.accepts(wrong, target) {
+		if wrong.overlaps(target) || !s.keepsMeaning(candidate) {
+			continue
+		}
+		isDeclaredSetting := s.hasDefault(target) && s.isSetting(target)
+		if !isDeclaredSetting && !s.accepts(wrong, target) {
 			continue
 		}
 
@@ -199,7 +219,7 @@ func (s *unknownFinder) sameKeysElsewhere(wrong wrongKey) []values.Path {
 		targets[i] = candidate.target
 	}
 
-	targets = preferPaths(targets, s.hasDefault)
+	targets = preferPaths(s.accepting(wrong, targets), s.hasDefault)
 	targets = preferPaths(targets, s.isInEnabledMap)
 	targets = preferPaths(targets, isWorkloadSetting)
 

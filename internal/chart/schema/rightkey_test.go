@@ -126,8 +126,8 @@ func TestTheAdviceForAWrongKeyIsComplete(t *testing.T) {
 		"registry: {replicas: 3}":                         "reads: registry: {hpa: {maxReplicas: 3, minReplicas: 3}}",
 		"registry: {bucket: private}":                     "reads: global: {registry: {bucket: ...}}",
 		"{issuer: {install: false}, installIssuer: true}": "installIssuer, is set too, so replace its value",
-		"global: {cache: {flavour: a}}":                   "removing this key changes nothing; look for the setting among the chart's keys: helm show values CHART --jsonpath '{.global.cache}'",
-		"group: {web: {rbac: {flavour: a}}}":              "helm show values CHART/charts/group/charts/web --jsonpath '{.rbac}'",
+		"global: {cache: {flavour: a}}":                   "known keys: host; if no other key does the job, remove this key",
+		"group: {web: {rbac: {flavour: a}}}":              "known keys: create;",
 	} {
 		got, err := k.Unknown(t.Context(), c, freeFormValues(decode(t, written)), nil)
 		if err != nil || len(got) != 1 || !strings.Contains(got[0].Text(), want) {

@@ -36,17 +36,20 @@ type Suspect struct {
 // such as "replica" for "replicas", and nulls that delete nothing. Maps that take any key, such as labels, are skipped.
 //
 // The violations are the result of Check, and keep a value from being reported twice.
+// A subchart that one of the unknownSources can enable counts as enabled.
 // An error means that the chart cannot be loaded, or that ctx has ended.
 func (k *Checker) Unknown(
 	ctx context.Context,
 	c *chart.Chart,
 	effective values.Effective,
 	violations []finding.Fault,
+	unknownSources ...values.UnknownSource,
 ) ([]finding.Fault, error) {
 	finder, err := k.newUnknownFinder(c, effective)
 	if err != nil {
 		return []finding.Fault{}, err
 	}
+	finder.unknownSources = unknownSources
 
 	// If ctx ends, the warnings found so far are returned with the error.
 	err = finder.checkMap(ctx, finder.written, finder.known.defaults, nil)
@@ -55,18 +58,24 @@ func (k *Checker) Unknown(
 	for i, suspect := range finder.suspects {
 		warnings[i] = suspect.Fault
 	}
-	return withoutRejectedNulls(warnings, violations), err
+	return withoutRejectedFields(warnings, violations), err
 }
 
 // Suspects returns the keys that may have no effect, for a caller that confirms them by rendering.
 // The keys that Unknown reports come first. Weaker suspects follow, such as declared keys that no template seems to
 // read, and keys that no template mentions in a chart that passes its values around as a whole.
-func (k *Checker) Suspects(ctx context.Context, c *chart.Chart, effective values.Effective) ([]Suspect, error) {
+func (k *Checker) Suspects(
+	ctx context.Context,
+	c *chart.Chart,
+	effective values.Effective,
+	unknownSources ...values.UnknownSource,
+) ([]Suspect, error) {
 	finder, err := k.newUnknownFinder(c, effective)
 	if err != nil {
 		return nil, err
 	}
 	finder.confirmedByRender = true
+	finder.unknownSources = unknownSources
 
 	// If ctx ends, the suspects found so far are returned with the error.
 	err = finder.checkMap(ctx, finder.written, finder.known.defaults, nil)
@@ -86,8 +95,8 @@ func (k *Checker) Suspects(ctx context.Context, c *chart.Chart, effective values
 	return append(likely, weaker...), err
 }
 
-// withoutRejectedNulls drops the warning about a null that violates the schema, since that null does have an effect.
-func withoutRejectedNulls(warnings, violations []finding.Fault) []finding.Fault {
+// withoutRejectedFields drops the warnings about values that violate the schema, which have an error already.
+func withoutRejectedFields(warnings, violations []finding.Fault) []finding.Fault {
 	rejectedFields := map[string]bool{}
 	for _, violation := range violations {
 		if violation.Severity == finding.Error {
@@ -96,7 +105,7 @@ func withoutRejectedNulls(warnings, violations []finding.Fault) []finding.Fault 
 	}
 
 	return slices.DeleteFunc(warnings, func(warning finding.Fault) bool {
-		return warning.Code == finding.NullWithoutEffect && rejectedFields[warning.Field]
+		return rejectedFields[warning.Field]
 	})
 }
 
@@ -111,12 +120,20 @@ type unknownFinder struct {
 	userTemplates []string
 	// confirmedByRender is true if the caller confirms each suspect by rendering, so that weaker evidence is enough.
 	confirmedByRender bool
+	// unknownSources are the sources of values that cannot be read.
+	unknownSources values.UnknownSources
 	// suspects is the result of the walk.
 	suspects []Suspect
 	// searches counts the keys that the rules have been tried on.
 	searches int
-	// keysOfMaps holds the results of siblingKeys by the path of the map.
+	// keysOfMaps holds the results of knownKeysAt by the path of the map.
 	keysOfMaps map[string][]string
+	// keyLists holds the results of keysReadAt by the path of the map.
+	keyLists map[string]keyList
+	// visibleSelection holds the result of visibleVariant.
+	visibleSelection *variant
+	// actualSelection holds the result of actualVariant.
+	actualSelection *variant
 }
 
 func (k *Checker) newUnknownFinder(c *chart.Chart, effective values.Effective) (*unknownFinder, error) {
@@ -136,6 +153,7 @@ func (p *plan) newUnknownFinder(effective values.Effective) *unknownFinder {
 		written:       written,
 		userTemplates: findUserTemplates(written),
 		keysOfMaps:    map[string][]string{},
+		keyLists:      map[string]keyList{},
 	}
 }
 
@@ -193,7 +211,10 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 	}
 
 	writtenMap, valueIsMap := value.(map[string]any)
+	_, valueIsList := value.([]any)
 	switch {
+	case s.isOnlyForDisabledSubcharts(path, value, defaultValue):
+		s.reportKeyOfDisabledSubcharts(path)
 	case s.confirmedByRender && isDeclared && s.isUnreadOverride(path, value, defaultValue):
 		s.reportUnreadKey(path)
 	case value == nil && !hasDefault && !s.canTemplateSeeNull(path):
@@ -204,10 +225,9 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 		if hasFixedKeys || s.isReadOnlyByName(path) {
 			return s.checkMap(ctx, writtenMap, defaults, path)
 		}
-	case len(s.defaultsAt(path)) > 0:
-		// Another type in place of a map gets a finding of its own.
-	case s.confirmedByRender || len(values.MapsAt(defaultValue)) > 0:
-		s.checkListItems(value, path)
+	case valueIsList && len(s.defaultsAt(path)) == 0: // A list in place of a map gets a finding of its own.
+		s.checkListItems(ctx, value, path)
+		return canceled(ctx)
 	}
 
 	return nil
@@ -233,21 +253,25 @@ func (s *unknownFinder) checkUndeclaredKey(parent mapDeclaration, path values.Pa
 
 // checkListItems looks for unknown keys at any depth inside a list.
 // Defaults rarely show a list item, so the keys are compared with the keys that templates read.
-func (s *unknownFinder) checkListItems(value any, path values.Path) {
+func (s *unknownFinder) checkListItems(ctx context.Context, value any, path values.Path) {
+	if values.IsScalar(value) || s.plan.reads().PassesOn(path) {
+		return
+	}
+
 	items, _ := value.([]any)
 	for i, item := range items {
-		s.checkListItems(item, join(path, strconv.Itoa(i)))
+		s.checkListItems(ctx, item, join(path, strconv.Itoa(i)))
 	}
 
 	fields, _ := value.(map[string]any)
 	for _, key := range sortedKeys(fields) {
-		if len(s.suspects) >= maxHints {
+		if len(s.suspects) >= maxHints || ctx.Err() != nil {
 			return
 		}
 
 		keyPath := join(path, key)
-		if s.isRead(keyPath, nil) {
-			s.checkListItems(fields[key], keyPath)
+		if s.isItemKeyRead(keyPath) {
+			s.checkListItems(ctx, fields[key], keyPath)
 			continue
 		}
 

@@ -10,8 +10,11 @@ import (
 )
 
 func TestWhatHasNoEffectIsNamed(t *testing.T) {
-	const noSuggestion = "unknown key, so the setting is probably not applied; no similar key was found, and removing this key changes nothing; " +
-		"look for the setting among the chart's keys: helm show values CHART"
+	const (
+		notApplied   = "unknown key, so the setting is probably not applied; "
+		removeKey    = "if no other key does the job, remove this key"
+		noSuggestion = notApplied + "known keys: certmanager, databases, gitlab, global, extraEnv, fromLoop, fromNames, fromTemplate; " + removeKey
+	)
 	for name, tc := range map[string]struct {
 		values string
 		more   []values.Layer
@@ -76,7 +79,7 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		"a null that removes nothing": {
 			values: "{store: null, global: {gatewayApi: {other: null}}}",
 			want: []string{
-				"warning: spec.chart.values.global.gatewayApi.other: " + noSuggestion + " --jsonpath '{.global.gatewayApi}' (chart gitlab 10.4.1) [UnknownValue]",
+				"warning: spec.chart.values.global.gatewayApi.other: " + notApplied + removeKey + " (chart gitlab 10.4.1) [UnknownValue]",
 				"warning: spec.chart.values.store: null has no effect, since the chart has no default here; remove it (chart gitlab 10.4.1) [NullWithoutEffect]",
 			},
 		},

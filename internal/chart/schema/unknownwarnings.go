@@ -17,9 +17,6 @@ const (
 	uselessNullMessage   = "null has no effect, since the chart has no default here"
 )
 
-// noSuggestionNote is said of a key for which no rule has a suggestion.
-const noSuggestionNote = "no similar key was found"
-
 // newUnknownKeySuspect builds the warning about a key that the chart does not know. If possible, the warning names the
 // key that does the job. That search is slow, so it stops after maxHints suspects.
 func (s *unknownFinder) newUnknownKeySuspect(path values.Path) Suspect {
@@ -83,8 +80,8 @@ func (s *unknownFinder) reportNullWithoutEffect(path values.Path) {
 
 func (s *unknownFinder) newWarningWithoutSuggestion(path values.Path, message string) finding.Fault {
 	warning := s.newWarning(finding.UnknownValue, path, message, "")
-	warning = warning.WithNote(noSuggestionNote + ", and removing this key changes nothing")
-	return warning.WithFix(s.plan.listKeysFix(path))
+	mapPath, key := splitPath(path)
+	return warning.WithNote(s.keysReadAt(mapPath).note(key)).WithFix(removeKeyFix())
 }
 
 // newWarning returns a warning that points to the field where the user wrote the value at a path.

@@ -120,6 +120,7 @@ func (p *Plan) Check() chartcheck.Release {
 	}
 	release.StrictTypes = true
 	release.UnusedRoutes = gitlabchart.UnusedRoutes(p.Resource.Object().GetAnnotations())
+	release.UnknownSources = p.unknownSources()
 	release.Omitted = p.omittedServers()
 	if siphon, ok := p.Resource.(siphonResource); ok {
 		release.AsApplied = siphon.withTables

@@ -1,0 +1,111 @@
+package schema
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// This file lists the keys of a map, for a wrong key that gets no suggestion.
+
+const (
+	// maxListWidth is how many characters the listed keys may take, which is about two lines.
+	maxListWidth = 160
+	// fragmentLength is how many letters in a row two keys must share to count as close.
+	fragmentLength = 4
+	// maxComparedLength bounds the work for a very long wrong key.
+	maxComparedLength = 64
+)
+
+// keyList holds the keys of one map.
+type keyList struct {
+	// settings are declared by the chart, or printed by a template.
+	settings []string
+	// others may have no effect, like a removed key that a template looks for. They are listed last.
+	others []string
+}
+
+// keysReadAt returns the keys that the chart reads in the map at a path.
+func (s *unknownFinder) keysReadAt(mapPath values.Path) keyList {
+	if keys, isCached := s.keyLists[mapPath.String()]; isCached {
+		return keys
+	}
+
+	var keys keyList
+	tree := s.plan.reads()
+	for _, key := range s.knownKeysAt(mapPath) {
+		path := join(mapPath, key)
+		isCopyOfGlobals := key == chartutil.GlobalKey && len(mapPath) > 0 && s.isChart(mapPath)
+		if isCopyOfGlobals || tree.Of(path) == reads.Never || len(s.disabledReaders(path)) > 0 {
+			continue
+		}
+
+		// A helper that subcharts share seems to read their keys at the top too.
+		mayBelongToSubchart := len(mapPath) == 0 && len(s.plan.root.subcharts) > 0 && !s.hasDefault(path)
+		if s.isSetting(path) && !mayBelongToSubchart {
+			keys.settings = append(keys.settings, key)
+		} else {
+			keys.others = append(keys.others, key)
+		}
+	}
+
+	s.keyLists[mapPath.String()] = keys
+	return keys
+}
+
+// note lists the keys, the closest to a wrong key first. It returns "" if there are none.
+func (l keyList) note(wrong string) string {
+	keys := append(closestFirst(wrong, l.settings), closestFirst(wrong, l.others)...)
+	if len(keys) == 0 {
+		return ""
+	}
+
+	var shown, width int
+	for shown < len(keys) && width < maxListWidth {
+		width += len(keys[shown]) + len(", ")
+		shown++
+	}
+	return "known keys: " + finding.List(keys, shown)
+}
+
+// closestFirst sorts keys by how much of a wrong key they contain, and then by name.
+// For "workers", workerProcesses comes before image.
+func closestFirst(wrong string, keys []string) []string {
+	wrong = strings.ToLower(wrong[:min(len(wrong), maxComparedLength)])
+
+	closeness := map[string]int{}
+	for _, key := range keys {
+		if shared := countSharedFragments(wrong, strings.ToLower(key)); shared > 0 {
+			closeness[key] = shared
+		}
+	}
+
+	sorted := slices.Clone(keys)
+	slices.SortFunc(sorted, func(a, b string) int {
+		return cmp.Or(cmp.Compare(closeness[b], closeness[a]), cmp.Compare(a, b))
+	})
+	return slices.Compact(sorted)
+}
+
+func countSharedFragments(wrong, key string) int {
+	length := min(fragmentLength, len(wrong), len(key))
+
+	shared := 0
+	for end := length; end <= len(wrong); end++ {
+		if strings.Contains(key, wrong[end-length:end]) {
+			shared++
+		}
+	}
+	return shared
+}
+
+// removeKeyFix is the fix for a wrong key that gets no suggestion.
+func removeKeyFix() finding.Fix {
+	return finding.Fix{When: "if no other key does the job", Do: "remove this key"}
+}

@@ -1,0 +1,112 @@
+package schema
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestAWrongKeyGetsASafeSuggestionOrTheKeysOfItsMap(t *testing.T) {
+	mailer := readingChart(t, "mailer", "{smtp: {address: a, port: 1, workerProcesses: 1}}",
+		`{{ .Values.smtp.domain }}{{ if .Values.smtp.workerPool }}{{ fail "removed" }}{{ end }}`)
+	mailer.values["smtp"].(map[string]any)["neverRead"] = "a"
+
+	worker := readingChart(t, "worker", `{image: w, logFormat: {style: a}, probe: {periodSeconds: 1},
+		init: {logFormat: a, probe: {periodSeconds: 1, failureThreshold: 1}}}`, "{{ if .Values.global.app.site_agent.enabled }}{{ end }}")
+	worker.templates["b.yaml"] = "{{ .Values.global.image.registry }}"
+	site := readingChart(t, "site", "{global: {app: {site_agent: {secret: a}}, image: {pullPolicy: a}}}", "")
+	site.charts = []made{{name: "suite", charts: []made{worker}}}
+
+	tests := []struct {
+		name     string
+		chart    made
+		values   string
+		wantText string
+	}{
+		{
+			name:     "lists the closest key first, a removed key last, and no unread key",
+			chart:    mailer,
+			values:   "smtp: {workers: 2}",
+			wantText: "known keys: workerProcesses, address, domain, port, workerPool;",
+		},
+		{
+			name:     "neither suggests nor lists a global of a disabled subchart",
+			chart:    shopWithStats(t),
+			values:   "global: {scrapeIntervall: 2}",
+			wantText: "known keys: mail, proxy, region, tls;",
+		},
+		{
+			name:     "suggests a global of an enabled subchart",
+			chart:    shopWithStats(t),
+			values:   "{global: {scrapeIntervall: 2}, stats: {install: true}}",
+			wantText: `did you mean "scrapeInterval"?`,
+		},
+		{
+			name:     "suggests a disabled subchart that the user named",
+			chart:    shopWithStats(t),
+			values:   "statsRetention: 2",
+			wantText: `move it to "stats.retention"`,
+		},
+		{
+			name:     "suggests a disabled subchart that the user misspelled",
+			chart:    shopWithStats(t),
+			values:   "statss: {install: true}",
+			wantText: `did you mean "stats"?`,
+		},
+		{
+			name:     "suggests no farther key if the nearest has another type",
+			chart:    site,
+			values:   "worker: {logFormat: json}",
+			wantText: "known keys:",
+		},
+		{
+			name:     "suggests no farther map if the nearest does not read the entry",
+			chart:    site,
+			values:   "worker: {probe: {failureThreshold: 2}}",
+			wantText: "known keys:",
+		},
+		{
+			name:     "suggests no undeclared global registry, which few components may read",
+			chart:    site,
+			values:   "global: {imageRegistry: example.com}",
+			wantText: "known keys:",
+		},
+		{
+			name:     "suggests no undeclared switch",
+			chart:    site,
+			values:   "site-agent: {enabled: false}",
+			wantText: "known keys:",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			warnings, err := NewChecker().Unknown(t.Context(), tt.chart.chart(t), freeFormValues(decode(t, tt.values)), nil)
+			if err != nil {
+				t.Fatalf("Unknown() error = %v", err)
+			}
+			if len(warnings) != 1 {
+				t.Fatalf("warnings = %q, want one", lines(warnings))
+			}
+
+			if got := warnings[0].Text(); !strings.Contains(got, tt.wantText) {
+				t.Errorf("warning = %q, want it to contain %q", got, tt.wantText)
+			}
+		})
+	}
+}
+
+func TestALongListOfKeysKeepsTheClosestAndCountsTheRest(t *testing.T) {
+	keys := keyList{settings: []string{"workerProcesses"}}
+	for i := range 100 {
+		keys.settings = append(keys.settings, fmt.Sprintf("setting%02d", i))
+	}
+
+	got := keys.note("workers")
+
+	if want := "known keys: workerProcesses, setting00,"; !strings.HasPrefix(got, want) {
+		t.Errorf("note = %q, want it to start with %q", got, want)
+	}
+	if want := "setting12 and 87 more"; !strings.HasSuffix(got, want) {
+		t.Errorf("note = %q, want it to end with %q", got, want)
+	}
+}

@@ -1,0 +1,90 @@
+package admit_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+)
+
+// listsTemplate reads the items of customCAs and peers by name, and prints the items of rules as a whole.
+const listsTemplate = `apiVersion: v1
+kind: ConfigMap
+metadata: {name: settings}
+data:
+  authorities: "{{ range .Values.customCAs }}{{ .secret }} {{ .configMap }} {{ .keys }}{{ end }}"
+  peers: "{{ range .Values.peers }}{{ .host }}{{ end }}"
+  ports: "{{ range .Values.rules }}{{ .port }}{{ end }}"
+  rules: {{ toJson .Values.rules | quote }}
+`
+
+const closedPeersSchema = `{"properties": {"peers": {"items": {"properties": {"host": {}}, "additionalProperties": false}}}}`
+
+func TestReviewChecksTheKeysOfListItemsWithOneRender(t *testing.T) {
+	catalogue := build.Catalogue(t, fstest.MapFS{
+		"gitlab/Chart.yaml":              {Data: []byte("{apiVersion: v2, name: gitlab, version: 10.4.1, appVersion: v19.4.1}")},
+		"gitlab/values.yaml":             {Data: []byte("{customCAs: [], rules: []}")},
+		"gitlab/values.schema.json":      {Data: []byte(closedPeersSchema)},
+		"gitlab/templates/settings.yaml": {Data: []byte(listsTemplate)},
+	})
+
+	tests := []struct {
+		name         string
+		values       string
+		wantWarnings []string
+	}{
+		{
+			name:         "warns of a longer name",
+			values:       "customCAs: [{secretName: ca}]",
+			wantWarnings: []string{`customCAs[0].secretName: did you mean "secret"?`},
+		},
+		{
+			name:         "warns of a misspelled key in a later item",
+			values:       "customCAs: [{secret: ca}, {configmap: ca}]",
+			wantWarnings: []string{`customCAs[1].configmap: did you mean "configMap"?`},
+		},
+		{name: "accepts the keys that the template reads", values: "customCAs: [{configMap: ca, keys: [root.crt]}]"},
+		{name: "accepts the label of an item", values: "customCAs: [{name: company, secret: ca}]"},
+		{name: "accepts a similar key of an item that is printed", values: "rules: [{port: 1, ports: [2]}]"},
+		{name: "does not repeat a schema violation", values: "peers: [{hots: a}]"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			renders := 0
+			countRenders := func(ctx context.Context, req render.Request) (render.Result, error) {
+				renders++
+				return render.Render(ctx, req)
+			}
+			reviewer := build.Reviewer(t, build.Facts{Offline: true, Charts: catalogue}, countRenders)
+			resource := object(t, good+"  chart: {values: {"+tt.values+"}}\n", "")
+
+			review, err := reviewer.Review(t.Context(), admit.Request{New: resource})
+			if err != nil {
+				t.Fatalf("Review() error = %v", err)
+			}
+
+			if got := unknownKeysWithRemedies(review.Verdict); !slices.Equal(got, tt.wantWarnings) {
+				t.Errorf("warnings = %q, want %q", got, tt.wantWarnings)
+			}
+			if renders > 1 {
+				t.Errorf("renders = %d, want at most 1", renders)
+			}
+		})
+	}
+}
+
+func unknownKeysWithRemedies(verdict finding.Verdict) []string {
+	var warnings []string
+	for _, fault := range verdict.Faults {
+		if fault.Code == finding.UnknownValue {
+			warnings = append(warnings, strings.TrimPrefix(fault.Field, "spec.chart.values.")+": "+fault.Remedy)
+		}
+	}
+	return warnings
+}
