@@ -38,11 +38,9 @@ func (s *unknownFinder) keysReadAt(mapPath values.Path) keyList {
 	}
 
 	var keys keyList
-	tree := s.plan.reads()
 	for _, key := range s.knownKeysAt(mapPath) {
 		path := join(mapPath, key)
-		isCopyOfGlobals := key == chartutil.GlobalKey && len(mapPath) > 0 && s.isChart(mapPath)
-		if isCopyOfGlobals || tree.Of(path) == reads.Never || len(s.disabledReaders(path)) > 0 {
+		if !s.isWorthListing(path) {
 			continue
 		}
 
@@ -57,6 +55,16 @@ func (s *unknownFinder) keysReadAt(mapPath values.Path) keyList {
 
 	s.keyLists[mapPath.String()] = keys
 	return keys
+}
+
+// isWorthListing reports whether a known key can have an effect. Every chart has the key "global", which is only
+// listed at the top, and only if a template reads a global value.
+func (s *unknownFinder) isWorthListing(path values.Path) bool {
+	if mapPath, key := splitPath(path); key == chartutil.GlobalKey && s.isChart(mapPath) {
+		return len(mapPath) == 0 && len(s.keysReadByName(path)) > 0
+	}
+
+	return s.plan.reads().Of(path) != reads.Never && len(s.disabledReaders(path)) == 0
 }
 
 // note lists the keys, the closest to a wrong key first. It returns "" if there are none.

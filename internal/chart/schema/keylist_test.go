@@ -11,9 +11,8 @@ func TestAWrongKeyGetsASafeSuggestionOrTheKeysOfItsMap(t *testing.T) {
 		`{{ .Values.smtp.domain }}{{ if .Values.smtp.workerPool }}{{ fail "removed" }}{{ end }}`)
 	mailer.values["smtp"].(map[string]any)["neverRead"] = "a"
 
-	worker := readingChart(t, "worker", `{image: w, logFormat: {style: a}, probe: {periodSeconds: 1},
+	worker := readingChart(t, "worker", `{image: w, global: {image: {registry: a}}, logFormat: {style: a}, probe: {periodSeconds: 1},
 		init: {logFormat: a, probe: {periodSeconds: 1, failureThreshold: 1}}}`, "{{ if .Values.global.app.site_agent.enabled }}{{ end }}")
-	worker.templates["b.yaml"] = "{{ .Values.global.image.registry }}"
 	site := readingChart(t, "site", "{global: {app: {site_agent: {secret: a}}, image: {pullPolicy: a}}}", "")
 	site.charts = []made{{name: "suite", charts: []made{worker}}}
 
@@ -66,7 +65,7 @@ func TestAWrongKeyGetsASafeSuggestionOrTheKeysOfItsMap(t *testing.T) {
 			wantText: "known keys:",
 		},
 		{
-			name:     "suggests no undeclared global registry, which few components may read",
+			name:     "suggests no global registry that only a subchart declares",
 			chart:    site,
 			values:   "global: {imageRegistry: example.com}",
 			wantText: "known keys:",

@@ -68,13 +68,16 @@ func (s *unknownFinder) readsValue(path values.Path, value any) bool {
 
 	_, name := splitPath(path)
 	entries, valueIsMap := value.(map[string]any)
+	if !valueIsMap && selectsImageGlobally(path) {
+		_, isDeclaredByTopChart := values.Lookup(s.plan.root.values, path)
+		return isDeclaredByTopChart
+	}
 	if !valueIsMap {
 		// Templates also test for keys that were removed, only to reject them.
 		// An undeclared "enabled" is seldom the switch of a component, and more often one of several conditions.
 		_, isBool := value.(bool)
 		isFlag := isBool && !isSwitchWord(name) && tree.Tests(path)
-		isUsed := isFlag || s.isSetting(path)
-		return s.hasDefault(path) || isUsed && !selectsImageGlobally(path)
+		return isFlag || s.isSetting(path)
 	}
 
 	// A chart that prints resources takes all their keys, even if it also looks at resources.requests.cpu.

@@ -13,7 +13,7 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 	const (
 		notApplied   = "unknown key, so the setting is probably not applied; "
 		removeKey    = "if no other key does the job, remove this key"
-		noSuggestion = notApplied + "known keys: certmanager, databases, gitlab, global, extraEnv, fromLoop, fromNames, fromTemplate; " + removeKey
+		noSuggestion = notApplied + "known keys: certmanager, databases, gitlab, extraEnv, fromLoop, fromNames, fromTemplate; " + removeKey
 	)
 	for name, tc := range map[string]struct {
 		values string
