@@ -32,12 +32,13 @@ func (b mapBench) merged(text string) []byte {
 	return out
 }
 
-// warningFor returns the warning about the unknown key in some YAML. It is empty without such a key.
-func (b mapBench) warningFor(text string) reported {
+// findingFor returns the finding about the unknown key in some YAML. It is empty without such a key.
+func (b mapBench) findingFor(text string) reported {
 	findings := b.validate(b.merged(text))
 	at := slices.IndexFunc(findings, func(f reported) bool {
 		lastKey := f.Field[strings.LastIndex(f.Field, ".")+1:]
-		return f.Code == "UnknownValue" && strings.Contains(text, strings.Trim(lastKey, `"]`)+":")
+		isAboutKey := f.Code == "UnknownValue" || f.Code == "SchemaViolation"
+		return isAboutKey && strings.Contains(text, strings.Trim(lastKey, `"]`)+":")
 	})
 	if at < 0 {
 		return reported{}
@@ -55,7 +56,7 @@ func TestPastingTheSuggestedKeyGivesWhatWasMeant(t *testing.T) {
 		{"global.hosts.domain: example.net", "example.net", "global: {hosts: {domain: example.net}}"},
 		{"global: {prometheus: {enabled: true}}", "", "prometheus: {install: true}"},
 	} {
-		advice := b.warningFor(tc.wrong).Remedy
+		advice := b.findingFor(tc.wrong).Remedy
 		match := pastedYAML.FindStringSubmatch(advice)
 		if match == nil {
 			t.Errorf("%s: nothing to paste in %q", tc.wrong, advice)
@@ -81,7 +82,7 @@ func TestPastingTheSuggestedResourcesChangesTheMainContainer(t *testing.T) {
 			wrong := component + ": " + settings
 			valueOfField := map[string]string{component: settings, component + ".resources": resources}
 
-			warning := b.warningFor(wrong)
+			warning := b.findingFor(wrong)
 			match := pastedYAML.FindStringSubmatch(warning.Remedy)
 			if match == nil {
 				t.Fatalf("remedy = %q, want YAML to paste", warning.Remedy)
@@ -116,7 +117,7 @@ func TestTheListedKeysIncludeTheKeyThatDoesTheJob(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			b := newMapBench(t)
 
-			message := b.warningFor(tt.values).Message
+			message := b.findingFor(tt.values).Message
 			match := listedKeys.FindStringSubmatch(message)
 			if match == nil {
 				t.Fatalf("message = %q, want a list of keys", message)

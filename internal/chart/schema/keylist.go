@@ -44,9 +44,7 @@ func (s *unknownFinder) keysReadAt(mapPath values.Path) keyList {
 			continue
 		}
 
-		// A helper that subcharts share seems to read their keys at the top too.
-		mayBelongToSubchart := len(mapPath) == 0 && len(s.plan.root.subcharts) > 0 && !s.hasDefault(path)
-		if s.isSetting(path) && !mayBelongToSubchart {
+		if s.isSetting(path) && !s.mayBelongToSubchart(path) {
 			keys.settings = append(keys.settings, key)
 		} else {
 			keys.others = append(keys.others, key)
@@ -65,6 +63,17 @@ func (s *unknownFinder) isWorthListing(path values.Path) bool {
 	}
 
 	return s.plan.reads().Of(path) != reads.Never && len(s.disabledReaders(path)) == 0
+}
+
+// mayBelongToSubchart reports whether a top-level key is missing from the values.yaml of a chart with subcharts.
+// A helper that subcharts share seems to read their keys at the top too.
+func (s *unknownFinder) mayBelongToSubchart(path values.Path) bool {
+	if len(path) != 1 || len(s.plan.root.subcharts) == 0 {
+		return false
+	}
+
+	_, isDeclared := s.plan.root.values[path[0]]
+	return !isDeclared && !s.isChart(path)
 }
 
 // note lists the keys, the closest to a wrong key first. It returns "" if there are none.
