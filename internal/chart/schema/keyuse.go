@@ -34,9 +34,11 @@ func (s *unknownFinder) isRead(path values.Path, siblingDefaults map[string]any)
 }
 
 // isItemKeyRead is isRead for a key inside a list item. If the item is printed as a whole, only a render can tell a
-// near miss from a key that the rendered object takes, such as "ports" next to "port".
-func (s *unknownFinder) isItemKeyRead(path values.Path) bool {
-	if !s.confirmedByRender && s.plan.reads().PassesOn(path) {
+// near miss from a key that the rendered object takes, such as "ports" next to "port". A list with default items
+// has a shape that the chart defines, so a near miss counts there without a render.
+func (s *unknownFinder) isItemKeyRead(path values.Path, hasDefaultItems bool) bool {
+	reportsNearMiss := s.confirmedByRender || hasDefaultItems
+	if !reportsNearMiss && s.plan.reads().PassesOn(path) {
 		return true
 	}
 	return s.isRead(path, nil)

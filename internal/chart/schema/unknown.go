@@ -226,7 +226,8 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 			return s.checkMap(ctx, writtenMap, defaults, path)
 		}
 	case valueIsList && len(s.defaultsAt(path)) == 0: // A list in place of a map gets a finding of its own.
-		s.checkListItems(ctx, value, path)
+		hasDefaultItems := len(values.MapsAt(defaultValue)) > 0
+		s.checkListItems(ctx, value, path, hasDefaultItems)
 		return canceled(ctx)
 	}
 
@@ -253,14 +254,14 @@ func (s *unknownFinder) checkUndeclaredKey(parent mapDeclaration, path values.Pa
 
 // checkListItems looks for unknown keys at any depth inside a list.
 // Defaults rarely show a list item, so the keys are compared with the keys that templates read.
-func (s *unknownFinder) checkListItems(ctx context.Context, value any, path values.Path) {
+func (s *unknownFinder) checkListItems(ctx context.Context, value any, path values.Path, hasDefaultItems bool) {
 	if values.IsScalar(value) || s.plan.reads().PassesOn(path) {
 		return
 	}
 
 	items, _ := value.([]any)
 	for i, item := range items {
-		s.checkListItems(ctx, item, join(path, strconv.Itoa(i)))
+		s.checkListItems(ctx, item, join(path, strconv.Itoa(i)), hasDefaultItems)
 	}
 
 	fields, _ := value.(map[string]any)
@@ -270,8 +271,8 @@ func (s *unknownFinder) checkListItems(ctx context.Context, value any, path valu
 		}
 
 		keyPath := join(path, key)
-		if s.isItemKeyRead(keyPath) {
-			s.checkListItems(ctx, fields[key], keyPath)
+		if s.isItemKeyRead(keyPath, hasDefaultItems) {
+			s.checkListItems(ctx, fields[key], keyPath, hasDefaultItems)
 			continue
 		}
 

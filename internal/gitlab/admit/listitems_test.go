@@ -13,7 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
-// listsTemplate reads the items of customCAs and peers by name, and prints the items of rules as a whole.
+// listsTemplate reads the items of customCAs and peers by name, and prints the items of rules and routes whole.
 const listsTemplate = `apiVersion: v1
 kind: ConfigMap
 metadata: {name: settings}
@@ -22,6 +22,8 @@ data:
   peers: "{{ range .Values.peers }}{{ .host }}{{ end }}"
   ports: "{{ range .Values.rules }}{{ .port }}{{ end }}"
   rules: {{ toJson .Values.rules | quote }}
+  paths: "{{ range .Values.routes }}{{ .path }}{{ end }}"
+  routes: {{ toJson .Values.routes | quote }}
 `
 
 const closedPeersSchema = `{"properties": {"peers": {"items": {"properties": {"host": {}}, "additionalProperties": false}}}}`
@@ -29,7 +31,7 @@ const closedPeersSchema = `{"properties": {"peers": {"items": {"properties": {"h
 func TestReviewChecksTheKeysOfListItemsWithOneRender(t *testing.T) {
 	catalogue := build.Catalogue(t, fstest.MapFS{
 		"gitlab/Chart.yaml":              {Data: []byte("{apiVersion: v2, name: gitlab, version: 10.4.1, appVersion: v19.4.1}")},
-		"gitlab/values.yaml":             {Data: []byte("{customCAs: [], rules: []}")},
+		"gitlab/values.yaml":             {Data: []byte("{customCAs: [], rules: [], routes: [{path: /}]}")},
 		"gitlab/values.schema.json":      {Data: []byte(closedPeersSchema)},
 		"gitlab/templates/settings.yaml": {Data: []byte(listsTemplate)},
 	})
@@ -49,6 +51,12 @@ func TestReviewChecksTheKeysOfListItemsWithOneRender(t *testing.T) {
 			values:       "customCAs: [{secret: ca}, {configmap: ca}]",
 			wantWarnings: []string{`customCAs[1].configmap: did you mean "configMap"?`},
 		},
+		{
+			name:         "warns of a near miss in a printed list that has default items",
+			values:       "routes: [{paths: /api}]",
+			wantWarnings: []string{`routes[0].paths: did you mean "path"?`},
+		},
+		{name: "accepts another key in a printed list that has default items", values: "routes: [{weight: 1}]"},
 		{name: "accepts the keys that the template reads", values: "customCAs: [{configMap: ca, keys: [root.crt]}]"},
 		{name: "accepts the label of an item", values: "customCAs: [{name: company, secret: ca}]"},
 		{name: "accepts a similar key of an item that is printed", values: "rules: [{port: 1, ports: [2]}]"},
