@@ -1,6 +1,7 @@
 package gitlabchart
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -75,6 +76,26 @@ func ignoresRegistry(r *review, registry string) bool {
 		editionImages = "global.communityImages"
 	}
 	return !r.mayBeSetByUser("gitlab.webservice.image.repository", editionImages+".webservice.repository")
+}
+
+// WithoutRepeatedImageGlobals drops the warning that only disabled subcharts read a global pull Secret or registry, if
+// the same value has a warning that names GitLab's own keys. It modifies faults.
+func WithoutRepeatedImageGlobals(faults []finding.Fault) []finding.Fault {
+	hasAdvice := map[string]bool{}
+	for _, fault := range faults {
+		if fault.Code == finding.SettingInvalid && isAboutImageGlobal(fault) {
+			hasAdvice[fault.Field] = true
+		}
+	}
+
+	return slices.DeleteFunc(faults, func(fault finding.Fault) bool {
+		return fault.Code == finding.UnknownValue && hasAdvice[fault.Field]
+	})
+}
+
+func isAboutImageGlobal(fault finding.Fault) bool {
+	path := cmp.Or(fault.Source.Path, fault.Field)
+	return strings.HasSuffix(path, "global.imagePullSecrets") || strings.HasSuffix(path, "global.imageRegistry")
 }
 
 // mayBeSetByUser reports whether the user has set any of the chart values, or may have done so in an unknown source.

@@ -59,6 +59,24 @@ func TestAGlobalForImagesThatWebserviceIgnoresGetsAWarning(t *testing.T) {
 	}
 }
 
+func TestOnlyARepeatedWarningAboutAnImageGlobalIsDropped(t *testing.T) {
+	registry := values.InFile("spec.valuesFrom[0]", "values.yaml", "global.imageRegistry")
+	repeated := finding.Fault{Code: finding.UnknownValue}.At(registry)
+	want := []finding.Fault{
+		finding.Fault{Code: finding.SettingInvalid}.At(registry),
+		{Code: finding.UnknownValue, Field: "global.imagePullSecrets"},
+		// Different values of one Secret share a field.
+		{Code: finding.SettingInvalid, Field: "spec.valuesFrom[1]"},
+		{Code: finding.UnknownValue, Field: "spec.valuesFrom[1]"},
+	}
+
+	got := WithoutRepeatedImageGlobals(append([]finding.Fault{repeated}, want...))
+
+	if !slices.EqualFunc(got, want, finding.Fault.Equal) {
+		t.Errorf("findings = %v, want %v", got, want)
+	}
+}
+
 func revisionWithWebservice(t *testing.T, userValues, podSpec string) Revision {
 	t.Helper()
 	tree, err := values.Decode([]byte(userValues))

@@ -101,6 +101,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		gitlab.Current.Rendered = out.Rendered
 		found = append(found, gitlabchart.Check(gitlab, gitlabchart.OfValues, gitlabchart.OfVersions, gitlabchart.OfObjects)...)
 		found = finding.WithoutRepeatedRenderErrors(found)
+		found = gitlabchart.WithoutRepeatedImageGlobals(found)
 	}
 	if out.hasUnparsedFile {
 		found = slices.DeleteFunc(found, finding.Fault.NeedsMoreValues)

@@ -219,6 +219,9 @@ var mistakes = map[string]mistake{
 	"backup left off": {
 		"", "10.3.0", `gitlab: {toolbox: {backups: {cron: {schedule: "0 2 * * *"}}}}`, "warning SettingInvalid",
 	},
+	"ignored image globals": {
+		"", "10.3.0", `global: {imagePullSecrets: [{name: login}], imageRegistry: mirror}`, "warning SettingInvalid",
+	},
 	"shared certificate": {
 		"", "10.3.0", `global: {ingress: {annotations: {cert-manager.io/cluster-issuer: acme}}}`, "warning NotProvided",
 	},

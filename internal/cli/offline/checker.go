@@ -21,6 +21,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/rules"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -201,7 +202,7 @@ func (k *Checker) confirmWarnings(
 	kept := slices.DeleteFunc(faults, func(f finding.Fault) bool { return !hasSimilarFault(confirmed, f) })
 	added := slices.DeleteFunc(confirmed, func(f finding.Fault) bool { return hasSimilarFault(kept, f) })
 	added = chartcheck.Masked(added, release.Effective, release.Key.Name, release.Key.Namespace)
-	return append(kept, added...), nil
+	return gitlabchart.WithoutRepeatedImageGlobals(append(kept, added...)), nil
 }
 
 // hasSimilarFault reports whether a list has a fault with the same code at, above or below the wanted fault's field.

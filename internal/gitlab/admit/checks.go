@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 )
 
 // check is one validation of a GitLab resource. The webhook, the reconcilers and the CLI all run the same table of
@@ -124,6 +125,7 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 	verdict.Faults = withoutRepeatedRemovals(verdict.Faults)
 	verdict.Faults = finding.WithoutRepeatedRenderErrors(verdict.Faults)
 	verdict.Faults = s.plan.WithLostKeys(ctx, s.Tools, verdict.Faults)
+	verdict.Faults = gitlabchart.WithoutRepeatedImageGlobals(verdict.Faults)
 
 	return Review{
 		Verdict:       verdict,
