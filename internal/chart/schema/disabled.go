@@ -79,9 +79,13 @@ func (s *unknownFinder) disabledReaders(path values.Path) []values.Path {
 }
 
 // isOnlyForDisabledSubcharts reports whether the user changes a global value that certainly no enabled chart reads.
+// A map gets one warning, so this holds only for the outermost such key.
 func (s *unknownFinder) isOnlyForDisabledSubcharts(path values.Path, value, defaultValue any) bool {
 	readers := s.disabledReaders(path)
 	if len(readers) == 0 || !changesDefault(value, defaultValue) {
+		return false
+	}
+	if mapPath, _ := splitPath(path); len(s.disabledReaders(mapPath)) > 0 {
 		return false
 	}
 	if slices.ContainsFunc(path[1:], s.isInUserTemplate) {

@@ -17,7 +17,7 @@ func shopWithStats(t *testing.T) made {
 	t.Helper()
 	stats := readingChart(t, "stats", "{image: s, retention: 1, global: {scrapeInterval: 1, proxy: {port: 1}}}",
 		"{{ .Values.global.region }}{{ .Values.global.zone }}{{ toYaml .Values.global.tls }}{{ toYaml .Values.global.mail }}")
-	stats.charts = []made{readingChart(t, "agent", "{image: a, global: {token: a}}", "")}
+	stats.charts = []made{readingChart(t, "agent", "{image: a, global: {token: a, db: {user: a}}}", "")}
 	logs := readingChart(t, "logs", "{image: l}", "{{ .Values.global.zone }}")
 
 	shop := readingChart(t, "shop", "{image: s, stats: {install: false}, tags: {logging: false}, global: {region: a, mail: {from: a}}}",
@@ -42,6 +42,8 @@ func TestAGlobalThatOnlyDisabledSubchartsReadIsReported(t *testing.T) {
 		{name: "reports an undeclared global", values: "global: {zone: b}", wantKeys: []string{"global.zone"}},
 		{name: "reports a global of a nested subchart", values: "global: {token: b}", wantKeys: []string{"global.token"}},
 		{name: "reports a key of a map that only the subchart prints", values: "global: {mail: {to: b}}", wantKeys: []string{"global.mail.to"}},
+		{name: "reports a map once", values: "global: {db: {user: b}}", wantKeys: []string{"global.db"}},
+		{name: "keeps a typo's field", values: "global: {db: {usre: b}}", wantKeys: []string{"global.db.usre"}},
 		{name: "accepts it if a condition enables the subchart", values: "{global: {zone: b}, stats: {install: true}}"},
 		{name: "accepts it if a tag enables another reader", values: "{global: {zone: b}, tags: {logging: true}}"},
 		{name: "accepts it if a referenced object enables the subchart", values: "global: {zone: b}", referenced: "stats: {install: true}"},

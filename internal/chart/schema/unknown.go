@@ -212,9 +212,10 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 
 	writtenMap, valueIsMap := value.(map[string]any)
 	_, valueIsList := value.([]any)
+	suspectsBefore := len(s.suspects)
+
+	var err error
 	switch {
-	case s.isOnlyForDisabledSubcharts(path, value, defaultValue):
-		s.reportKeyOfDisabledSubcharts(path)
 	case s.confirmedByRender && isDeclared && s.isUnreadOverride(path, value, defaultValue):
 		s.reportUnreadKey(path)
 	case value == nil && !hasDefault && !s.canTemplateSeeNull(path):
@@ -223,14 +224,21 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 		defaults, _ := defaultValue.(map[string]any)
 		hasFixedKeys := len(defaults) > 0 && !isFreeFormKey(key)
 		if hasFixedKeys || s.isReadOnlyByName(path) {
-			return s.checkMap(ctx, writtenMap, defaults, path)
+			err = s.checkMap(ctx, writtenMap, defaults, path)
 		}
 	case valueIsList && len(s.defaultsAt(path)) == 0: // A list in place of a map gets a finding of its own.
 		hasDefaultItems := len(values.MapsAt(defaultValue)) > 0
 		s.checkListItems(ctx, value, path, hasDefaultItems)
-		return canceled(ctx)
+		err = canceled(ctx)
+	}
+	if err != nil {
+		return err
 	}
 
+	// A wrong key inside the value keeps its own warning, which an ignore may name.
+	if len(s.suspects) == suspectsBefore && s.isOnlyForDisabledSubcharts(path, value, defaultValue) {
+		s.reportKeyOfDisabledSubcharts(path)
+	}
 	return nil
 }
 
