@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -59,5 +60,5 @@ func (c *command) noteOverriddenPaths(cmd *cobra.Command, _ []string) {
 }
 
 func (c *command) noteOverridden(flag, earlier, later string) {
-	c.logf("note: --%s %s is not used, because --%s %s follows it", flag, earlier, flag, later)
+	c.logf("note: --%s %s is not used, because --%s %s follows it", flag, earlier, flag, cmp.Or(later, `""`))
 }

@@ -91,14 +91,29 @@ func TestAChangeThatEnablesASchemaWithAnExternalReference(t *testing.T) {
 func TestAPatchOfFluxThatRefusesARunningChartIsAnError(t *testing.T) {
 	instance := Object("fluxcd.controlplane.io/v1", "FluxInstance", "flux, namespace: flux-system",
 		"spec: {distribution: {version: <<2.10.1|2.10.2>>, registry: example.com/fluxcd}}")
-	files := Flux(ConfigMap("a: b"), "").With(Files{
-		"clusters/prod/flux.yaml":       instance,
-		"charts/web/values.schema.json": kubernetesReference,
-	})
 
-	out, _ := Run(t, files.Write(t), "validate")
+	tests := []struct {
+		name         string
+		setting      string
+		wantFindings string
+	}{
+		{name: "without a setting", wantFindings: "error ChartFault"},
+		{name: "if the setting names only the minor", setting: "fluxVersion: '2.10'", wantFindings: "error ChartFault"},
+		{name: "unless the setting names an earlier patch", setting: "fluxVersion: 2.10.1"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			files := Flux(ConfigMap("a: b"), "").With(Files{
+				".portcullis.yaml":              "version: 1\n" + tt.setting + "\n",
+				"clusters/prod/flux.yaml":       instance,
+				"charts/web/values.schema.json": kubernetesReference,
+			})
 
-	if got, want := Findings(out), "error ChartFault"; got != want {
-		t.Errorf("findings = %q, want %q:\n%s", got, want, out)
+			out, _ := Run(t, files.Write(t), "validate")
+
+			if got := Findings(out); got != tt.wantFindings {
+				t.Errorf("findings = %q, want %q:\n%s", got, tt.wantFindings, out)
+			}
+		})
 	}
 }

@@ -69,9 +69,8 @@ func compile(text []byte, fetch func(address string) ([]byte, error)) *compiled 
 	if facts.reason != "" {
 		return unusable(facts.reason)
 	}
-	var gaps, metaschemas []string
-	if dialect := values.StringAt(doc, "$schema"); dropUnknownDialect(doc) {
-		metaschemas = append(metaschemas, dialect)
+	var gaps []string
+	if dropUnknownDialect(doc) {
 		gaps = append(gaps, "its $schema names no known version of JSON Schema; it is read as 2020-12")
 	}
 	removeInvalidIDs(doc)
@@ -81,7 +80,7 @@ func compile(text []byte, fetch func(address string) ([]byte, error)) *compiled 
 		if err == nil {
 			return &compiled{
 				schema: schema, documents: l.documents, gaps: gaps, outside: sortedKeys(l.unknown), dynamic: facts.dynamic,
-				external: externalAddresses(append(metaschemas, sortedKeys(l.documents)...)),
+				external: externalAddresses(sortedKeys(l.documents)),
 			}
 		}
 		gap, ok := repair(doc, err)

@@ -84,7 +84,7 @@ func externalAddresses(addresses []string) []string {
 	var external []string
 	for _, address := range addresses {
 		isOwnSchema := address == schemaURL || address == helmSchemaURL
-		if address != "" && !isOwnSchema && !strings.HasPrefix(address, "urn:") {
+		if !isOwnSchema && !strings.HasPrefix(address, "urn:") {
 			external = append(external, printableURL(address))
 		}
 	}

@@ -27,7 +27,7 @@ func TestExternalReferencesAreThoseThatHelmRefuses(t *testing.T) {
 			schema:      referringTo("https://example.com/_definitions.json#/definitions/io.k8s.api.core.v1.Probe"),
 			wantRefused: true,
 		},
-		{name: "an unknown metaschema", schema: `{"$schema": "https://example.com/meta.json"}`, wantRefused: true},
+		{name: "a vocabulary", schema: `{"$schema": "https://json-schema.org/draft/2020-12/meta/validation"}`},
 		{name: "a fragment", schema: referringTo("#/$defs/tag")},
 		{name: "the schema's own file", schema: referringTo("values.schema.json#/$defs/tag")},
 		{name: "the schema's own file by its URL", schema: referringTo("file:///values.schema.json#/$defs/tag")},

@@ -29,6 +29,8 @@ type Version struct {
 	// RefusesExternalSchemas is true if this is certainly Flux 2.10.2 or later, whose Helm refuses a chart with a
 	// values.schema.json that refers to another document.
 	RefusesExternalSchemas bool
+	// AnyPatch is true if a setting names only the minor version, such as "2.10".
+	AnyPatch bool
 	// Gates are the feature gates that the controllers' arguments set.
 	Gates map[string]bool
 	// OwnNamespaceOnly contains the kinds whose controller refuses a source in another namespace.

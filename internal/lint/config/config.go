@@ -119,6 +119,7 @@ func (c *Config) Flux(clusterName string) flux.Version {
 	}
 
 	version, _ := flux.ParseVersion(configured) // Read has already rejected invalid versions.
+	version.AnyPatch = strings.Count(configured, ".") == 1
 	return version
 }
 

@@ -20,8 +20,12 @@ func WithFlux(snapshot *repo.Snapshot, targetOf func(cluster string) lint.Target
 		if configured.Exact || configured.Minor > detected.Minor {
 			target.Flux.Minor = configured.Minor
 			target.Flux.Exact = configured.Exact
-			target.Flux.RefusesExternalSchemas = configured.RefusesExternalSchemas
 			target.Flux.LikelyBefore = 0 // The guess from other clusters no longer applies.
+
+			keepsDetectedPatch := configured.AnyPatch && configured.Minor == detected.Minor
+			if !keepsDetectedPatch {
+				target.Flux.RefusesExternalSchemas = configured.RefusesExternalSchemas
+			}
 		}
 
 		return target
