@@ -32,6 +32,8 @@ type Installer struct {
 	Steps []Step
 	// FollowsPatches is true if spec.version selects new patch releases automatically.
 	FollowsPatches bool
+	// UpgradeGates are the fields that ask for a backup, a window or an approval before each upgrade.
+	UpgradeGates []string
 	// Adopts is true if the operator takes over a release that Helm installed.
 	Adopts bool
 	// GitalyKeptAhead is true if the user promises to upgrade an external Gitaly before GitLab.

@@ -155,6 +155,9 @@ func (m migration) checkMinorUpgrade(r *review) []finding.Fault {
 	if upgradesChart {
 		return nil
 	}
+	if len(r.UpgradeGates) > 0 {
+		return []finding.Fault{m.bypassedGatesError(r)}
+	}
 
 	message := fmt.Sprintf("GitLab goes from %s to %s with the same chart, "+
 		"so the operator applies it at once, without window, preflight or backup", m.from, m.to)
@@ -165,6 +168,20 @@ func (m migration) checkMinorUpgrade(r *review) []finding.Fault {
 		Remedy:     "raise spec.version in the same change",
 		Transition: true,
 	})}
+}
+
+// bypassedGatesError reports a new minor that would migrate the database without the precautions in the spec.
+func (m migration) bypassedGatesError(r *review) finding.Fault {
+	const format = "GitLab would go from %s to %s with the same chart, which migrates the database at once and skips %s"
+	gates := strings.Join(r.UpgradeGates, " and ")
+
+	fault := m.to.report(m.step, finding.Fault{
+		Severity: finding.Error,
+		Code:     finding.UpgradePathBroken,
+		Message:  fmt.Sprintf(format, m.from, m.to, gates),
+		Remedy:   "raise spec.version in the same change",
+	})
+	return fault.Advise("to migrate now, make a backup yourself, and remove " + gates + " for this change")
 }
 
 func (m migration) skippedMinorError(r *review, skipped *semver.Version) finding.Fault {

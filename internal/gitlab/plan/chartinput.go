@@ -80,12 +80,32 @@ func (in Inputs) installer() gitlabchart.Installer {
 		return installer
 	}
 
+	installer.UpgradeGates = upgradeGates(core.Spec.Upgrade)
 	installer.Adopts = core.Spec.AdoptHelmRelease
 	installer.GitalyKeptAhead = core.Spec.Upgrade != nil && core.Spec.Upgrade.ExternalGitalyKeptAhead
 	if isBackupEnabled(core.Spec.Upgrade) {
 		installer.Fields.Backup = fieldBackup
 	}
 	return installer
+}
+
+// upgradeGates returns the fields that ask for a backup, a window or an approval before each upgrade.
+func upgradeGates(spec *v2alpha1.Upgrade) []string {
+	if spec == nil {
+		return nil
+	}
+
+	var fields []string
+	if isBackupEnabled(spec) {
+		fields = append(fields, "spec.upgrade.backup")
+	}
+	if spec.Window != nil {
+		fields = append(fields, "spec.upgrade.window")
+	}
+	if spec.RequireApproval {
+		fields = append(fields, "spec.upgrade.requireApproval")
+	}
+	return fields
 }
 
 // findingFields names the fields of a GitLabCore that findings about the chart point to.
