@@ -90,6 +90,10 @@ func (o Object) MigrationsTimedOut() bool {
 // awaitedMigrationsJob returns the name of the running migrations Job that a workload's pods wait for, or "".
 // The init container "dependencies" of webservice and Sidekiq fails until the database has its schema.
 func (f Facts) awaitedMigrationsJob(workload Object) string {
+	if readiness.Paused(workload.Live) {
+		return "" // The pods have the old version, whose schema exists.
+	}
+
 	diagnosis := readiness.PodFacts{Pods: workload.Pods, Now: f.Now}.DiagnosePods()
 	waitsForDependencies := diagnosis.Container == layout.DependenciesContainer && !diagnosis.OutOfMemory
 	if !waitsForDependencies {

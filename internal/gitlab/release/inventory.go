@@ -54,6 +54,11 @@ func (e *Engine) writeInventory(
 
 	selected := req.Selection.pick(req.Rendering.Objects)
 	toApply := slices.DeleteFunc(RefsOf(selected), func(ref object.Ref) bool {
+		// A workload for another namespace is never applied, and must not count as missing in this one.
+		inOtherNamespace := ref.Namespace != "" && ref.Namespace != inst.Owner.Release.Namespace
+		if inOtherNamespace && isWorkloadOrJob(ref) {
+			return true
+		}
 		return object.IsRBAC(ref.GVK) || object.IsDefinition(ref.GVK)
 	})
 

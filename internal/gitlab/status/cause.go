@@ -17,10 +17,12 @@ const (
 	priorityMissingReference
 	priorityMissingMountedSecret
 	priorityChangedSecret
-	priorityReadyReason // The error has the same reason as the Ready condition.
+	priorityPausedOutage // The old pods do not depend on the upgrade, even if that has failed too.
+	priorityReadyReason  // The error has the same reason as the Ready condition.
 	priorityOtherError
 	prioritySymptom // The error only repeats another error, which has the fix.
 	priorityWarning
+	priorityNotice
 	priorityFinding // The warning is about the configuration and blocks nothing.
 )
 
@@ -53,6 +55,8 @@ func (in *Instance) priorityOf(problem Problem) priority {
 		return priorityMissingMountedSecret
 	case isCoreError && problem.Reason == v2alpha1.ReasonSecretChanged:
 		return priorityChangedSecret
+	case problem.isPausedOutage:
+		return priorityPausedOutage
 	case isCoreError && problem.Reason == v2alpha1.ReasonInstanceUnhealthy && in.hasWorkloadRemedy():
 		return prioritySymptom
 	case isCoreError && problem.Reason == in.Reason:
@@ -61,6 +65,8 @@ func (in *Instance) priorityOf(problem Problem) priority {
 		return priorityOtherError
 	case problem.isFinding:
 		return priorityFinding
+	case problem.isNotice:
+		return priorityNotice
 	default:
 		return priorityWarning
 	}

@@ -12,12 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/inventory"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const kindJob = "Job"
@@ -107,10 +105,10 @@ func (r *reader) diagnose(ctx context.Context, workload health.Object) readiness
 }
 
 // readInventory returns the objects that the operator has recorded for a release in its inventory ConfigMap.
-// The inventory serves to find deleted workloads, so it is read only while the release is not Available.
+// The inventory serves to find deleted workloads.
 func (r *reader) readInventory(ctx context.Context, kind string, owner releaseOwner) []object.Ref {
 	status := owner.GetReleaseStatus()
-	if !r.allWorkloadsListed || apimeta.IsStatusConditionTrue(status.Conditions, v2alpha1.ConditionAvailable) {
+	if !r.allWorkloadsListed {
 		return nil
 	}
 
@@ -176,7 +174,7 @@ func componentState(row health.Row) string {
 		return componentRunning
 	case row.State != health.Healthy && readiness.Down(row.Live):
 		return componentUnavailable
-	case values.At(row.Live.Object, "spec", "paused") == true:
+	case readiness.Paused(row.Live):
 		return componentPaused
 	case row.State == health.InProgress:
 		return componentRollingOut

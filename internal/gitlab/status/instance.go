@@ -87,6 +87,13 @@ func (r *reader) describeRelease(ctx context.Context, kind string, owner release
 	release.Components = describeComponents(healthReport)
 
 	problems := r.conditionProblems(kind, owner, release.Conditions)
+	if staleReady, found := r.findStaleReady(kind, owner, healthReport); found && release.Ready {
+		release.Ready = false
+		release.Reason = staleReady.Reason
+		release.Message = staleReady.Cause
+		problems = append(problems, staleReady)
+	}
+
 	problems = r.appendWorkloadProblems(problems, healthReport)
 	r.adviseLongerDeadline(problems, healthReport, owner)
 	r.escalateChangedSecret(problems, healthReport, owner)

@@ -12,7 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/docs"
 )
 
-// reasonNotReconciled means that the Ready condition is missing or describes an earlier generation of the spec.
+// reasonNotReconciled means that the Ready condition is missing, describes an earlier generation of the spec, or is
+// contradicted by the workloads.
 const reasonNotReconciled = "NotReconciled"
 
 // conditionProblems turns the abnormal conditions of a resource into problems for the user.
@@ -38,6 +39,7 @@ func (r *reader) conditionProblems(kind string, resource metav1.Object, conditio
 			Cause:    condition.Message,
 			Remedy:   docs.Remedy(condition.Reason),
 			Commands: r.extractCommands(condition.Message, resource.GetNamespace()),
+			isNotice: isNotice(condition),
 		}
 
 		switch condition.Type {
@@ -162,6 +164,19 @@ func severityOf(condition metav1.Condition) string {
 		return severityWarning
 	default:
 		return severityError
+	}
+}
+
+// isNotice reports whether a condition neither blocks a change nor explains a failure.
+func isNotice(condition metav1.Condition) bool {
+	switch condition.Reason {
+	case v2alpha1.ReasonHelmRecordRemains,
+		v2alpha1.ReasonCertificateExpiring,
+		v2alpha1.ReasonRepositoryUnreachable,
+		v2alpha1.ReasonLossAccepted:
+		return true
+	default:
+		return condition.Type == v2alpha1.ConditionPatchesStopped
 	}
 }
 

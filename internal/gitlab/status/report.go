@@ -53,9 +53,10 @@ type Release struct {
 	Kind  string `json:"kind"`
 	Name  string `json:"name"`
 	Phase string `json:"phase"`
-	// Ready is true if the Ready condition is True for the current spec, and the resource is not being deleted.
+	// Ready is true if the Ready condition is True for the current spec, no workload contradicts it, and the resource
+	// is not being deleted.
 	Ready bool `json:"ready"`
-	// Reason is the reason of the Ready condition, or NotReconciled until the operator has seen the current spec.
+	// Reason is the reason of the Ready condition, or NotReconciled if that condition is out of date.
 	Reason string `json:"reason,omitempty"`
 	// Message is the message of the Ready condition.
 	Message string `json:"message,omitempty"`
@@ -191,6 +192,10 @@ type Problem struct {
 
 	// isFinding is true if Reason is the code of a warning from the admission checks. Such a problem blocks nothing.
 	isFinding bool
+	// isNotice is true for a warning that blocks nothing, such as an unmaintained minor version.
+	isNotice bool
+	// isPausedOutage is true if none of the old pods serves while an upgrade has paused their Deployment.
+	isPausedOutage bool
 	// workload is the health of the affected workload or Job. It is zero if the problem comes from a condition.
 	workload readiness.Finding
 }

@@ -133,7 +133,7 @@ func (p printer) printUpgrade(upgrade Upgrade) {
 	for _, hop := range upgrade.Hops {
 		for _, step := range hop.Steps {
 			if step.Warning != "" {
-				p.printItem(fmt.Sprintf("%s of %s: %s", step.Name, hop.Version, step.Warning))
+				p.printItem(fmt.Sprintf("%s in the upgrade to %s: %s", step.Name, hop.Version, step.Warning))
 			}
 		}
 	}

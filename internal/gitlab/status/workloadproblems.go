@@ -62,6 +62,7 @@ func (r *reader) workloadProblem(row health.Row) (problem Problem, found bool) {
 		problem.Commands = []string{r.inspectCommand(row)}
 	case state == componentStuck:
 		problem.Remedy = r.diagnoses[row.Ref].Remedy
+		problem.isPausedOutage = row.Down && readiness.Paused(row.Live)
 		problem.Commands = []string{r.nextCommand(row)}
 	default:
 		return Problem{}, false

@@ -13,6 +13,8 @@ import (
 const (
 	reasonCrashLoop = "CrashLoopBackOff"
 	reasonOOMKilled = "OOMKilled"
+	// reasonAfterReboot is the runtime's reason for a container whose end it did not see.
+	reasonAfterReboot = "Unknown"
 
 	// startupGracePeriod is how long a new container may run before it has to be ready.
 	startupGracePeriod = 5 * time.Minute
@@ -94,7 +96,7 @@ func unresolvedExit(pod *corev1.Pod, container corev1.ContainerStatus) *corev1.C
 		return exit
 	}
 
-	nodeRebooted := exit.Reason == "Unknown"
+	nodeRebooted := exit.Reason == reasonAfterReboot
 	initCompleted := exit.ExitCode == 0 && isInitContainer(pod, container)
 	if nodeRebooted || initCompleted || hasRecovered(pod, container, exit) {
 		return nil

@@ -14,11 +14,15 @@ import (
 // The operator may pause a workload or scale it to zero as part of the release that it applies, but so may a person
 // or another tool. The functions in this file tell these cases apart by metadata.managedFields.
 
+// Paused reports whether a Deployment is paused, so that its pods keep their earlier template.
+func Paused(deployment *unstructured.Unstructured) bool {
+	return values.At(deployment.Object, "spec", "paused") == true
+}
+
 // PausedByOthers reports whether a Deployment is paused, for example by "kubectl rollout pause".
 // It is false if the release is the only field manager of spec.paused.
 func PausedByOthers(deployment *unstructured.Unstructured) bool {
-	paused, _ := values.At(deployment.Object, "spec", "paused").(bool)
-	if !paused {
+	if !Paused(deployment) {
 		return false
 	}
 

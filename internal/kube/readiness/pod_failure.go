@@ -105,13 +105,20 @@ func (f PodFacts) diagnoseFailedJobPod(active []corev1.Pod) Diagnosis {
 	}
 
 	switch {
-	case isDisrupted(pod) && len(active) > 0:
-		// A pod that was drained from its node no longer matters once it has a replacement.
+	case (isDisrupted(pod) || endedByReboot(pod)) && len(active) > 0:
+		// A pod that ended in a drain or a reboot of its node no longer matters once it has a replacement.
 		return Diagnosis{}
 	case isDisrupted(pod) || pod.Status.Reason != "":
 		return f.diagnoseStoppedPod(pod)
 	}
 	return f.diagnoseContainers(pod)
+}
+
+// endedByReboot reports whether a container of the pod was running when its node went down.
+func endedByReboot(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(containerStatuses(pod), func(container corev1.ContainerStatus) bool {
+		return container.State.Terminated != nil && container.State.Terminated.Reason == reasonAfterReboot
+	})
 }
 
 // PodEvicted reports whether a pod was evicted or preempted. The logs of such a pod are gone.
