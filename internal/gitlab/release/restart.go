@@ -16,6 +16,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 )
 
@@ -112,8 +113,10 @@ type restartPlan struct {
 	changedAt time.Time
 	// restartable workloads need a restart.
 	restartable []staleWorkload
-	// leftToUpgrade workloads get new pods from the upgrade that is under way.
-	leftToUpgrade []staleWorkload
+	// rollingOut workloads get new pods from an upgrade or a restart that is under way.
+	rollingOut []staleWorkload
+	// paused workloads wait for the migrations of an upgrade. They get a new pod only if one is deleted.
+	paused []staleWorkload
 	// blocked workloads must keep their pods, because new pods would miss a Secret, a ConfigMap or a key.
 	blocked []staleWorkload
 }
@@ -128,13 +131,18 @@ func planRestarts(stale []staleWorkload, req RestartRequest) restartPlan {
 			restarts.changedAt = workload.changedAt
 		}
 
+		isPaused := readiness.Paused(workload.live)
+		restartedByUser := req.Action != decision.RestartPods && isRestartedSince(workload.live, workload.changedAt)
+
 		switch {
 		case req.AtRisk != nil && req.AtRisk(workload.live):
 			// Replacing these pods could destroy their volume.
 		case workload.cannotStart:
 			restarts.blocked = append(restarts.blocked, workload)
-		case upgrading && (workload.isPaused() || workload.isReplacedByRollout()):
-			restarts.leftToUpgrade = append(restarts.leftToUpgrade, workload)
+		case upgrading && isPaused:
+			restarts.paused = append(restarts.paused, workload)
+		case (upgrading || restartedByUser) && !isPaused && workload.isReplacedByRollout():
+			restarts.rollingOut = append(restarts.rollingOut, workload)
 		default:
 			restarts.restartable = append(restarts.restartable, workload)
 		}
@@ -152,20 +160,23 @@ func (p restartPlan) toCondition(action decision.Restart, namespace string) *met
 			" until the missing Secret, ConfigMap or key exists"
 	}
 
+	if len(p.paused) > 0 {
+		message += p.pausedPodsAdvice(namespace)
+	}
+
 	var reason string
 	switch {
-	case len(p.restartable) > 0 && action == decision.RestartPods:
-		reason = v2alpha1.ReasonRestarting
-		message += "; restarting " + joinNames(p.restartable, ", ")
-	case len(p.restartable) > 0:
+	case len(p.restartable) > 0 && action != decision.RestartPods:
 		reason = v2alpha1.ReasonSecretChanged
 		message += p.manualRestartAdvice(namespace)
-	case slices.ContainsFunc(p.leftToUpgrade, staleWorkload.isPaused):
+	case len(p.paused) > 0:
+		reason = v2alpha1.ReasonSecretChanged
+	case len(p.restartable) > 0:
 		reason = v2alpha1.ReasonRestarting
-		message += "; the upgrade step Rollout replaces them, so do not resume " + joinNames(p.leftToUpgrade, ", ")
-	case len(p.leftToUpgrade) > 0:
+		message += "; restarting " + joinNames(p.restartable, ", ")
+	case len(p.rollingOut) > 0:
 		reason = v2alpha1.ReasonRestarting
-		message += "; the rollout of " + joinNames(p.leftToUpgrade, ", ") + " replaces them"
+		message += "; the rollout of " + joinNames(p.rollingOut, ", ") + " replaces them"
 	case len(p.blocked) > 0:
 		reason = v2alpha1.ReasonSecretChanged
 	default:
@@ -175,9 +186,16 @@ func (p restartPlan) toCondition(action decision.Restart, namespace string) *met
 	return condition.True(v2alpha1.ConditionRestartRequired, reason, message)
 }
 
+// pausedPodsAdvice names only one pod, because deleting all of them at once would be an outage.
+func (p restartPlan) pausedPodsAdvice(namespace string) string {
+	const format = "; do not resume %s, which the upgrade has paused; " +
+		"delete one pod at a time, and wait until its replacement is ready: kubectl delete pod -n %s %s"
+	return fmt.Sprintf(format, joinNames(p.paused, ", "), namespace, slices.Min(p.paused[0].stalePodNames()))
+}
+
 func (p restartPlan) manualRestartAdvice(namespace string) string {
 	subject := "them"
-	if len(p.blocked) > 0 {
+	if len(p.blocked) > 0 || len(p.paused) > 0 {
 		subject = "the others"
 	}
 	return fmt.Sprintf("; to restart %s, run: kubectl rollout restart -n %s %s",

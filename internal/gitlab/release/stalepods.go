@@ -185,9 +185,16 @@ func isActiveWorkloadPod(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && !hasEnded && !belongsToJob
 }
 
-func (w staleWorkload) isPaused() bool {
-	paused, _, _ := unstructured.NestedBool(w.live.Object, "spec", "paused")
-	return paused
+// stalePodNames returns the pods that started before the latest change.
+func (w staleWorkload) stalePodNames() []string {
+	var names []string
+	for _, pod := range w.pods {
+		startedAt := earliestStart(pod)
+		if !startedAt.IsZero() && w.changedAt.After(startedAt) {
+			names = append(names, pod.Name)
+		}
+	}
+	return names
 }
 
 // isReplacedByRollout reports whether a rollout that is under way replaces the stale pods.
@@ -200,12 +207,7 @@ func (w staleWorkload) isReplacedByRollout() bool {
 	counts := decision.StalePods{
 		Unobserved: statusField("observedGeneration") < w.live.GetGeneration(),
 		Old:        statusField("replicas") - statusField("updatedReplicas"),
-	}
-	for _, pod := range w.pods {
-		startedAt := earliestStart(pod)
-		if !startedAt.IsZero() && w.changedAt.After(startedAt) {
-			counts.Stale++
-		}
+		Stale:      int64(len(w.stalePodNames())),
 	}
 
 	return counts.RolloutReplaces()
