@@ -30,6 +30,10 @@ func TestFailures(t *testing.T) {
 		"kept":      {install, mountMissingConfigMap, restartKeptPods, upgradeWithKeptPods},
 		"password":  {correctMistypedPassword},
 		"limits":    {installUnderQuota, lowerDefaultLimit, blockToolboxRollout},
+		"paused": {
+			install, restartPausedPods, crashPausedPods, moveDatabaseOfPausedPods, changePasswordOfPausedPods,
+			finishMigration,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -220,11 +224,8 @@ func restartKeptPods(i instance) {
 	i.awaitNotReady("Secret oidc")
 
 	// New pods get the current ConfigMaps at once, and crash if those read the provider's file.
-	for _, selector := range []string{"app=webservice", "app=sidekiq"} {
-		i.kubectl("delete", "pods", "-l", selector)
-		i.Eventually(i.fields).WithArguments("pods", selector, `.status.conditions[?(@.type=="Ready")].status`).
-			Should(ConsistOf("True"))
-	}
+	i.replacePods("app=webservice")
+	i.replacePods("app=sidekiq")
 }
 
 func upgradeWithKeptPods(i instance) {

@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -125,8 +126,14 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 	rendering.CompletedJobs = completedAmong(inst.OldStatus.CompletedJobs, rendering.Objects)
 	rendering.Objects = req.Selection.pick(rendering.Objects)
 
+	// An upgrade creates its migrations Job later, but that Job needs its ConfigMaps from this apply.
+	checked := rendering.Objects
+	if migrations := upgrade.Split(result.Rendered).Migrations; migrations != nil {
+		checked = append(slices.Clip(checked), migrations)
+	}
+
 	// Without the check, the workloads and ConfigMaps are not applied, so the previous copy still describes them.
-	mounts := e.checkMounts(ctx, inst, rendering.Objects, nil)
+	mounts := e.checkMounts(ctx, inst, checked, nil)
 	if mounts.err == nil {
 		recordDigest := e.saveLastApplied(ctx, inst, rendering, lastApplied{
 			Version:        req.Target.Version(),

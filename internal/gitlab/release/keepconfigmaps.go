@@ -11,7 +11,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// keepConfigMaps finds the ConfigMaps that the given live workloads read, as they were before the change.
+// keepConfigMaps finds the ConfigMaps that the given live workloads and the paused Deployments read, as they were
+// before the change.
 //
 // The kubelet updates the files of a ConfigMap in a running pod. GitLab's new configuration may read a
 // file that only the new pod template mounts, so a kept pod would crash when its container restarts.
@@ -21,7 +22,8 @@ import (
 func (e *Engine) keepConfigMaps(
 	ctx context.Context, inst Instance, facts mountFacts, unchanged []*unstructured.Unstructured, mounts *missingMounts,
 ) error {
-	if len(unchanged) == 0 {
+	pauses := slices.ContainsFunc(facts.updates, workloadUpdate.pauses)
+	if len(unchanged) == 0 && !pauses {
 		return nil
 	}
 
@@ -53,6 +55,12 @@ func (e *Engine) keepConfigMaps(
 				mounts.outdatedConfigMaps = append(mounts.outdatedConfigMaps, name)
 				queue = append(queue, e.postponeReaders(ctx, inst, facts, name, workload, mounts)...)
 			}
+		}
+	}
+
+	if pauses {
+		if err := history.keepForPausedPods(ctx, facts, kept); err != nil {
+			return err
 		}
 	}
 

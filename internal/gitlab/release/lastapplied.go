@@ -40,8 +40,8 @@ type lastApplied struct {
 	Version string `json:"version"`
 	// Objects holds the applied objects, except for Secrets with generated keys.
 	Objects []*unstructured.Unstructured `json:"objects"`
-	// KeptConfigMaps holds the earlier ConfigMaps that postponed workloads still read. They were applied in place
-	// of their new versions in Objects, which a drift correction needs once the workloads can be updated.
+	// KeptConfigMaps holds the earlier ConfigMaps that postponed or paused workloads still read. They were applied
+	// in place of their new versions in Objects, which a drift correction needs once the workloads can be updated.
 	KeptConfigMaps []*unstructured.Unstructured `json:"keptConfigMaps,omitempty"`
 	// Checked records the validation of the release. It is nil if an older operator wrote the copy.
 	Checked *plan.Checked `json:"checked,omitempty"`

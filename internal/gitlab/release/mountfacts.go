@@ -25,6 +25,8 @@ type mountFacts struct {
 	updates []workloadUpdate
 	// skipped holds the live workloads that are not about to be applied.
 	skipped []*unstructured.Unstructured
+	// unpaused holds the rendered objects other than paused Deployments.
+	unpaused []*unstructured.Unstructured
 	// configMaps holds the keys of the live ConfigMaps that the new pods require and the apply does not bring, by name.
 	configMaps map[string]configMapKeys
 	// renderedConfigMaps holds the ConfigMaps that are applied together with the workloads, by name.
@@ -45,6 +47,7 @@ func (r Reader) readMountFacts(
 		secrets:            map[string]secretKeys{},
 		renderedSecrets:    map[string]*unstructured.Unstructured{},
 		renderedConfigMaps: configMapsByName(inst, objects),
+		unpaused:           slices.DeleteFunc(slices.Clone(objects), readiness.Paused),
 	}
 
 	workloads, err := r.ListOwn(ctx, inst, nil, Deployments, StatefulSets)

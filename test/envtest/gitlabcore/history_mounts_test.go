@@ -46,7 +46,12 @@ func mountSteps(seed int) []historyStep {
 			draw("edit", "edit", "upgrade", "restart the operator", "revert", "name a signer"))
 	}
 
-	return steps
+	// An upgrade brings a new mount, unless the steps above have already upgraded.
+	return append(steps,
+		historyStep{Action: "name a signer"},
+		historyStep{Action: "create the mounts"},
+		historyStep{Action: "upgrade", Pick: 1, Rounds: 2},
+		draw("restart the operator", "edit"))
 }
 
 func (d declaration) signerName() string { return fmt.Sprintf("smime-%d", d.signer) }
@@ -192,11 +197,7 @@ func (h *history) judgeMounts(ctx context.Context, before map[string]corev1.PodT
 	for name, template := range h.railsTemplates(ctx) {
 		mounts, paths := projected(template)
 		files := h.filesRead(ctx, template)
-		for _, file := range files {
-			if !slices.Contains(paths, file) {
-				h.violate("a pod cannot restart: %s reads %s, which it does not mount", name, file)
-			}
-		}
+		h.judgeRestart(ctx, name)
 		if isReady && (!slices.Equal(mounts, h.declared.mountNames()) || !slices.Equal(files, paths)) {
 			h.violate("Ready with other mounts: %s has %v and reads %v", name, mounts, files)
 		}
@@ -216,6 +217,39 @@ func (h *history) judgeMounts(ctx context.Context, before map[string]corev1.PodT
 	if isReady {
 		h.mountedWhenReady = h.declared.mountNames()
 	}
+}
+
+// judgeRestart checks that a replaced pod of a Deployment would start with the live ConfigMaps.
+func (h *history) judgeRestart(ctx context.Context, name string) {
+	var deployment appsv1.Deployment
+	Expect(h.get(ctx, name, &deployment)).To(BeTrue())
+
+	template := deployment.Spec.Template
+	if deployment.Spec.Paused && h.core(ctx).Status.Upgrade != nil && !isPausedByKubectl(deployment) {
+		template = h.pods[name].template
+	}
+
+	_, mounted := projected(template)
+	for _, file := range h.filesRead(ctx, template) {
+		if !slices.Contains(mounted, file) {
+			h.violate("a pod cannot restart: %s reads %s, which it does not mount", name, file)
+		}
+	}
+
+	runsScript := slices.ContainsFunc(template.Spec.InitContainers, func(container corev1.Container) bool {
+		return slices.Contains(container.Command, "/config/configure")
+	})
+	var config corev1.ConfigMap
+	if runsScript && h.get(ctx, webserviceConfig, &config) && config.Data["configure"] == "" {
+		h.violate("a pod cannot restart: %s runs the script configure, which its ConfigMap has lost", name)
+	}
+}
+
+// isPausedByKubectl reports whether the second actor has paused a Deployment. The promise does not cover that.
+func isPausedByKubectl(deployment appsv1.Deployment) bool {
+	return slices.ContainsFunc(deployment.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+		return strings.HasPrefix(entry.Manager, "kubectl") && strings.Contains(entry.FieldsV1.String(), `"f:paused"`)
+	})
 }
 
 // avoidableMiss returns a needed mount that is missing, or "". As the manual says, a Secret does not count if the

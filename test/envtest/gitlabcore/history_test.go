@@ -309,7 +309,7 @@ var _ = Describe("Whatever else acts on the cluster", Label("histories"), func()
 	})
 
 	// Law G17.
-	It("a pod that is kept for a missing Secret, key or ConfigMap can restart", func(ctx context.Context) {
+	It("a pod that is kept for a missing mount, or paused for a migration, can restart", func(ctx context.Context) {
 		runHistories(ctx, mountSteps)
 	})
 })

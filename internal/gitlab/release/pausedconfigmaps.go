@@ -1,0 +1,72 @@
+package release
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// pauses reports whether the update pauses a Deployment, which then goes on creating pods from its old template.
+func (u workloadUpdate) pauses() bool { return readiness.Paused(u.rendered) }
+
+// keepForPausedPods adds the ConfigMaps of the paused Deployments to kept, as they were before the pause.
+//
+// Only the addresses of PostgreSQL and Redis follow the values. A failed migration can pause the Deployments for
+// days, and their pods have to reach a server that has moved meanwhile.
+func (h configMapHistory) keepForPausedPods(
+	ctx context.Context, facts mountFacts, kept map[string]*unstructured.Unstructured,
+) error {
+	for _, name := range h.namesForPausedPods(facts) {
+		rendered := facts.renderedConfigMaps[name]
+		earlier, err := h.lastApplied(ctx, name, rendered)
+		if err != nil {
+			return err
+		}
+		if earlier != nil {
+			kept[name] = withServerAddresses(earlier, rendered)
+		}
+	}
+	return nil
+}
+
+// namesForPausedPods returns the ConfigMaps that only paused Deployments read. A shared ConfigMap is left out,
+// because the upgrade waits for its other readers, such as the migrations Job.
+func (h configMapHistory) namesForPausedPods(facts mountFacts) []string {
+	// After the first apply, a paused Deployment has the new template, which may not name every old ConfigMap.
+	names := slices.Collect(maps.Keys(h.remembered))
+	names = slices.AppendSeq(names, maps.Keys(h.storedAsKept))
+	for _, update := range facts.updates {
+		if update.pauses() {
+			names = append(names, configMapNames(update.live)...)
+		}
+	}
+
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
+		return slices.ContainsFunc(facts.unpaused, func(obj *unstructured.Unstructured) bool {
+			return slices.Contains(configMapNames(obj), name)
+		})
+	})
+}
+
+// withServerAddresses returns a ConfigMap with the addresses from its rendered version, which may be nil.
+func withServerAddresses(configMap, rendered *unstructured.Unstructured) *unstructured.Unstructured {
+	if rendered == nil {
+		return configMap
+	}
+
+	result := configMap.DeepCopy()
+	files, _ := result.Object["data"].(map[string]any)
+	for name, content := range files {
+		if text, isText := content.(string); isText {
+			files[name] = layout.WithServerAddresses(name, text, values.StringAt(rendered.Object, "data", name))
+		}
+	}
+	return result
+}
