@@ -1,6 +1,7 @@
 package admit_test
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -17,22 +18,32 @@ import (
 func TestAPinnedMinorIsRefusedIfItSkipsWhatTheSpecAsksFor(t *testing.T) {
 	const backup = "backup: {enabled: true}"
 	tests := []struct {
-		name, upgrade, storedPin, pin, wantSeverity string
+		name, upgrade, pin, wantSeverity string
+		// migrated is the GitLab version in the version record, by default 19.3.0.
+		migrated string
+		noRecord bool
 	}{
 		{name: "a backup", upgrade: backup, pin: "19.4.0", wantSeverity: "error"},
 		{name: "a window", upgrade: "window: {schedule: 0 1 * * 6, duration: 4h}", pin: "19.4.0", wantSeverity: "error"},
 		{name: "an approval", upgrade: "requireApproval: true", pin: "19.4.0", wantSeverity: "error"},
 		{name: "no backup", upgrade: "backup: {enabled: false}", pin: "19.4.0", wantSeverity: "warning"},
 		{name: "a patch", upgrade: backup, pin: "19.3.2"},
-		{name: "a stored pin", upgrade: backup, storedPin: "19.4.0", pin: "19.4.0", wantSeverity: "warning"},
+		{name: "a pin that runs", upgrade: backup, pin: "19.4.0", migrated: "19.4.0"},
+		{name: "a pin that may run", upgrade: backup, pin: "19.4.0", noRecord: true, wantSeverity: "warning"},
 	}
 
 	facts := build.Facts{Offline: true, Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0"))}
-	reviewer := build.Reviewer(t, facts, render.Render)
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
+			records := map[string]map[string]string{}
+			if !tt.noRecord {
+				migrated := cmp.Or(tt.migrated, "19.3.0")
+				records["instance"] = map[string]string{"version": "10.3.0", "migratedGitLabVersion": migrated}
+			}
+			reviewer := build.Reviewer(t, recordedFacts{Facts: facts, records: records}, render.Render)
+
 			review, err := reviewer.Review(t.Context(), admit.Request{
-				New: pinnedCore(t, tt.pin, tt.upgrade), Old: pinnedCore(t, tt.storedPin, tt.upgrade), NoRender: true,
+				New: pinnedCore(t, tt.pin, tt.upgrade), Old: pinnedCore(t, tt.migrated, tt.upgrade), NoRender: true,
 			})
 			if err != nil {
 				t.Fatalf("Review() error = %v", err)

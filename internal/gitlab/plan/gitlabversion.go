@@ -58,6 +58,10 @@ func (p *Plan) GitLabVersionFaults(recordedVersion string) []finding.Fault {
 	input := p.ChartInput()
 	input.Current.Rendered = nil // The render has only the images of the last step.
 	input.Previous.Migrated = lastMigratedVersion(&core.Status, recordedVersion, p.PinsGitLab())
+	if recordedVersion == "" {
+		// The status of charts before 10.3 does not show a pin, so this version may have been migrated long ago.
+		input.Installer.UpgradeGates = nil
+	}
 	return gitlabchart.Check(input, gitlabchart.OfVersions)
 }
 

@@ -3,24 +3,59 @@ package layout
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
 var (
 	// addressSetting splits a line such as `host: "db"` into the key and the address.
-	addressSetting = regexp.MustCompile(`^([ -]*(?:host|port|database): )(.*)$`)
+	addressSetting = regexp.MustCompile(`^([ -]*(?:host:|port:|database:|DB =|Sentinel =|SentinelMaster =) )(.*)$`)
 	// redisURL splits a line such as `url: redis://:PASSWORD@redis:6379` in front of the host.
 	redisURL = regexp.MustCompile(`^( *(?:url:|URL =) "?rediss?://(?:.*@)?)(.*)$`)
+	// absolutePath matches a path such as /etc/gitlab/redis/redis-password, with the quote or space before it.
+	absolutePath = regexp.MustCompile(`["' ]/[\w.-]+/[\w./-]+`)
+	// connectionSetting matches the settings without which an address does not work: TLS, Sentinel and the user.
+	connectionSetting = regexp.MustCompile(
+		`rediss?://[\w-]*:[<{]|rediss?://|sentinels:|Sentinel =|username: .*|sslmode: .*`)
 )
 
-// WithServerAddresses returns a configuration file with the addresses of PostgreSQL and Redis from a newer version of
-// that file. All other text stays, including the template actions that read passwords from mounted files.
+// WithServerAddresses returns a configuration file that reaches the PostgreSQL and Redis of a newer version of that
+// file, and needs no further mount. The file stays as it is if no server has moved, or if that is not possible.
 func WithServerAddresses(fileName, text, newerText string) string {
-	namesRedis := strings.Contains(text, "redis://") || strings.Contains(text, "rediss://")
+	namesRedis := strings.Contains(text, "redis://") || strings.Contains(text, "rediss://") ||
+		strings.Contains(text, "[redis]")
 	if fileName != DatabaseSettings && !namesRedis {
 		return text
 	}
 
+	moved := copyAddresses(text, newerText)
+	switch {
+	case moved == text:
+		return text
+	case !namesOtherPath(text, newerText):
+		return newerText
+	case slices.Equal(connectionSettings(text), connectionSettings(newerText)):
+		return moved
+	default:
+		return text
+	}
+}
+
+func namesOtherPath(text, newerText string) bool {
+	known := absolutePath.FindAllString(text, -1)
+	return slices.ContainsFunc(absolutePath.FindAllString(newerText, -1), func(path string) bool {
+		return !slices.Contains(known, path)
+	})
+}
+
+func connectionSettings(text string) []string {
+	settings := connectionSetting.FindAllString(text, -1)
+	slices.Sort(settings)
+	return slices.Compact(settings)
+}
+
+// copyAddresses replaces only the addresses. The template actions that read passwords from mounted files stay.
+func copyAddresses(text, newerText string) string {
 	lines := strings.Split(text, "\n")
 	newer := findAddresses(strings.Split(newerText, "\n"))
 	for place, setting := range findAddresses(lines) {
