@@ -35,5 +35,12 @@ func checkGitLabVersion(ctx context.Context, s *subject) ([]finding.Fault, error
 	}
 
 	record, _ := s.versionRecord(ctx) // checkDatabase reports a failed read.
-	return s.plan.GitLabVersionFaults(record.Migrated), nil
+	migrated := record.Migrated
+
+	// The CLI writes the version of the base revision into the status, which then takes the place of the record.
+	_, hasBaseRevision := s.baseline.(Planned)
+	if status := s.core().Status; migrated == "" && hasBaseRevision && status.Upgrade == nil {
+		migrated = status.GitLabVersion
+	}
+	return s.plan.GitLabVersionFaults(migrated), nil
 }

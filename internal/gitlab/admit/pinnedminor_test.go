@@ -1,7 +1,6 @@
 package admit_test
 
 import (
-	"cmp"
 	"strings"
 	"testing"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/test/charts"
@@ -19,32 +19,26 @@ func TestAPinnedMinorIsRefusedIfItSkipsWhatTheSpecAsksFor(t *testing.T) {
 	const backup = "backup: {enabled: true}"
 	tests := []struct {
 		name, upgrade, pin, wantSeverity string
-		// migrated is the GitLab version in the version record, by default 19.3.0.
-		migrated string
-		noRecord bool
+		// withoutBase checks one revision, as the CLI does without --base.
+		withoutBase bool
 	}{
 		{name: "a backup", upgrade: backup, pin: "19.4.0", wantSeverity: "error"},
 		{name: "a window", upgrade: "window: {schedule: 0 1 * * 6, duration: 4h}", pin: "19.4.0", wantSeverity: "error"},
 		{name: "an approval", upgrade: "requireApproval: true", pin: "19.4.0", wantSeverity: "error"},
 		{name: "no backup", upgrade: "backup: {enabled: false}", pin: "19.4.0", wantSeverity: "warning"},
 		{name: "a patch", upgrade: backup, pin: "19.3.2"},
-		{name: "a pin that runs", upgrade: backup, pin: "19.4.0", migrated: "19.4.0"},
-		{name: "a pin that may run", upgrade: backup, pin: "19.4.0", noRecord: true, wantSeverity: "warning"},
+		{name: "a pin that may run", upgrade: backup, pin: "19.4.0", withoutBase: true, wantSeverity: "warning"},
 	}
 
 	facts := build.Facts{Offline: true, Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0"))}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			records := map[string]map[string]string{}
-			if !tt.noRecord {
-				migrated := cmp.Or(tt.migrated, "19.3.0")
-				records["instance"] = map[string]string{"version": "10.3.0", "migratedGitLabVersion": migrated}
+			request := admit.Request{New: pinnedCore(t, tt.pin, tt.upgrade), NoRender: true}
+			if !tt.withoutBase {
+				request.Baseline = admit.Planned(func() *plan.Plan { return nil })
 			}
-			reviewer := build.Reviewer(t, recordedFacts{Facts: facts, records: records}, render.Render)
 
-			review, err := reviewer.Review(t.Context(), admit.Request{
-				New: pinnedCore(t, tt.pin, tt.upgrade), Old: pinnedCore(t, tt.migrated, tt.upgrade), NoRender: true,
-			})
+			review, err := build.Reviewer(t, facts, render.Render).Review(t.Context(), request)
 			if err != nil {
 				t.Fatalf("Review() error = %v", err)
 			}
