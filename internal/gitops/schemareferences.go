@@ -77,9 +77,9 @@ func (r Release) adviseSkippingSchema() string {
 		return "set helm.skipSchemaValidation to true in this source"
 	case chartcheck.HelmCommand:
 		return "pass --skip-schema-validation, here and to Helm"
-	default:
-		return ""
+	case chartcheck.Kustomize, chartcheck.Helm, chartcheck.Operator:
 	}
+	return ""
 }
 
 // alwaysSkipsSchema reports whether neither an install nor an upgrade reads the chart's schemas.

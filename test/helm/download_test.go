@@ -50,7 +50,7 @@ func testDownloads(t *testing.T, command string) {
 	oci := httptest.NewServer(ociserver.New(ociserver.Logger(log.New(io.Discard, "", 0))))
 	defer oci.Close()
 	artifact := strings.TrimPrefix(oci.URL, "http://") + "/charts/shop"
-	client, err := registry.NewClient(registry.ClientOptPlainHTTP(), registry.ClientOptBasicAuth("user", "none"),
+	client, err := registry.NewClient(registry.ClientOptPlainHTTP(), registry.ClientOptBasicAuthAllHosts("user", "none"),
 		registry.ClientOptCredentialsFile(filepath.Join(s.dir, "logins.json")))
 	must(t, err)
 	for _, version := range []string{"1.0.0", "2.0.0"} {
