@@ -52,6 +52,12 @@ Fix:
 
 If the key is spelt correctly, check its indentation.
 
+If no key is a certain match, the warning lists the keys that the chart reads at that place, the closest first. For smtp.host, that can be known keys: address, domain, port. A long list ends with the number of further keys, which you find in the chart's values.yaml or its documentation.
+
+The keys of list items are checked too, such as secretName in place of secret in global.certificates.customCAs.
+
+A global value is also reported if only disabled subcharts read it. The warning names those subcharts. Use the key that the enabled charts read, or enable the subchart if you meant to install it. A subchart counts as enabled while an unreadable source, such as a Secret in valuesFrom, can set its condition.
+
 A key that resembles no key of the chart gets only a minor warning (docs/command/check.md#minor-warnings). An empty list or map is not reported.
 
 If several charts of one cluster share the same written key, it is not reported while one of those charts may use it.
