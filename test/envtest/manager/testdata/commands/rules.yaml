@@ -26,6 +26,7 @@ fill:
   - {pattern: ‹diagnosis.Resource›, with: pvc}
   - {pattern: ‹kind›, with: gitlabcore}
   - {pattern: ‹folder›, with: CHART}
+  - {pattern: delete pod -n %s %s, with: delete pod -n gitlab web}
   - {pattern: '(rollout restart -n ‹[^›]*›) ‹[^›]*›', with: $1 statefulset/web}
   - {pattern: ‹annotation›, with: example.com/key=value}
   - {pattern: ‹argocd.AnnotationSyncOptions›, with: argocd.argoproj.io/sync-options-}
