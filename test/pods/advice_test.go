@@ -39,6 +39,8 @@ func remedies() []remedy {
 		{words: "set global.ingress.configureCertmanager: true and certmanager-issuer.email", values: `{global: {ingress: {configureCertmanager: true}}}`},
 		{words: "if you provide this certificate, set global.ingress.configureCertmanager: false", values: `{global: {ingress: {configureCertmanager: false}}}`},
 		{words: "set registry.enabled to true", values: `{registry: {enabled: true}}`},
+		{words: "set global.ingress.enabled to true", values: `{global: {ingress: {enabled: true}}}`},
+		{words: "global.ingress.enabled to true, or to false", values: `{global: {ingress: {enabled: false}}}`},
 		{words: "set global.gatewayApi.enabled to true", values: `{global: {gatewayApi: {enabled: true}}}`},
 		{words: "remove shared-secrets.rbac and shared-secrets.serviceAccount", values: `{shared-secrets: null}`},
 	}
