@@ -20,6 +20,9 @@ spec:
       {{- $limited := list (dict "timeouts" (dict "request" "15s" "backendRequest" "15s")) }}
       {{- $rules := dig "default" "gatewayRoute" "rules" $limited (.Values.gitlab.webservice.deployments | default dict) }}
       timeouts: {{ toJson (first $rules).timeouts }}
+      {{- with (first $rules).matches }}
+      matches: {{ toJson . }}
+      {{- end }}
 [%- end %]
 {{- if and (eq (include "gitlab.gateway.managed" .) "true") .Values.global.hosts.https .Values.global.gatewayApi.httpToHttpsRedirect }}
 ---
