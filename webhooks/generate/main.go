@@ -66,7 +66,7 @@ func write(configurations []any) error {
 }
 
 // omitEmptySelectors leaves the selectors to the platform and the administrator. A selector is atomic, so a
-// server-side apply of {} conflicts with whoever has set it, as AKS does.
+// server-side apply of {} conflicts with any field manager that has set it, such as the enforcer of AKS.
 func omitEmptySelectors(configuration any) {
 	switch c := configuration.(type) {
 	case *admissionregistrationv1.MutatingWebhookConfiguration:
