@@ -37,6 +37,7 @@ func (r *reader) describeInstance(ctx context.Context, core *v2alpha1.GitLabCore
 
 	r.addApprovalCommand(&instance, core)
 	r.addPostponedValuesWarning(&instance, core)
+	r.addOpenBaoWarning(ctx, &instance, core)
 	r.addSecrets(&instance, core)
 	r.completeInstance(ctx, &instance)
 	return instance
