@@ -18,12 +18,11 @@ import (
 )
 
 // firstReadBy lists the values that the operator also sets for charts that are too old to read them.
-// The file internal/gitlab/derive/sources.md has the same table.
 var firstReadBy = []struct{ path, chart string }{
-	{"global.gatewayApi.gatewayRef", "9.9.0"},
+	{"global.gatewayApi.gatewayRef", derive.FieldGateway.FirstChart()},
 	{"global.gatewayApi", "9.7.0"},
-	{"global.openbao.psql.port", "10.0.0"},
-	{"global.openbao.psql", "9.11.0"},
+	{"global.openbao.psql.port", "10.0.0"}, // Only the toolbox reads it.
+	{"global.openbao.psql", derive.FieldOpenBaoPostgreSQL.FirstChart()},
 	{"shared-secrets.provider", "10.5.0"},
 }
 

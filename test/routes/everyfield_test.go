@@ -29,6 +29,7 @@ var networkingModes = []struct {
 	spec  string
 }{
 	{spec: `{}`},
+	{spec: `networking: {gateway: {name: shared}}`},
 	{spec: `networking: {gateway: {name: shared, namespace: gateways}}`},
 	{since: "10.4.0", spec: `networking: {gateway: {name: shared, configureEnvoy: true}}`},
 	{since: "10.4.0", spec: `

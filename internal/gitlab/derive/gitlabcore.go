@@ -94,10 +94,12 @@ func derived(obj *v2alpha1.GitLabCore, facts GitLabCoreFacts, written []values.L
 	setRedis(b, obj.Spec.Redis)
 	setObjectStorage(b, obj.Spec.ObjectStorage)
 	setOpenBao(b, obj.Spec.OpenBao)
+	setOpenBaoPort(b, obj.Spec.OpenBao, facts.ChartVersion, written)
 	setClickHouse(b, obj.Spec.ClickHouse)
 	setOrbit(b, obj.Spec.OrbitRef, facts)
 	setNetworking(b, obj, facts.ChartVersion)
 	defaultClass(b, obj, facts, written)
+	defaultOpenBaoGateway(b, obj, facts.ChartVersion, written)
 	return b.Layer()
 }
 
@@ -108,7 +110,10 @@ func references(refs []Reference) []values.Layer {
 			continue
 		}
 		field := fmt.Sprintf("%s[%d]", fieldValuesFrom, i)
-		layers = append(layers, values.ReferenceTree(field, ref.Kind+" "+ref.Name, ref.Sensitive, ref.Tree).OfObject(ref.Kind, ref.Name))
+		layers = append(
+			layers,
+			values.ReferenceTree(field, ref.Kind+" "+ref.Name, ref.Sensitive, ref.Tree).OfObject(ref.Kind, ref.Name),
+		)
 	}
 	return layers
 }

@@ -37,7 +37,8 @@ func OwnClass(obj *v2alpha1.GitLabCore) string {
 // defaultClass names the GatewayClass where the values make the chart render one, or where it exists. Any other Gateway keeps the
 // chart's default class, which is the one that Helm created for it.
 func defaultClass(b *values.Builder, obj *v2alpha1.GitLabCore, facts GitLabCoreFacts, written []values.Layer) {
-	if !since104(facts.ChartVersion) || textAt(values.Merge(b.Layer()), "gatewayApiResources", "class", "name") != "" {
+	if !FieldGatewayClass.IsReadBy(facts.ChartVersion) ||
+		textAt(values.Merge(b.Layer()), "gatewayApiResources", "class", "name") != "" {
 		return
 	}
 	e := values.Merge(append([]values.Layer{b.Layer()}, written...)...)
@@ -72,7 +73,7 @@ func setGatewayClass(b *values.Builder, c *v2alpha1.GatewayClass) {
 func setGateway(b *values.Builder, namespace string, g *v2alpha1.Gateway, chartVersion string) {
 	const field = "spec.networking.gateway"
 	enableGatewayAPI(b, field)
-	if since104(chartVersion) {
+	if FieldGatewayClass.IsReadBy(chartVersion) {
 		// An older chart has no such value, and one with a strict schema refuses it.
 		b.Set(field, false, "gatewayApiResources", "class", "enabled")
 	}
@@ -109,5 +110,12 @@ func setIssuer(b *values.Builder, field string, c *v2alpha1.CertManager) {
 	if c.IssuerRef.Kind == v2alpha1.IssuerKindClusterIssuer {
 		annotation = annotationClusterIssuer
 	}
-	b.Set(field+".certManager.issuerRef.name", c.IssuerRef.Name, "gatewayApiResources", "gateway", "annotations", annotation)
+	b.Set(
+		field+".certManager.issuerRef.name",
+		c.IssuerRef.Name,
+		"gatewayApiResources",
+		"gateway",
+		"annotations",
+		annotation,
+	)
 }

@@ -1,8 +1,6 @@
 package derive
 
 import (
-	"github.com/Masterminds/semver/v3"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -11,7 +9,7 @@ import (
 // to point at; the instance runs without an Orbit until there is.
 func setOrbit(b *values.Builder, ref *v2alpha1.OrbitReference, facts GitLabCoreFacts) {
 	orbit := facts.Orbit
-	if ref == nil || orbit == nil || orbit.GRPCEndpoint == "" || !since104(facts.ChartVersion) {
+	if ref == nil || orbit == nil || orbit.GRPCEndpoint == "" || !FieldOrbitRef.IsReadBy(facts.ChartVersion) {
 		return
 	}
 	const field = "spec.orbitRef"
@@ -23,14 +21,4 @@ func setOrbit(b *values.Builder, ref *v2alpha1.OrbitReference, facts GitLabCoreF
 	if orbit.JWTSecretKey != "" {
 		b.Set(field, orbit.JWTSecretKey, "global", "appConfig", "orbit", "jwtSecret", "key")
 	}
-}
-
-// since104 reports whether a chart version is of the minor 10.4 or a later one, which knows an Orbit and the resources of
-// a Gateway; pre-releases of 10.4 count.
-func since104(version string) bool {
-	v, err := semver.NewVersion(version)
-	if err != nil {
-		return false
-	}
-	return v.Major() > 10 || (v.Major() == 10 && v.Minor() >= 4)
 }

@@ -52,29 +52,3 @@ func setObjectStorage(b *values.Builder, s *v2alpha1.ObjectStorage) {
 	setSecretKey(b, "spec.objectStorage.connectionSecretRef", s.ConnectionSecretRef,
 		"global", "appConfig", "object_store", "connection")
 }
-
-// setOpenBao turns on both GitLab's side and the bundled subchart. An administrator prepares the account and its Role,
-// so the chart creates neither.
-func setOpenBao(b *values.Builder, o *v2alpha1.OpenBao) {
-	if o == nil {
-		return
-	}
-	b.Set("spec.openbao", true, "global", "openbao", "enabled")
-	b.Set("spec.openbao", true, "openbao", "install")
-	b.Set("spec.openbao.serviceAccount.name", o.ServiceAccount.Name, "openbao", "serviceAccount", "name")
-	b.Set(operatorOwn, false, "openbao", "serviceAccount", "create")
-	b.Set(operatorOwn, false, "openbao", "role", "create")
-
-	const field = "spec.openbao.postgresql"
-	b.Set(field+".host", o.PostgreSQL.Host, "global", "openbao", "psql", "host")
-	setSecretKey(b, field+".passwordSecretRef", o.PostgreSQL.PasswordSecretRef, "global", "openbao", "psql", "password")
-	if o.PostgreSQL.Port != 0 {
-		b.Set(field+".port", o.PostgreSQL.Port, "global", "openbao", "psql", "port")
-	}
-	if o.PostgreSQL.Database != "" {
-		b.Set(field+".database", o.PostgreSQL.Database, "global", "openbao", "psql", "database")
-	}
-	if o.PostgreSQL.Username != "" {
-		b.Set(field+".username", o.PostgreSQL.Username, "global", "openbao", "psql", "username")
-	}
-}

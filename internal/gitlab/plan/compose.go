@@ -44,7 +44,7 @@ func compose(ctx context.Context, tools chartcheck.Tools, in Inputs, opts Option
 		return Plan{}, fmt.Errorf("derive the values: %w", err)
 	}
 	p.Effective = values.Merge(layers...)
-	p.Faults = append(p.Faults, shadowFaults(p.Effective)...)
+	p.Faults = append(p.Faults, shadowFaults(p.Effective.Shadows())...)
 	p.Faults = append(p.Faults, in.Resource.check(p.Effective, p.defaults(tools))...)
 	if p.Release.Kind == ReleaseKindGitLabCore {
 		var defaults map[string]any
@@ -131,7 +131,13 @@ func (p *Plan) refused() bool { return finding.StopsRender(p.Faults) }
 
 // factFaults says which facts are missing or unfit. It quotes nothing of their content.
 func factFaults(in Inputs) []finding.Fault {
-	return slices.Concat(versionFaults(in), referenceFaults(in), missingFaults(in), in.SecretFaults, in.Resource.dependencyWarnings(in))
+	return slices.Concat(
+		versionFaults(in),
+		referenceFaults(in),
+		missingFaults(in),
+		in.SecretFaults,
+		in.Resource.dependencyWarnings(in),
+	)
 }
 
 // versionReferenced reports whether the target is what a ConfigMap holds.

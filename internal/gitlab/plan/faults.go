@@ -53,9 +53,7 @@ func duplicateKeyFaults(in Inputs, ref Referenced) []finding.Fault {
 }
 
 // shadowFaults warns of shadowed values, which have no effect because a source with higher precedence replaces them.
-func shadowFaults(effective values.Effective) []finding.Fault {
-	shadows := effective.Shadows()
-
+func shadowFaults(shadows []values.Shadow) []finding.Fault {
 	faults := make([]finding.Fault, 0, len(shadows))
 	for _, shadow := range shadows {
 		message, remedy := shadow.Explain()

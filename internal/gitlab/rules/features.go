@@ -3,58 +3,77 @@ package rules
 import (
 	"fmt"
 
-	"github.com/Masterminds/semver/v3"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 )
 
-// gatewayChart is the first chart that provisions a Gateway the way the two modes need, and that knows an Orbit.
-const gatewayChart = "10.4.0"
-
-// NetworkingNeedsNewerChart refuses the two modes that provision a Gateway below the first chart that can, and warns of
-// the field that such a chart ignores.
-func NetworkingNeedsNewerChart(n *v2alpha1.Networking, target *semver.Version) []finding.Fault {
-	if n == nil || !before(target, 10, 4) {
-		return nil
-	}
+// FieldsNeedNewerChart reports the fields of a GitLabCore that a version of the chart is too old to read.
+func FieldsNeedNewerChart(spec v2alpha1.GitLabCoreSpec, chartVersion string) []finding.Fault {
 	var faults []finding.Fault
-	for _, mode := range []struct {
-		set  bool
-		name string
-	}{{n.EnvoyGatewayController != nil, "envoyGatewayController"}, {n.GatewayClass != nil, "gatewayClass"}} {
-		if mode.set {
-			faults = append(faults, finding.Fault{
-				Code: finding.FeatureNeedsVersion, Field: "spec.networking." + mode.name, Value: finding.Digest(target.Original()),
-				Message: fmt.Sprintf("needs chart %s or later, and the version is %s", gatewayChart, target.Original()),
-			}.Advise("choose a later version").Advise("use spec.networking.gateway"))
+	for _, field := range fieldsWithFirstChart(spec) {
+		if !field.IsReadBy(chartVersion) {
+			faults = append(faults, unreadFieldFault(field, chartVersion))
 		}
-	}
-	if n.Gateway != nil && n.Gateway.ConfigureEnvoy {
-		faults = append(faults, finding.Fault{
-			Severity: finding.Warning, Code: finding.FeatureNeedsVersion, Field: "spec.networking.gateway.configureEnvoy", Value: finding.Digest(target.Original()),
-			Message: fmt.Sprintf("has no effect below chart %s, and the version is %s", gatewayChart, target.Original()),
-			Remedy:  "upgrade first",
-			Fixes:   []finding.Fix{{Do: "remove the field"}},
-		})
 	}
 	return faults
 }
 
-// OrbitNeedsNewerChart warns that a reference to an Orbit does nothing below the first chart that knows one.
-func OrbitNeedsNewerChart(ref *v2alpha1.OrbitReference, target *semver.Version) []finding.Fault {
-	if ref == nil || !before(target, 10, 4) {
-		return nil
+// fieldsWithFirstChart returns the fields that the spec sets and that some charts do not read.
+func fieldsWithFirstChart(spec v2alpha1.GitLabCoreSpec) []derive.Field {
+	var fields []derive.Field
+	if spec.OpenBao != nil {
+		fields = append(fields, derive.FieldOpenBaoPostgreSQL)
 	}
-	return []finding.Fault{{
-		Severity: finding.Warning, Code: finding.FeatureNeedsVersion, Field: "spec.orbitRef", Value: finding.Digest(target.Original()),
-		Message: fmt.Sprintf("has no effect below chart %s, and the version is %s", gatewayChart, target.Original()),
-		Remedy:  "upgrade first",
-		Fixes:   []finding.Fix{{Do: "remove the field"}},
-	}}
+	if spec.OrbitRef != nil {
+		fields = append(fields, derive.FieldOrbitRef)
+	}
+
+	networking := spec.Networking
+	if networking == nil {
+		return fields
+	}
+
+	if networking.EnvoyGatewayController != nil {
+		fields = append(fields, derive.FieldEnvoyGatewayController)
+	}
+	if networking.GatewayClass != nil {
+		fields = append(fields, derive.FieldGatewayClass)
+	}
+	if networking.Gateway != nil {
+		fields = append(fields, derive.FieldGateway)
+		if networking.Gateway.ConfigureEnvoy {
+			fields = append(fields, derive.FieldGatewayConfigureEnvoy)
+		}
+	}
+	return fields
 }
 
-// before compares the minor alone, so that a pre-release of the first chart counts as that chart.
-func before(v *semver.Version, major, minor uint64) bool {
-	return v.Major() < major || (v.Major() == major && v.Minor() < minor)
+// unreadFieldFault refuses the two modes that provision a Gateway, and warns of any other field.
+func unreadFieldFault(field derive.Field, chartVersion string) finding.Fault {
+	const useIngress = "remove spec.networking, and set global.ingress.class and global.ingress.tls.secretName"
+
+	fault := finding.Fault{Code: finding.FeatureNeedsVersion, Field: string(field), Value: finding.Digest(chartVersion)}
+
+	if field == derive.FieldEnvoyGatewayController || field == derive.FieldGatewayClass {
+		fault.Message = fmt.Sprintf("needs chart %s or later, and the version is %s", field.FirstChart(), chartVersion)
+		fault.Remedy = "choose a later version"
+		if !derive.FieldGateway.IsReadBy(chartVersion) {
+			return fault.Advise(useIngress)
+		}
+		return fault.Advise("use spec.networking.gateway")
+	}
+
+	fault.Severity = finding.Warning
+	fault.Message = fmt.Sprintf("has no effect below chart %s, and the version is %s", field.FirstChart(), chartVersion)
+	fault.Remedy = "upgrade first"
+
+	if field == derive.FieldGateway {
+		return fault.Advise(useIngress)
+	}
+	if field == derive.FieldOpenBaoPostgreSQL { // The field is required, so it cannot be removed.
+		return fault.WithNote("this chart keeps OpenBao's tables in GitLab's own database by default, " +
+			"so copy them before you upgrade an OpenBao that has run")
+	}
+	return fault.Advise("remove the field")
 }

@@ -24,8 +24,7 @@ func CheckGitLabCore(fresh, old *v2alpha1.GitLabCore, target string) []finding.F
 	faults = append(faults, WindowOpensOnDayOrWeekday(fresh.Spec.Upgrade)...)
 	resolved, err := semver.StrictNewVersion(target)
 	if err == nil {
-		faults = append(faults, NetworkingNeedsNewerChart(fresh.Spec.Networking, resolved)...)
-		faults = append(faults, OrbitNeedsNewerChart(fresh.Spec.OrbitRef, resolved)...)
+		faults = append(faults, FieldsNeedNewerChart(fresh.Spec, target)...)
 	}
 	if old != nil && old.Status.RanVersion() != "" {
 		faults = append(faults, transitions(fresh, old, resolved)...)

@@ -11,6 +11,9 @@ import (
 	"github.com/Masterminds/semver/v3"
 )
 
+// FirstChartWithGatewayRef is the first chart that can attach its routes to an existing Gateway.
+const FirstChartWithGatewayRef = "9.9.0"
+
 // MajorsAhead is the difference between the major versions of GitLab and its chart: chart 10.2 deploys GitLab 19.2.
 const MajorsAhead = 9
 

@@ -38,6 +38,7 @@ haproxy.install: false  # Operator override: Operator override
 installCertmanager: false  # Operator override: Operator override
 nginx-ingress.enabled: false  # Operator override: Operator override
 nginx-ingress-geo.enabled: false  # Operator override: Operator override
+openbao.config.storage.postgresql.connection.port: 5433  # derived: spec.openbao.postgresql.port
 openbao.install: true  # derived: spec.openbao
 openbao.role.create: false  # derived: operator default
 openbao.serviceAccount.create: false  # derived: operator default

@@ -25,7 +25,23 @@ resources:
     cpu: 10m
     memory: 32Mi
 nodeSelector: {}
+ingress:
+  enabled: null
+  configureCertmanager: false
+  tls:
+    secretName: ""
+gatewayRoute:
+  enabled: null
+  gatewayName: ""
 config:
+  storage:
+    postgresql:
+      connection:
+        # As in the published chart, this default wins over global.openbao.psql.port.
+        port: 5432
+  audit:
+    http:
+      requestTimeout: ""
   ui: false
   logLevel: info
   unseal:

@@ -53,8 +53,15 @@ data:
       "ui": {{ .Values.config.ui }},
       "log_level": "{{ .Values.config.logLevel }}",
       "storage": {"postgresql": {
-        "connection_url": "postgres://{{ $psql.username }}@{{ required "global.openbao.psql.host is needed while OpenBao is installed" $psql.host }}:{{ $psql.port }}/{{ $psql.database }}"
+        "connection_url": "postgres://{{ $psql.username }}@{{ required "global.openbao.psql.host is needed while OpenBao is installed" $psql.host }}:{{ .Values.config.storage.postgresql.connection.port }}/{{ $psql.database }}"
       }},
+      {{- $timeout := .Values.config.audit.http.requestTimeout }}
+      "audit": [{"http": {"{{ if $timeout }}gitlab_rails{{ else }}gitlab_stream{{ end }}": {"options": {
+        {{- with $timeout }}
+        "request_timeout": "{{ . }}",
+        {{- end }}
+        "uri": "http://{{ .Release.Name }}-webservice-default.{{ .Release.Namespace }}.svc:8181/audit"
+      }}}}],
       "seal": {"static": {
         {{- if $seal.previousKeyId }}
         "previous_key_id": "{{ $seal.previousKeyId }}", "previous_key": "file://{{ $seal.previousKey }}",

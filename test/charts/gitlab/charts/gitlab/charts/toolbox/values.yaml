@@ -8,6 +8,8 @@ backups:
     # With s3, the published default, the toolbox starts by copying the file of config.
     backend: null
     config: {}
+  openbao:
+    database: {}
   cron:
     enabled: [% since "10.4.0" %]
     schedule: "0 1 * * *"
