@@ -31,6 +31,7 @@ func checkAddresses(r *review) []finding.Fault {
 	faults := slices.Concat(
 		checkSSHRoute(r),
 		checkDefaultGateway(r),
+		checkOpenBaoGateway(r),
 		checkGatewayListeners(r),
 		checkEnvoyFeatures(r),
 		checkBackendPorts(r),

@@ -169,6 +169,10 @@ func checkDefaultCertificate(r *review, cert certificateRef) (finding.Fault, boo
 }
 
 func checkIngressCertificate(r *review, cert certificateRef) (finding.Fault, bool) {
+	if strings.HasSuffix(cert.secretName, "-openbao-tls") {
+		return checkOpenBaoCertificate(r, cert)
+	}
+
 	isForPages := r.isSetByUser("global.pages.enabled") && strings.HasSuffix(cert.secretName, "-pages-tls")
 	isIssued := hasCertificateProvider(cert.owner) && !asksChartIssuerForWildcard(r, cert)
 	if isForPages && !isIssued {

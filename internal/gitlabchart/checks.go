@@ -77,6 +77,7 @@ func allChecks() []stagedCheck {
 		{stage: OfSurroundings, run: checkHostnameRoute, onlyIf: isFullyRendered},
 		{stage: OfSurroundings, run: checkMountedSecrets, onlyIf: isFullyRendered},
 		{stage: OfSurroundings, run: checkBackupThroughPooler, onlyIf: isFullyRendered},
+		{stage: OfSurroundings, run: checkBackupDatabases, onlyIf: isFullyRendered},
 		{stage: OfSurroundings, run: checkPinnedImages, onlyIf: isRendered},
 		{stage: OfSurroundings, run: checkMaintainedMinor},
 

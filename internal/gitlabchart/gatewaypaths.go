@@ -3,7 +3,6 @@ package gitlabchart
 import "github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 
 const (
-	firstChartWithGatewayRef          = "9.9.0"
 	firstChartWithGatewayAnnotations  = "9.10.0"
 	firstChartWithGatewayAPIResources = "9.11.0"
 )

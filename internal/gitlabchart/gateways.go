@@ -28,7 +28,9 @@ func checkDefaultGateway(r *review) []finding.Fault {
 		return nil
 	}
 
-	for _, ref := range parentGateways(r, r.Rendered.Objects) {
+	// OpenBao takes its Gateway from another value, and is left to checkOpenBaoGateway.
+	objects := slices.DeleteFunc(slices.Clone(r.Rendered.Objects), belongsToOpenBao)
+	for _, ref := range parentGateways(r, objects) {
 		if r.isNamedByUser(ref.name) || rendersGateway(r, ref.name) {
 			continue
 		}
@@ -190,8 +192,8 @@ func gatewayOrigin(r *review) values.Origin {
 
 func nameGatewayRemedy(r *review) string {
 	remedy := "name a Gateway that you created in " + r.Fields.Gateway
-	if versioning.Older(r.Version, firstChartWithGatewayRef) {
-		return "upgrade to chart " + firstChartWithGatewayRef + " or later, then " + remedy
+	if versioning.Older(r.Version, versioning.FirstChartWithGatewayRef) {
+		return "upgrade to chart " + versioning.FirstChartWithGatewayRef + " or later, then " + remedy
 	}
 	return remedy
 }

@@ -34,6 +34,8 @@ type Installer struct {
 	FollowsPatches bool
 	// UpgradeGates are the fields that ask for a backup, a window or an approval before each upgrade.
 	UpgradeGates []string
+	// BackupArgs are the user's arguments for backup-utility in the backup before an upgrade.
+	BackupArgs []string
 	// Adopts is true if the operator takes over a release that Helm installed.
 	Adopts bool
 	// GitalyKeptAhead is true if the user promises to upgrade an external Gitaly before GitLab.

@@ -17,7 +17,7 @@ openbao:
   postgresql: {host: openbao.example.com, database: openbao, username: openbao, passwordSecretRef: {name: openbao, key: password}}
   serviceAccount: {name: openbao}
 clickhouse: {url: "http://clickhouse.example.com:8123", database: gitlab, username: gitlab, passwordSecretRef: {name: clickhouse, key: password}}
-chart: {values: {registry: {database: {enabled: true, configure: true, host: pg.example.com, password: {secret: registry}}}}}`}
+chart: {values: {openbao: {ingress: {tls: {secretName: tls}}}, registry: {database: {enabled: true, configure: true, host: pg.example.com, password: {secret: registry}}}}}`}
 
 // harmfulEdit separates an instance with those parts from some of its data.
 type harmfulEdit struct {

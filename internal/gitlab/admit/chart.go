@@ -99,6 +99,14 @@ func (s *subject) readBindings(ctx context.Context) (binding.Set, error) {
 	bindings, err := s.baseline.Bindings(ctx, &s.plan, record)
 	if err != nil {
 		s.recordReadError(err)
+		return bindings, err
 	}
-	return bindings, err
+
+	// A new GitLabCore that takes over the database of another one has new Secrets and volumes on purpose.
+	// But OpenBao still expects the addresses of the old instance.
+	inheritsRecord := record.Owner != "" && record.Owner != s.plan.Release.Name
+	if inheritsRecord && len(bindings.Places) == 0 && s.baseline.Plan(ctx).Revision().Rendered == nil {
+		return record.Bindings.StoredByOpenBao(), nil
+	}
+	return bindings, nil
 }

@@ -12,7 +12,7 @@ import (
 
 const fieldBackup = "spec.upgrade.backup.enabled"
 
-// BackupFaults checks that the backup which a GitLabCore requests before each upgrade can be made and is complete.
+// BackupFaults checks that the backup which a GitLabCore requests before each upgrade can be made.
 //
 // The backup runs in the old release, whose plan runningPlan returns. That function may render a chart, so it is called
 // only if an upgrade is pending.
@@ -29,22 +29,7 @@ func (p *Plan) BackupFaults(runningPlan func() *Plan) []finding.Fault {
 	}
 
 	setup := upgrade.BackupSetupOf(p.Rendered.Objects, extraArgs)
-	faults = append(faults, p.backupStorageFaults(extraArgs, setup, runningPlan)...)
-
-	// Values that were not read may hold the credentials of a database that seems to be left out.
-	if p.Incomplete() {
-		return faults
-	}
-
-	for _, component := range setup.LeftOut {
-		message := "the backup leaves out the " + component + " database"
-		remedy := "under gitlab.toolbox.backups." + component + ".database, set backupUser and restoreUser, " +
-			"and set password.secret to a Secret with the keys backupPassword and restorePassword"
-		fault := chartcheck.Fault(finding.Warning, finding.BackupIncomplete, fieldBackup, message).
-			Advise(remedy)
-		faults = append(faults, fault)
-	}
-	return faults
+	return append(faults, p.backupStorageFaults(extraArgs, setup, runningPlan)...)
 }
 
 func isBackupEnabled(spec *v2alpha1.Upgrade) bool {

@@ -85,6 +85,7 @@ func (in Inputs) installer() gitlabchart.Installer {
 	installer.GitalyKeptAhead = core.Spec.Upgrade != nil && core.Spec.Upgrade.ExternalGitalyKeptAhead
 	if isBackupEnabled(core.Spec.Upgrade) {
 		installer.Fields.Backup = fieldBackup
+		installer.BackupArgs = core.Spec.Upgrade.Backup.ExtraArgs
 	}
 	return installer
 }

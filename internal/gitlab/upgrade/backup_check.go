@@ -23,7 +23,7 @@ const (
 	OwnBackupRemedy = "update the operator, or make the backup yourself and set spec.upgrade.backup.enabled to false"
 )
 
-// BackupSetup predicts where a backup of a release would go and which databases it would miss.
+// BackupSetup predicts where a backup of a release would go.
 // It lets the admission webhook warn about a backup before any Job runs.
 type BackupSetup struct {
 	// NotUnderstood is true if no backup Job can be derived from the toolbox.
@@ -36,8 +36,6 @@ type BackupSetup struct {
 	Endpoint string
 	// HasMinIO is true if the release includes MinIO, whether or not backups go there.
 	HasMinIO bool
-	// LeftOut names the components (registry, openbao) for whose databases the backup has no credentials.
-	LeftOut []string
 }
 
 // BackupSetupOf derives the backup setup from the rendered objects of a release and spec.upgrade.backup.extraArgs.
@@ -65,38 +63,7 @@ func BackupSetupOf(objects []*unstructured.Unstructured, extraArgs []string) Bac
 	}
 
 	setup.Endpoint = pod.endpointHost(extraArgs)
-	setup.LeftOut = databasesWithoutCredentials(objects, pod.utilityArgs(extraArgs))
 	return setup
-}
-
-// databasesWithoutCredentials returns the components whose database has an address but no user for backups.
-// It omits a component that the arguments name, as in "--skip registry".
-func databasesWithoutCredentials(objects []*unstructured.Unstructured, args []string) []string {
-	argWords := splitList(strings.Join(args, " "))
-	databases := findComponentDatabases(objects)
-
-	var components []string
-	for _, component := range []string{"registry", "openbao"} {
-		_, hasDatabase := databases[component]
-		if !hasDatabase || slices.Contains(argWords, component) {
-			continue
-		}
-
-		envPrefix := strings.ToUpper(component) + "_DATABASE_"
-		hasHost := configFileContains(objects, "db-connection.env", envPrefix+"HOST")
-		if hasHost && !configFileContains(objects, "backup-user", envPrefix+"USER") {
-			components = append(components, component)
-		}
-	}
-
-	return components
-}
-
-// configFileContains reports whether any ConfigMap has a file of the given name that contains the text.
-func configFileContains(objects []*unstructured.Unstructured, file, text string) bool {
-	return slices.ContainsFunc(objects, func(obj *unstructured.Unstructured) bool {
-		return strings.Contains(configMapFile(obj, file), text)
-	})
 }
 
 // needsS3Config reports whether the pod copies s3cmd's configuration file, as in "cp /etc/gitlab/.s3cfg $HOME",
@@ -130,7 +97,7 @@ func isS3ConfigMount(mount corev1.VolumeMount) bool {
 // That is the case from chart 10 up to 10.3, which require the file but no longer write it.
 func (p backupPod) failsToCopyS3Config(objects []*unstructured.Unstructured) bool {
 	// Before chart 10, an init container writes a file for MinIO, even if MinIO is disabled.
-	if configFileContains(objects, layout.ConfigureScript, "host_base") {
+	if layout.ConfigFileContains(objects, layout.ConfigureScript, "host_base") {
 		return false
 	}
 	return slices.Contains(layout.RequiredFiles(p.command), layout.SecretsFolder+layout.S3cmdSettings)

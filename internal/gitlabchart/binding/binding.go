@@ -39,6 +39,8 @@ const (
 	Seal             Kind = "seal"
 	HostKeys         Kind = "ssh-host-keys"
 	LDAPServer       Kind = "ldap-server"
+	OpenBaoLogin     Kind = "openbao-login"
+	AuditDevice      Kind = "audit-device"
 )
 
 // gitalyEndpoint records the host of a Gitaly storage and whether it uses TLS, so that enabling TLS is not mistaken
@@ -80,6 +82,11 @@ func (f *Files) Read(objects []*unstructured.Unstructured, namespace string, cha
 // SecretOf returns the name of the Secret that holds a kind of keys, such as RailsKeys, or "" if the set has none.
 func (s Set) SecretOf(kind Kind) string {
 	return s.Places[ID{Kind: kind}].SecretName()
+}
+
+// HasDatabaseOf reports whether a component with a single database, such as the registry, uses that database.
+func (s Set) HasDatabaseOf(component string) bool {
+	return !s.Places[databaseID(component, "")].IsZero()
 }
 
 // Change is a binding whose place differs between two sets.
@@ -168,6 +175,10 @@ func (s Set) coarsePlace(id ID) Place {
 // isDroppedIfMissing reports whether the absence of a binding from s would mean that the user removed it from a list.
 // For example, a set with one Gitaly storage has all of them, but a set without any may have Rails switched off.
 func (s Set) isDroppedIfMissing(id ID) bool {
+	if id.Kind == AuditDevice {
+		return s.HasDatabaseOf(openBao) // A running OpenBao removes a device that is not configured.
+	}
+
 	listKinds := []Kind{GitalyStorage, PraefectNode, LDAPServer, UnsealField}
 	if !slices.Contains(listKinds, id.Kind) && !isOptionalRedis(id) {
 		return false

@@ -176,7 +176,7 @@ func (r *reader) openBaoFacts() []fact {
 	// A key file that a CSI driver provides does not come from a Secret.
 	volumes, _ := r.chartValue("openbao.extraVolumes").([]any)
 	hasCSIVolume := slices.ContainsFunc(volumes, func(volume any) bool { return values.At(volume, "csi") != nil })
-	expectsSecret := seal.Key != "" && !hasCSIVolume
+	expectsSecret := seal.Key != "" && !hasCSIVolume && !r.lacksUnsealKeyMount() // NotProvided reports a missing mount.
 
 	return []fact{
 		{

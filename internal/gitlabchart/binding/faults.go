@@ -1,6 +1,7 @@
 package binding
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -136,7 +137,7 @@ func (c Context) reportChanges(changes []Change, acceptEntry string) finding.Fau
 		Code:       finding.DataDetached,
 		Transition: true,
 		Message:    c.describeMove(rule, sameMove),
-		Remedy:     "revert the change",
+		Remedy:     cmp.Or(rule.remedy, "revert the change"),
 	}
 	if len(otherMoves) > 0 && !c.Hidden {
 		fault.Message += ", and " + rule.subjectFor(otherMoves) + " changes too"
@@ -177,6 +178,8 @@ func (c Context) describeMove(rule rule, changes []Change) string {
 		return subject + " is dropped"
 	case c.Hidden:
 		return subject + " changes"
+	case move.To.Type == typeAuditSink && move.To.Name == move.From.Name:
+		return subject + " gets other options"
 	case len(c.Before.Values()) == 0:
 		// The old values are unknown, so the old location may have come from a Secret.
 		return subject + " changes to " + move.To.String()
@@ -203,6 +206,10 @@ func (c Context) describeEffect(rule rule, changes []Change) string {
 // fixToKeepChanges tells a user who intends the changes how to prepare them, and how to accept them if necessary.
 func (c Context) fixToKeepChanges(rule rule, changes []Change, acceptEntry string) finding.Fix {
 	const when = "to keep the change"
+
+	if rule.companionEdit != "" {
+		return finding.Fix{When: when, Do: rule.companionEdit}
+	}
 
 	preparation := "first " + rule.preparation
 	if rule.customPreparation != nil && !c.Hidden {

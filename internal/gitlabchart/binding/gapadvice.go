@@ -191,6 +191,14 @@ func storeAndServerAdvice() map[string]gapAdvice {
 			},
 			causes: []string{"global.praefect.enabled"},
 		},
+		unsealKeyNotMounted: {
+			message: "nothing is mounted at the path of OpenBao's unseal key, so OpenBao exits at start",
+			remedies: []string{
+				"mount the key with openbao.extraVolumes and openbao.extraVolumeMounts; " +
+					"they replace the chart's defaults, so repeat the entries unseal and audit in both",
+			},
+			causes: []string{"openbao.extraVolumeMounts", "openbao.config.unseal", "openbao.install"},
+		},
 		openBaoServer: {
 			message:  "Rails is told to use OpenBao, which is not installed",
 			remedies: []string{"set openbao.install: true", "name your server in global.openbao.url"},

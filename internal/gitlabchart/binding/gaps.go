@@ -42,6 +42,7 @@ const (
 	pagesWithoutStore   = "pages without a store"
 	backupsToMinIO      = "backups"
 	backupsWithoutStore = "backups without a store"
+	unsealKeyNotMounted = "unseal key"
 )
 
 // The names of the gaps of kind gapServer.
@@ -91,6 +92,9 @@ func (r *reader) findStoreGaps(clients []client) []gap {
 	}
 	if slices.ContainsFunc(r.gitalyStatefulSets(), hasEphemeralRepositories) {
 		gaps = append(gaps, gap{kind: gapStore, name: gitalyOnDisk})
+	}
+	if r.lacksUnsealKeyMount() {
+		gaps = append(gaps, gap{kind: gapStore, name: unsealKeyNotMounted})
 	}
 	for _, c := range clients {
 		gaps = append(gaps, r.findBackupGaps(c)...)

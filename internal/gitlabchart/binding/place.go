@@ -53,11 +53,12 @@ type PlaceType string
 
 // Names, Secrets and keys.
 const (
-	typeNamed     PlaceType = "named"     // The bucket, Rails environment or LDAP host called Name.
+	typeNamed     PlaceType = "named"     // The bucket, Rails environment, LDAP host or token claim called Name.
 	typeLDAPHosts PlaceType = "ldapHosts" // The list of hosts of the LDAP server Name.
 	typeSecret    PlaceType = "secret"    // The Secret Name. Namespace is set only to compare across namespaces.
 	typeSecretKey PlaceType = "secretKey" // One Key of the Secret Name.
 	typeSeal      PlaceType = "seal"      // A seal of a Provider, with the key ID Name and the key file Key.
+	typeAuditSink PlaceType = "auditSink" // The URL Name of an audit device. Key is a digest of its other options.
 )
 
 // File and object storage.
@@ -159,6 +160,7 @@ func (p Place) descriptionsByType() map[PlaceType]string {
 		typeSecret:    fmt.Sprintf("Secret %q", p.Name) + formatIfSet(" in namespace %s", p.Namespace),
 		typeSecretKey: fmt.Sprintf("key %q of Secret %q", p.Key, p.Name),
 		typeSeal:      fmt.Sprintf("%s key %q", p.Provider, p.Name) + formatIfSet(" in %s", p.Key) + rotation,
+		typeAuditSink: p.Name,
 
 		typePodDisk:       "the pod's own disk",
 		typeNoStorage:     "no storage",

@@ -27,6 +27,10 @@ type rule struct {
 	keySourceMessage string
 	// effect explains the consequence of the change.
 	effect string
+	// remedy, if set, replaces the plain advice to revert the change.
+	remedy string
+	// companionEdit, if set, is an edit that makes the change safe. It replaces preparation.
+	companionEdit string
 	// preparation is the step that the user must take before the change.
 	preparation string
 	// command, if set, carries out the preparation. It is only shown for changes that are not refused.
@@ -223,6 +227,8 @@ func rules() map[Kind]rule {
 			effect:      "OpenBao stays sealed",
 			valuePaths:  []string{"openbao.config.unseal"},
 		},
+		OpenBaoLogin: openBaoLoginRule(),
+		AuditDevice:  auditDeviceRule(),
 		LDAPServer: {
 			subject:     "LDAP server %s",
 			classify:    always(moved),

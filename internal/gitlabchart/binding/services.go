@@ -103,7 +103,7 @@ func (r *reader) readRegistryMetadata(database map[string]any) {
 	r.addByID(databaseID(registry, ""), r.databasePlace(database["host"], database["port"], database["dbname"]))
 }
 
-// readOpenBao records OpenBao's database, and the seal that is needed to decrypt it.
+// readOpenBao records OpenBao's database, the seal that is needed to decrypt it, and the settings that it stores there.
 func (r *reader) readOpenBao() {
 	settings := r.decodeFile(layout.OpenBao, layout.OpenBaoSettings)
 
@@ -114,6 +114,11 @@ func (r *reader) readOpenBao() {
 	seals := mapAt(settings, "seal")
 	for _, provider := range slices.Sorted(maps.Keys(seals)) {
 		r.readSeal(provider, seals[provider])
+	}
+
+	if len(settings) > 0 {
+		r.readOpenBaoLogin(settings)
+		r.readAuditDevices(settings)
 	}
 }
 
@@ -134,6 +139,20 @@ func (r *reader) readSeal(provider string, seal any) {
 			r.add(UnsealField, key.id, r.secretKeyAt(key.filePath, layout.OpenBao))
 		}
 	}
+}
+
+// lacksUnsealKeyMount reports whether OpenBao's seal reads a key file that lies in none of its volumes.
+func (r *reader) lacksUnsealKeyMount() bool {
+	for _, workload := range r.workloads(layout.OpenBao) {
+		seal := mapAt(r.decodeFile(layout.OpenBao, layout.OpenBaoSettings), "seal", "static")
+		for _, key := range []sealKey{parseSealKey(seal, "current"), parseSealKey(seal, "previous")} {
+			isKnownFile := key.filePath != "" && !values.Unknown(key.filePath)
+			if isKnownFile && findInnermostMount(podSpecOf(workload), key.filePath) == nil {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // sealKey refers to a key of OpenBao's seal. A key that is not read from a file has only an ID.

@@ -29,6 +29,31 @@ func IsBackupCronJob(object *unstructured.Unstructured) bool {
 	return callsBackupUtility
 }
 
+// ScheduledBackupArgs returns the arguments of BackupUtility in the backup CronJob, or nil without that CronJob.
+func ScheduledBackupArgs(objects []*unstructured.Unstructured) []string {
+	i := slices.IndexFunc(objects, IsBackupCronJob)
+	if i < 0 {
+		return nil
+	}
+
+	args, _ := BackupArgs(Script(CommandOf(mainContainerOf(objects[i]))))
+	return args
+}
+
+// LacksBackupLogin reports whether BackupUtility gets the address of a component's database, but no user for it.
+func LacksBackupLogin(objects []*unstructured.Unstructured, component string) bool {
+	prefix := strings.ToUpper(component) + "_DATABASE_"
+	hasHost := ConfigFileContains(objects, "db-connection.env", prefix+"HOST")
+	return hasHost && !ConfigFileContains(objects, "backup-user", prefix+"USER")
+}
+
+// ConfigFileContains reports whether any ConfigMap has a file of the given name that contains the text.
+func ConfigFileContains(objects []*unstructured.Unstructured, file, text string) bool {
+	return slices.ContainsFunc(objects, func(object *unstructured.Unstructured) bool {
+		return object.GetKind() == "ConfigMap" && strings.Contains(values.StringAt(object.Object, "data", file), text)
+	})
+}
+
 // MayDumpDirectly reports whether a backup may bypass GitLab's connection pooler, because an environment variable
 // gives pg_dump another address. It inspects the backup CronJob, or toolboxContainer if the release has no such
 // CronJob. It also returns true if the environment is not fully known.
