@@ -8,12 +8,21 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 )
 
+// useIngress is the way out on a chart that cannot use an existing Gateway. Its Ingress is on by default.
+const useIngress = "remove spec.networking, and set global.ingress.class and global.ingress.tls.secretName"
+
 // FieldsNeedNewerChart reports the fields of a GitLabCore that a version of the chart is too old to read.
 func FieldsNeedNewerChart(spec v2alpha1.GitLabCoreSpec, chartVersion string) []finding.Fault {
 	var faults []finding.Fault
 	for _, field := range fieldsWithFirstChart(spec) {
-		if !field.IsReadBy(chartVersion) {
-			faults = append(faults, unreadFieldFault(field, chartVersion))
+		if field.IsReadBy(chartVersion) {
+			continue
+		}
+
+		if field == derive.FieldEnvoyGatewayController || field == derive.FieldGatewayClass {
+			faults = append(faults, unsupportedModeFault(field, chartVersion))
+		} else {
+			faults = append(faults, ignoredFieldFault(field, chartVersion))
 		}
 	}
 	return faults
@@ -49,24 +58,32 @@ func fieldsWithFirstChart(spec v2alpha1.GitLabCoreSpec) []derive.Field {
 	return fields
 }
 
-// unreadFieldFault refuses the two modes that provision a Gateway, and warns of any other field.
-func unreadFieldFault(field derive.Field, chartVersion string) finding.Fault {
-	const useIngress = "remove spec.networking, and set global.ingress.class and global.ingress.tls.secretName"
-
-	fault := finding.Fault{Code: finding.FeatureNeedsVersion, Field: string(field), Value: finding.Digest(chartVersion)}
-
-	if field == derive.FieldEnvoyGatewayController || field == derive.FieldGatewayClass {
-		fault.Message = fmt.Sprintf("needs chart %s or later, and the version is %s", field.FirstChart(), chartVersion)
-		fault.Remedy = "choose a later version"
-		if !derive.FieldGateway.IsReadBy(chartVersion) {
-			return fault.Advise(useIngress)
-		}
-		return fault.Advise("use spec.networking.gateway")
+// unsupportedModeFault refuses a mode of networking that provisions a Gateway.
+func unsupportedModeFault(field derive.Field, chartVersion string) finding.Fault {
+	fault := finding.Fault{
+		Code:    finding.FeatureNeedsVersion,
+		Field:   string(field),
+		Value:   finding.Digest(chartVersion),
+		Message: fmt.Sprintf("needs chart %s or later, and the version is %s", field.FirstChart(), chartVersion),
+		Remedy:  "choose a later version",
 	}
 
-	fault.Severity = finding.Warning
-	fault.Message = fmt.Sprintf("has no effect below chart %s, and the version is %s", field.FirstChart(), chartVersion)
-	fault.Remedy = "upgrade first"
+	if !derive.FieldGateway.IsReadBy(chartVersion) {
+		return fault.Advise(useIngress)
+	}
+	return fault.Advise("use spec.networking.gateway")
+}
+
+// ignoredFieldFault warns of a field without which the instance still runs.
+func ignoredFieldFault(field derive.Field, chartVersion string) finding.Fault {
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.FeatureNeedsVersion,
+		Field:    string(field),
+		Value:    finding.Digest(chartVersion),
+		Message:  fmt.Sprintf("has no effect below chart %s, and the version is %s", field.FirstChart(), chartVersion),
+		Remedy:   "upgrade first",
+	}
 
 	if field == derive.FieldGateway {
 		return fault.Advise(useIngress)
