@@ -105,7 +105,8 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
   chart:
     values:
       registry: {enabled: true, storage: {secret: gitlab-object-storage, key: registry}}
-      gitlab: {toolbox: {backups: {cron: {enabled: false}}}}`
+      openbao: {ingress: {tls: {secretName: gitlab-tls}}}
+      gitlab: {toolbox: {backups: {cron: {enabled: false}, openbao: {database: {backupUser: openbao}}}}}`
 		a := newAdmin(ctx)
 		a.releases, a.reconciler = engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), archives)), nil
 		a.writeSecret(ctx, "gitlab-object-storage", "registry", "s3: {bucket: registry}")
