@@ -49,6 +49,15 @@ func DigestWithoutReplicas(workload *unstructured.Unstructured) string {
 	return digest("the spec of a workload", spec) + MetaDigest(workload)
 }
 
+// DataDigest returns a digest of the names and the content of ConfigMaps, whatever their order, labels and annotations.
+func DataDigest(configMaps []*unstructured.Unstructured) string {
+	content := map[string][]any{}
+	for _, configMap := range configMaps {
+		content[configMap.GetName()] = []any{configMap.Object["data"], configMap.Object["binaryData"]}
+	}
+	return digest("the content of ConfigMaps", content)
+}
+
 // FingerprintNeedsManagedFields reports whether Fingerprint reads the managed fields of an object, so that a cache that
 // drops them to save memory keeps these.
 func FingerprintNeedsManagedFields(m metav1.Object) bool {

@@ -64,10 +64,10 @@ func TestWhatAnOrbitCanBeMadeToRender(t *testing.T) {
 		"dashboards bring a hook":               {"4.1.0", graph + "dashboards: {enabled: true}", nil, map[string]int{"Job": 1, "Role": 1, "RoleBinding": 1}},
 		"a health check reaches out":            {"4.1.0", graph + "healthCheck: {enabled: true, targets: [{namespace: a}, {namespace: b}]}", nil, map[string]int{"Role": 2, "RoleBinding": 2}},
 		"a health check at home":                {"4.1.0", graph + "healthCheck: {enabled: true}", nil, map[string]int{"Role": 1, "RoleBinding": 1}},
-		"KEDA that is not served":               {"4.1.0", graph + "indexer: {keda: {enabled: true}}\nhealthCheck: {enabled: true}", nil, map[string]int{"ScaledObject": 0}},
+		"KEDA that is not served":               {"4.1.0", graph + "indexer: {keda: {enabled: true}}\nhealthCheck: {enabled: true}", nil, map[string]int{"ScaledObject": 2}},
 		"KEDA of all pools":                     {"4.1.0", graph + "indexer: {keda: {enabled: true}}\nhealthCheck: {enabled: true}", []string{"keda.sh/v1alpha1"}, map[string]int{"ScaledObject": 2}},
 		"KEDA of one pool":                      {"4.1.0", graph + "indexer: {pools: {code: {keda: {enabled: true}}}}\nhealthCheck: {enabled: true}", []string{"keda.sh/v1alpha1"}, map[string]int{"ScaledObject": 1}},
-		"monitoring that is not served":         {"4.1.0", graph + "metrics: {prometheus: {enabled: true}}\nalerts: {enabled: true}", nil, map[string]int{"PodMonitor": 0, "PrometheusRule": 0}},
+		"monitoring that is not served":         {"4.1.0", graph + "metrics: {prometheus: {enabled: true}}\nalerts: {enabled: true}", nil, map[string]int{"PodMonitor": 4, "PrometheusRule": 1}},
 		"monitoring":                            {"4.1.0", graph + "metrics: {prometheus: {enabled: true}}\nalerts: {enabled: true}", monitoring, map[string]int{"PodMonitor": 4, "PrometheusRule": 1}},
 		"monitoring that 4.0 does not look for": {"4.0.0", graph + "metrics: {prometheus: {enabled: true}}\nalerts: {enabled: true}", nil, map[string]int{"PodMonitor": 4, "PrometheusRule": 1}},
 		"any object passed through":             {"4.1.0", graph + "extraResources: [{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: a}}]", nil, map[string]int{"ClusterRole": 1}},
@@ -135,7 +135,7 @@ func TestWhatTheWebserverOfAnOrbitIsTold(t *testing.T) {
 	out := mustHelm(t, "4.1.0", strings.Replace(graph, "gitlab:", "tls: {enabled: true, existingSecret: cert}\ngitlab:", 1), orbit(options{}))
 	config := out.find(t, "ConfigMap", "gl-orbit-webserver-config")["data"].(map[string]any)["default.yaml"].(string)
 	for _, part := range []string{
-		"grpc_bind_address: \"0.0.0.0:50054\"", "url: http://clickhouse.example.com:8123", "username: \"reader\"", "stream_name: \"siphon_stream_main_db\"",
+		"grpc_bind_address: \"0.0.0.0:50054\"", "url: http://clickhouse.example.com:8123", "username: \"reader\"",
 		"base_url: \"https://gitlab.example.com\"", "cert_path:", "analytics:\n  enabled: false",
 	} {
 		if !strings.Contains(config, part) {

@@ -105,15 +105,24 @@ func TestTheTablesOfASiphonComeFromAnImageVolume(t *testing.T) {
 	}
 }
 
+// GitLab documents that changed values restart no pod of the published chart.
+func TestANewConnectionLeavesTheDeploymentsOfTheSiphonChartUnchanged(t *testing.T) {
+	const producer = "events-siphon-producer-main"
+	before := mustHelm(t, "1.18.0", split, siphon(options{}))
+	after := mustHelm(t, "1.18.0", strings.Replace(split, "driver: nats", "driver: other", 1), siphon(options{}))
+
+	if diff := cmp.Diff(before.find(t, "Deployment", producer), after.find(t, "Deployment", producer)); diff != "" {
+		t.Errorf("Deployment (-before +after):\n%s", diff)
+	}
+}
+
 func TestWhatASiphonRefuses(t *testing.T) {
 	tests := map[string]struct{ version, old, fresh, want string }{
 		"the example that is left on":            {"1.18.0", "example-postgres-producer: {enabled: false}", "", "example-postgres-producer.split.role"},
 		"a deployment without a role":            {"1.18.0", "split: {role: consumer}", "split: {}", "split.role is required"},
 		"a role nobody plays":                    {"1.18.0", "role: consumer", "role: observer", "role"},
 		"no GitLab version":                      {"1.18.0", "gitlabVersion: v19.4.1-ee", "", "global.gitlabVersion is required"},
-		"no image tag":                           {"1.18.0", `tag: "1.2.3"`, "", "image.tag is required"},
 		"a connection that is not created":       {"1.18.0", "siphonConnectionConfigMap: {create: true,", "siphonConnectionConfigMap: {create: false,", "siphonConnectionConfigMap.create"},
-		"a wait that does not know how":          {"1.18.0", "waitForMigrations: {enabled: false}", "", "waitForMigrations.image is required"},
 		"an unknown key at the root":             {"1.18.0", "namespace: team", "namespaces: [team]", "namespaces"},
 		"an unknown key of a deployment":         {"1.18.0", "podmonitor: true", "podMonitor: true", "podMonitor"},
 		"a Secret without a key":                 {"1.18.0", ", secretKey: password", "", "secretKey"},

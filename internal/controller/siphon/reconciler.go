@@ -113,6 +113,10 @@ func (r *Reconciler) perform(ctx context.Context, observed addon.Observation, si
 		result.Ending = decision.Preparing.End(o)
 		return result, p
 	}
+	if err := annotatePods(rendering.Objects); err != nil {
+		result.Ending = decision.Preparing.Fail(v2alpha1.ReasonRenderFailed, err)
+		return result, p
+	}
 	result = addon.Deploy(ctx, r.Engine, observed, rendering, result)
 	if result.Stage == decision.CheckingWorkloads {
 		p.next.Publication, p.next.ReplicationSlot, p.next.StreamName = derive.Publication, derive.ReplicationSlot, derive.StreamName

@@ -84,9 +84,6 @@ func (r *Reconciler) publish(ctx context.Context, p *publication, rendering rele
 	}
 	p.next.TablesConfigMap = published.GetName()
 	tableset.ReplaceImageVolume(rendering.Objects, tableset.Volume, published.GetName(), tableset.Keys(published))
-	if _, err := tableset.AnnotatePods(rendering.Objects, published); err != nil {
-		return rendering, outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
-	}
 	rendering.Objects = append([]*unstructured.Unstructured{published}, rendering.Objects...)
 	return rendering, outcome.Continue{}
 }

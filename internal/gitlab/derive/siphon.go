@@ -95,7 +95,7 @@ func siphonOverrides(obj *v2alpha1.Siphon) values.Layer {
 	b.Set(operatorOwn, "split", "configMode")
 	b.Set(operatorOwn, true, "siphonConnectionConfigMap", "create")
 	b.Set(operatorOwn, true, "siphonLayoutConfigMap", "create")
-	// It asks for an image that no field names, and the Operator waits for the instance anyway.
+	// The wait needs a Role, which the operator never applies. The operator waits for the instance itself.
 	b.Set(operatorOwn, false, "waitForMigrations", "enabled")
 	for i, role := range []string{"producer", "consumer", "reconciler"} {
 		deployment := deploymentsOf(obj.Name)[i]

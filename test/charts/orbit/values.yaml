@@ -93,7 +93,7 @@ engine:
 schedule:
   tasks:
     global: {cron: "0 */1 * * * *"}
-    # The stream of NATS that every workload reads.
+    # The stream of NATS that the dispatcher and the indexers are told of.
     siphon: {events_stream_name: siphon_stream_main_db}
 # Passed through as they are.
 features: {}

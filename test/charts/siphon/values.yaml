@@ -46,7 +46,6 @@ splitTables:
 # An init container that waits for somebody else's migrations.
 waitForMigrations:
   enabled: true
-  image: null
 
 # Bundles of defaults that a deployment takes over with `profile`.
 deploymentProfiles: {}

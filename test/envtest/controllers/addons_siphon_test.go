@@ -2,6 +2,7 @@ package controllers_test
 
 import (
 	"context"
+	"reflect"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -92,6 +93,29 @@ var _ = Describe("A Siphon", func() {
 			Expect(metav1.GetControllerOf(o).Kind).To(Equal("Siphon"))
 		}
 	})
+
+	DescribeTable("replaces its pods exactly when their configuration changes",
+		func(ctx context.Context, source v2alpha1.TablesSource) {
+			p, _ := fed(ctx, func(s *v2alpha1.Siphon) { s.Spec.Tables = &v2alpha1.SiphonTables{Source: source} })
+
+			By("editing the connection")
+			replaced := p.podsReplacedBy(ctx, func(s *v2alpha1.Siphon) { s.Spec.Sink.Host = "other-clickhouse" })
+			Expect(replaced).To(ConsistOf(producer, consumer, reconcilerDeployment))
+
+			By("editing the layout")
+			replaced = p.podsReplacedBy(ctx, func(s *v2alpha1.Siphon) {
+				s.Spec.Chart = freeForm(`{"siphonLayoutConfigMap":{"data":{"max_parallel_workers":9}}}`)
+			})
+			Expect(replaced).To(ConsistOf(producer, consumer, reconcilerDeployment))
+
+			By("restarting the operator, and choosing a chart that only labels the ConfigMaps differently")
+			p.restart()
+			replaced = p.podsReplacedBy(ctx, func(s *v2alpha1.Siphon) { s.Spec.Version = staticVersion("1.17.0") })
+			Expect(replaced).To(BeEmpty())
+		},
+		Entry("with the tables in a ConfigMap", v2alpha1.TablesSourceConfigMap),
+		Entry("with the tables in an image", v2alpha1.TablesSourceImageVolume),
+	)
 
 	It("restores what was deleted or edited by hand", func(ctx context.Context) {
 		p := whole(ctx)
@@ -204,3 +228,23 @@ var _ = Describe("A Siphon", func() {
 		Expect(p.get(ctx, &v2alpha1.GitLabCore{}, instanceName).GetResourceVersion()).To(Equal(core.GetResourceVersion()))
 	})
 })
+
+// podsReplacedBy applies an edit of the Siphon, and returns the Deployments that got a new pod template.
+func (p *addonPlace) podsReplacedBy(ctx context.Context, change func(*v2alpha1.Siphon)) []string {
+	GinkgoHelper()
+	before := map[string]corev1.PodTemplateSpec{}
+	for _, name := range p.deployments(ctx) {
+		before[name] = p.deployment(ctx, name).Spec.Template
+	}
+
+	p.siphon(ctx, change)
+	says(p.passSiphon(ctx), v2alpha1.ConditionInitialized, metav1.ConditionTrue, v2alpha1.ReasonChartRendered)
+
+	var replaced []string
+	for name, template := range before {
+		if !reflect.DeepEqual(template, p.deployment(ctx, name).Spec.Template) {
+			replaced = append(replaced, name)
+		}
+	}
+	return replaced
+}

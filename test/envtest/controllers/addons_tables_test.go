@@ -103,6 +103,17 @@ var _ = Describe("The tables of a Siphon", func() {
 		Expect(p.tablesVolume(ctx).ConfigMap.Items).To(HaveLen(1))
 	})
 
+	It("replace the pods when only the content of a file changes", func(ctx context.Context) {
+		p, _ := fed(ctx, nil)
+		p.shelf.digest = "sha256:two"
+		p.shelf.files["db/projects.yaml"] = []byte("table: renamed\n")
+		p.now = p.now.Add(6 * time.Minute)
+
+		replaced := p.podsReplacedBy(ctx, func(*v2alpha1.Siphon) {})
+
+		Expect(replaced).To(ConsistOf(producer, consumer, reconcilerDeployment))
+	})
+
 	It("are restored when somebody edits or deletes them", func(ctx context.Context) {
 		p, _ := fed(ctx, nil)
 		cm := p.published(ctx)

@@ -6,7 +6,6 @@ username: {{ .user | quote }}
 
 {{- define "orbit.nats" -}}
 url: {{ .Values.nats.url | quote }}
-stream_name: {{ .Values.schedule.tasks.siphon.events_stream_name | quote }}
 {{- if .Values.nats.tls.enabled }}
 tls_ca_cert_path: /etc/orbit/nats/ca.pem
 tls_cert_path: /etc/orbit/nats/client.pem

@@ -61,16 +61,6 @@ maxUnavailable: {{ .maxUnavailable }}
 {{- end }}
 {{- end }}
 
-{{/* Whether monitoring objects are rendered: "true" or nothing. */}}
-{{- define "orbit.monitored" -}}
-[%- if since "4.1.0" %]
-{{- if and .Values.metrics.prometheus.enabled (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1") }}true{{ end }}
-[%- end %]
-[%- if before "4.1.0" %]
-{{- if .Values.metrics.prometheus.enabled }}true{{ end }}
-[%- end %]
-{{- end }}
-
 {{- define "orbit.podMonitor" -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

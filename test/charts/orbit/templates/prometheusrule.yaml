@@ -2,7 +2,6 @@
 {{- if not .Values.metrics.prometheus.enabled }}
 {{- fail "alerts.enabled needs metrics.prometheus.enabled: without it nothing is measured" }}
 {{- end }}
-{{- if include "orbit.monitored" . }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -22,5 +21,4 @@ spec:
           for: 30m
           annotations:
             summary: 'Nothing was indexed for {{ "{{ $value }}" }}'
-{{- end }}
 {{- end }}

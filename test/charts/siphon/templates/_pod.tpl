@@ -3,17 +3,12 @@
 {{- $deployment := .deployment }}
 {{- $split := eq $deployment.configMode "split" }}
 {{- $image := mergeOverwrite (deepCopy $values.image) ($deployment.image | default dict) }}
-{{- $tag := required "image.tag is required: the chart has no application version" $image.tag }}
 metadata:
   labels:
     app: {{ .name }}
     {{- with .labels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
-  {{- if $split }}
-  annotations:
-    checksum/config: {{ toYaml (list $values.siphonConnectionConfigMap.data $values.siphonLayoutConfigMap.data) | sha256sum }}
-  {{- end }}
 spec:
   serviceAccountName: {{ .name }}-sa
   automountServiceAccountToken: false
@@ -28,11 +23,11 @@ spec:
   {{- if and $split $values.waitForMigrations.enabled }}
   initContainers:
     - name: wait-for-migrations
-      image: {{ required "waitForMigrations.image is required while waitForMigrations.enabled is true" $values.waitForMigrations.image }}
+      image: registry.example.com/wait-for-migrations:1
   {{- end }}
   containers:
     - name: {{ .name }}
-      image: {{ printf "%s:%s" $image.repository $tag }}
+      image: "{{ $image.repository }}:{{ $image.tag }}"
       imagePullPolicy: {{ $image.pullPolicy }}
       {{- with $deployment.command }}
       command:

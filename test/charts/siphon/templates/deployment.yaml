@@ -18,7 +18,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  replicas: {{ hasKey $deployment "replicas" | ternary $deployment.replicas $.Values.replicas | int }}
+  replicas: {{ coalesce $deployment.replicas $.Values.replicas 1 | int }}
   selector:
     matchLabels:
       app: {{ $name }}

@@ -17,7 +17,7 @@ analytics:
 {{ include "orbit.configMap" $call }}
 ---
 {{ include "orbit.workload" $call }}
-{{- if include "orbit.monitored" . }}
+{{- if $.Values.metrics.prometheus.enabled }}
 ---
 {{ include "orbit.podMonitor" $call }}
 {{- end }}

@@ -13,6 +13,8 @@ metrics:
 engine:
   {{- $engine := mergeOverwrite (deepCopy .root.Values.engine) (.settings.engine | default dict) }}
   {{- toYaml (merge (dict "modules" (.settings.modules | default list)) $engine) | nindent 2 }}
+schedule:
+  {{- toYaml .root.Values.schedule | nindent 2 }}
 analytics:
   {{- include "orbit.analytics" .root | nindent 2 }}
 {{- with .root.Values.features }}
@@ -36,7 +38,7 @@ features:
 ---
 {{ include "orbit.pdb" $call }}
 {{- end }}
-{{- if include "orbit.monitored" $ }}
+{{- if $.Values.metrics.prometheus.enabled }}
 ---
 {{ include "orbit.podMonitor" $call }}
 {{- end }}

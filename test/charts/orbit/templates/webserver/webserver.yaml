@@ -32,7 +32,7 @@ spec:
     {{- end }}
   selector:
     {{- include "orbit.selector" $call | nindent 4 }}
-{{- if include "orbit.monitored" . }}
+{{- if $.Values.metrics.prometheus.enabled }}
 ---
 {{ include "orbit.podMonitor" $call }}
 {{- end }}
