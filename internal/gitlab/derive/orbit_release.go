@@ -40,6 +40,7 @@ func Orbit(obj *v2alpha1.Orbit, facts OrbitFacts) ([]values.Layer, error) {
 	setGraph(block{b, []string{"clickhouse", "graph"}}, ownedFieldsOf(obj), obj.Spec.Graph)
 	setOrbitSecrets(b, obj.Spec)
 	setFromSiphon(b, facts)
+	setDatalakeTransport(b, values.Merge(b.Layer(), freeForm))
 	setOrbitTLS(b, obj.Spec.TLS)
 	setMonitoring(b, facts, values.Merge(freeForm))
 	// The chart turns product analytics on, which a self-managed instance is to leave off.

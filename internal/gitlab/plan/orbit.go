@@ -117,6 +117,7 @@ func (r orbitResource) dependencyWarnings(in Inputs) []finding.Fault {
 		missingWarnings(in.Dependencies.GitLabCore.Presence, fieldGitLabRef, "GitLabCore "+r.Spec.GitLabRef.Name),
 		missingWarnings(in.Dependencies.Siphon.Presence, fieldSiphonRef, "Siphon "+r.Spec.SiphonRef.Name),
 		mismatchWarnings(r.age(in)), mismatchWarnings(r.fit(in.Dependencies.Siphon.Object)),
+		r.plainDatalakeWarnings(in),
 	)
 }
 
@@ -133,7 +134,11 @@ func (orbitResource) valuesFrom() []v2alpha1.ValuesReference   { return nil }
 func (orbitResource) check(e values.Effective, defaults func() map[string]any) []finding.Fault {
 	indexer, _ := defaults()["indexer"].(map[string]any)
 	pools, _ := indexer["pools"].(map[string]any)
-	return append(rules.OrbitValues(e, slices.Sorted(maps.Keys(pools))...), gitlabchart.HostValues(e)...)
+	return slices.Concat(
+		rules.OrbitValues(e, slices.Sorted(maps.Keys(pools))...),
+		gitlabchart.HostValues(e),
+		orbitPortWarnings(e),
+	)
 }
 
 // derived holds what the values take from the dependencies and nothing else of them, so that it is the same from a record.

@@ -67,7 +67,7 @@ func (siphonResource) valuesFrom() []v2alpha1.ValuesReference   { return nil }
 func (r siphonResource) derived(in Inputs) any                  { return r.facts(in) }
 
 func (siphonResource) check(e values.Effective, _ func() map[string]any) []finding.Fault {
-	return gitlabchart.HostValues(e)
+	return append(gitlabchart.HostValues(e), sinkConnection(e).plainPortWarnings(clickHouseNativePort)...)
 }
 
 func (r siphonResource) placeholders(in Inputs) []placeholder {
