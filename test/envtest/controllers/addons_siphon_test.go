@@ -96,6 +96,9 @@ var _ = Describe("A Siphon", func() {
 
 	DescribeTable("replaces its pods exactly when their configuration changes",
 		func(ctx context.Context, source v2alpha1.TablesSource) {
+			if source == v2alpha1.TablesSourceImageVolume {
+				needsKubernetes("1.35")
+			}
 			p, _ := fed(ctx, func(s *v2alpha1.Siphon) { s.Spec.Tables = &v2alpha1.SiphonTables{Source: source} })
 
 			By("editing the connection")
