@@ -63,6 +63,7 @@ nav:
       - gitlab/from-helm.md
       - gitlab/back-to-helm.md
       - gitlab/secrets.md
+      - gitlab/openbao.md
       - gitlab/addons.md
   - Harbor:
       - harbor/manage.md

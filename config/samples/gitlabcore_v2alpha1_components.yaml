@@ -36,13 +36,14 @@ spec:
       passwordSecretRef:
         name: openbao-postgresql
         key: password
-    # An administrator creates this ServiceAccount, with a Role that may get, update and patch Pods.
+    # An administrator creates this ServiceAccount, with a Role that may get and patch Pods: docs/gitlab/openbao.md.
     serviceAccount:
       name: openbao
   clickhouse:
     # The HTTP interface, not the native protocol.
     url: https://clickhouse.example.com:8443
-    database: gitlab
+    # The Siphon of siphon_v2alpha1.yaml writes to this database.
+    database: gitlab_clickhouse_main_production
     username: gitlab
     passwordSecretRef:
       name: gitlab-clickhouse
@@ -53,6 +54,9 @@ spec:
   chart:
     values:
       global:
+        # With orbitRef, GitLab must trust the CA of Orbit's certificate.
+        # certificates:
+        #   customCAs: [{secret: orbit-tls, keys: [ca.crt]}]
         hosts:
           ssh: ssh.example.com
         # From chart 10 on, nothing serves the hostname without this or spec.networking.
@@ -73,3 +77,20 @@ spec:
               config:
                 secret: gitlab-object-storage
                 key: s3cfg
+            # Without this login, backups leave out OpenBao's database.
+            openbao:
+              database:
+                backupUser: openbao
+                restoreUser: openbao
+                password:
+                  secret: openbao-postgresql
+                  backupPasswordKey: password
+                  restorePasswordKey: password
+      openbao:
+        # The certificate for openbao.example.com. OpenBao ignores global.ingress.tls.secretName.
+        ingress:
+          tls:
+            secretName: openbao-tls
+      # The bundled Prometheus needs a ClusterRole, which the operator does not apply.
+      prometheus:
+        install: false

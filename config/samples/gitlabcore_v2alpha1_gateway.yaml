@@ -36,3 +36,6 @@ spec:
               config:
                 secret: gitlab-object-storage
                 key: s3cfg
+      # The bundled Prometheus needs a ClusterRole, which the operator does not apply.
+      prometheus:
+        install: false

@@ -80,3 +80,6 @@ spec:
                 key: s3cfg
         webservice:
           minReplicas: 3
+      # The bundled Prometheus needs a ClusterRole, which the operator does not apply.
+      prometheus:
+        install: false

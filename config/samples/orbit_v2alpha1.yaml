@@ -18,7 +18,8 @@ spec:
     type: Static
     version: 4.1.0
 
-  # Who reads what the Siphon wrote. Host and database follow from the Siphon.
+  # Who reads what the Siphon wrote. Host and database follow from the Siphon. On the graph's host, the graph's port and
+  # TLS apply too.
   datalake:
     username: orbit_datalake
     passwordSecretRef:
@@ -41,12 +42,13 @@ spec:
       name: orbit-graph
       key: readPassword
 
-  # The key GitLab signs its requests to Orbit with.
+  # The key GitLab signs its requests to Orbit with. Generate it with: openssl rand -base64 32
   jwtSecretRef:
     name: orbit-jwt
     key: key
 
   # GitLab connects over TLS only: without this the Operator reports no endpoint, and TLS has to end in front of Orbit.
+  # The certificate is for graph-orbit-webserver.NAMESPACE.svc. Add its CA to GitLab's global.certificates.customCAs.
   tls:
     secretName: orbit-tls
 

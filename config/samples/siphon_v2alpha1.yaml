@@ -1,7 +1,8 @@
 # The change-data pipeline of a GitLab instance: PostgreSQL through NATS into ClickHouse. It waits for the GitLabCore it
 # names, which needs ClickHouse configured. The publication, the role and the function in PostgreSQL, the NATS server
 # with JetStream, GitLab's tables in ClickHouse and the Secrets below have to exist: the Operator makes none of them.
-# GitLab's own Rake task gitlab:siphon:setup prepares PostgreSQL, with the publication siphon_publication_main_1.
+# PostgreSQL needs wal_level = logical, a role with REPLICATION, and then GitLab's Rake task gitlab:siphon:setup.
+# docs/gitlab/addons.md has the steps.
 apiVersion: apps.gitlab.com/v2alpha1
 kind: Siphon
 metadata:
@@ -38,10 +39,11 @@ spec:
       clientCertKey: tls.crt
       clientKeyKey: tls.key
 
-  # The port of ClickHouse's native protocol, never 8123.
+  # The port of ClickHouse's native protocol: 9440 with TLS, 9000 without. The database is the GitLabCore's
+  # spec.clickhouse.database.
   sink:
     host: clickhouse.example.com
-    port: 9000
+    port: 9440
     database: gitlab_clickhouse_main_production
     username: siphon
     passwordSecretRef:
@@ -52,8 +54,6 @@ spec:
   # The list of replicated tables follows from the GitLab version of the instance.
   tables:
     source: ConfigMap
-    pullSecretRef:
-      name: registry
 
   chart:
     values:

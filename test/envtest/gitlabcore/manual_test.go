@@ -83,7 +83,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 	It("finds no command that no test runs", func() {
 		elsewhere := map[string]string{
 			"run.md": "test/install", "networking.md": "test/pods", "operate.md": "test/e2e", "from-helm.md": "test/e2e", "addons.md": "test/e2e",
-			"back-to-helm.md": "test/e2e", "configure.md": "test/manual",
+			"back-to-helm.md": "test/e2e", "configure.md": "test/manual", "openbao.md": "test/manual",
 		}
 		specs := testfile.Text(GinkgoTB(), "manual_test.go") + testfile.Text(GinkgoTB(), "manual_keys_test.go") +
 			testfile.Text(GinkgoTB(), "manual_restore_test.go") + testfile.Text(GinkgoTB(), "../../e2e/procedures_test.go")

@@ -139,6 +139,12 @@ chart version, application version and every value of the component, the globals
       {{- range .Values.global.certificates.customCAs }}
       - {{ ternary "secret" "configMap" (hasKey . "secret") }}:
           name: {{ coalesce .secret .configMap }}
+          {{- with .keys }}
+          items:
+            {{- range . }}
+            - {key: {{ . }}, path: {{ . }}}
+            {{- end }}
+          {{- end }}
       {{- end }}
 {{- end -}}
 
