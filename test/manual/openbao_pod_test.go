@@ -55,6 +55,7 @@ func (s openBaoSite) startPod(t *testing.T, instance string) openBaoPod {
 	pod.process = exec.Command(os.Getenv("OPENBAO"), "server", "-config", filepath.Join(pod.files, "config.json"))
 	pod.process.Dir = pod.files
 	pod.process.Env = pod.environment(t, spec.Containers[0])
+	pod.process.Stdout = t.Output()
 	pod.process.Stderr = t.Output()
 	must(t, pod.process.Start())
 	t.Cleanup(pod.stop)
@@ -96,6 +97,8 @@ func (p openBaoPod) onLoopback(t *testing.T, settings string) []byte {
 		"https://gitlab.example.com", p.site.gitLab.issuer.URL,
 		"http://", p.site.gitLab.auditSink.URL+"/",
 		"file:///", "file://",
+		// OpenBao changes the mode of its audit file, which here would be the host's /dev/null.
+		"/dev/stdout", filepath.Join(p.site.shell.dir, "audit.log"),
 	).Replace(settings)
 	listeners := fmt.Sprintf(`
 api_addr: http://%[1]s
