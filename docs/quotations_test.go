@@ -22,8 +22,9 @@ var (
 	variablePart = regexp.MustCompile(`"[^"]*"|\S*[\d_]\S*|\S*\w[-.]\w\S*|^\S+:|[:;,…]|\bsidekiq\b`)
 )
 
-// foreignMessages are quoted from Kubernetes, Go, Helm, PostgreSQL and GitLab.
+// foreignMessages are quoted from Kubernetes, Go, Helm, PostgreSQL, OpenBao and GitLab.
 var foreignMessages = []string{
+	"certificate signed by unknown authority",
 	"client didn't provide a certificate",
 	"connection reset by peer",
 	"context deadline exceeded",
@@ -31,11 +32,17 @@ var foreignMessages = []string{
 	"failed calling webhook",
 	"gitlabcore.apps.gitlab.com/gitlab condition met",
 	"has no deployed releases",
+	"message authentication failed",
+	"modifications to audit devices are not allowed",
 	"must be owner of extension",
+	"no recovery key found",
 	"out of shared memory",
+	"permission denied for schema public",
 	`permission denied to create extension "amcheck"`,
+	"self-initialization failed: refusing to unseal",
 	"server closed idle connection",
 	"Skipping backup of",
+	"unable to set initial state",
 }
 
 // TestQuotedMessagesAreInTheProduct covers the messages that the guides quote within a sentence or on a single line.
