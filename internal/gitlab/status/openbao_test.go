@@ -19,7 +19,7 @@ func TestStatusWarnsUnlessOneOpenBaoPodIsActive(t *testing.T) {
 		wantWarning string
 	}{
 		{name: "a leader and a standby", labels: []string{"true", "false"}},
-		{name: "no Role", labels: []string{"", ""}, wantWarning: "--role=gitlab-openbao --serviceaccount=prod:bao"},
+		{name: "no Role", labels: []string{"", ""}, wantWarning: "--role=gitlab-openbao-leader --serviceaccount=prod:bao"},
 		{name: "no leader", labels: []string{"false", "false"}, wantWarning: "0 ready OpenBao pods"},
 		{name: "two leaders", labels: []string{"true", "true"}, wantWarning: "2 ready OpenBao pods"},
 		{name: "pods that may not be listed", labels: []string{"", ""}, forbidden: "pods"},

@@ -32,6 +32,7 @@ fill:
   - {pattern: ‹argocd.AnnotationSyncOptions›, with: argocd.argoproj.io/sync-options-}
   - {pattern: '‹\w*[pP]atch›', with: '{}'}
   - {pattern: ‹flag›, with: ' --previous'}
+  - {pattern: ‹role›, with: web-leader}
   - {pattern: ‹subject›, with: 'gitlab:web'}
   - {pattern: ‹objects›, with: gitlabcore/gitlab configmap/web}
   - {pattern: ‹chartFlag›, with: --pull}
