@@ -110,10 +110,7 @@ func references(refs []Reference) []values.Layer {
 			continue
 		}
 		field := fmt.Sprintf("%s[%d]", fieldValuesFrom, i)
-		layers = append(
-			layers,
-			values.ReferenceTree(field, ref.Kind+" "+ref.Name, ref.Sensitive, ref.Tree).OfObject(ref.Kind, ref.Name),
-		)
+		layers = append(layers, values.ReferenceTree(field, ref.Kind+" "+ref.Name, ref.Sensitive, ref.Tree).OfObject(ref.Kind, ref.Name))
 	}
 	return layers
 }

@@ -110,12 +110,5 @@ func setIssuer(b *values.Builder, field string, c *v2alpha1.CertManager) {
 	if c.IssuerRef.Kind == v2alpha1.IssuerKindClusterIssuer {
 		annotation = annotationClusterIssuer
 	}
-	b.Set(
-		field+".certManager.issuerRef.name",
-		c.IssuerRef.Name,
-		"gatewayApiResources",
-		"gateway",
-		"annotations",
-		annotation,
-	)
+	b.Set(field+".certManager.issuerRef.name", c.IssuerRef.Name, "gatewayApiResources", "gateway", "annotations", annotation)
 }

@@ -131,13 +131,7 @@ func (p *Plan) refused() bool { return finding.StopsRender(p.Faults) }
 
 // factFaults says which facts are missing or unfit. It quotes nothing of their content.
 func factFaults(in Inputs) []finding.Fault {
-	return slices.Concat(
-		versionFaults(in),
-		referenceFaults(in),
-		missingFaults(in),
-		in.SecretFaults,
-		in.Resource.dependencyWarnings(in),
-	)
+	return slices.Concat(versionFaults(in), referenceFaults(in), missingFaults(in), in.SecretFaults, in.Resource.dependencyWarnings(in))
 }
 
 // versionReferenced reports whether the target is what a ConfigMap holds.

@@ -99,38 +99,14 @@ func (r gitlabCore) dependencies(ctx context.Context, facts Facts) (Dependencies
 	var n Dependencies
 	var err error
 	if r.mayRouteByValues() {
-		n.OwnClass = facts.Exists(
-			ctx,
-			r.Namespace,
-			NamedObject{
-				APIVersion: "gateway.networking.k8s.io/v1",
-				Kind:       "GatewayClass",
-				Name:       derive.OwnClass(r.GitLabCore),
-			},
-		)
+		n.OwnClass = facts.Exists(ctx, r.Namespace, NamedObject{APIVersion: "gateway.networking.k8s.io/v1", Kind: "GatewayClass", Name: derive.OwnClass(r.GitLabCore)})
 	}
-	if n.Instances, err = otherInstances(
-		ctx,
-		facts,
-		r.GitLabCore,
-	); err != nil || r.Spec.OrbitRef == nil ||
-		r.Spec.OrbitRef.Name == "" {
+	if n.Instances, err = otherInstances(ctx, facts, r.GitLabCore); err != nil || r.Spec.OrbitRef == nil || r.Spec.OrbitRef.Name == "" {
 		return n, err
 	}
-	if n.Orbit, err = find[v2alpha1.Orbit](
-		ctx,
-		facts,
-		r.Namespace,
-		r.Spec.OrbitRef.Name,
-		"spec.orbitRef",
-	); err == nil &&
-		endpoint(n.Orbit.Object) != nil {
+	if n.Orbit, err = find[v2alpha1.Orbit](ctx, facts, r.Namespace, r.Spec.OrbitRef.Name, "spec.orbitRef"); err == nil && endpoint(n.Orbit.Object) != nil {
 		key := n.Orbit.Object.Spec.JWTSecretRef
-		n.OrbitSecret = facts.Exists(
-			ctx,
-			r.Namespace,
-			NamedObject{versionCore, KindSecret, r.Namespace, key.Name, key.Key},
-		)
+		n.OrbitSecret = facts.Exists(ctx, r.Namespace, NamedObject{versionCore, KindSecret, r.Namespace, key.Name, key.Key})
 	}
 	return n, err
 }
@@ -143,11 +119,7 @@ func (r gitlabCore) mayRouteByValues() bool {
 
 // facts leave an Orbit out whose Secret is missing: pods that mount it would not start.
 func (r gitlabCore) facts(in Inputs) derive.GitLabCoreFacts {
-	facts := derive.GitLabCoreFacts{
-		Settings:       in.Settings,
-		ChartVersion:   in.Target,
-		OwnClassExists: in.Dependencies.OwnClass == Present,
-	}
+	facts := derive.GitLabCoreFacts{Settings: in.Settings, ChartVersion: in.Target, OwnClassExists: in.Dependencies.OwnClass == Present}
 	if !in.Dependencies.orbitSecretMissing() {
 		facts.Orbit = endpoint(in.Dependencies.Orbit.Object)
 	}
@@ -156,11 +128,7 @@ func (r gitlabCore) facts(in Inputs) derive.GitLabCoreFacts {
 
 // derived has the annotations too, so that a change of one makes a new plan.
 func (r gitlabCore) derived(in Inputs) any {
-	return []any{
-		r.facts(in),
-		r.Annotations[gitlabchart.AnnotationExternalRoutes],
-		r.Annotations[binding.AnnotationAccept],
-	}
+	return []any{r.facts(in), r.Annotations[gitlabchart.AnnotationExternalRoutes], r.Annotations[binding.AnnotationAccept]}
 }
 
 func (r gitlabCore) layers(in Inputs) ([]values.Layer, error) {
