@@ -24,8 +24,9 @@ func checkOpenBaoCertificate(r *review, cert certificateRef) (finding.Fault, boo
 		"openbao.ingress.enabled",
 		"openbao.ingress.tls.enabled",
 		"openbao.ingress.configureCertmanager",
+		"openbao.ingress.sslPassthroughNginx",
 	}
-	if hasCertificateProvider(cert.owner) || r.hasUnknownSwitch(switches) {
+	if hasCertificateProvider(cert.owner) || servesOwnCertificate(r, cert.owner) || r.hasUnknownSwitch(switches) {
 		return finding.Fault{}, false
 	}
 
@@ -36,10 +37,19 @@ func checkOpenBaoCertificate(r *review, cert certificateRef) (finding.Fault, boo
 		message: "nothing issues the certificate of OpenBao, because its Ingress ignores the global settings for TLS",
 		remedy:  "name your certificate in openbao.ingress.tls.secretName",
 	})
-	if r.Settings.Value("global.ingress.configureCertmanager") == true {
+
+	// The subchart asks cert-manager only on an Ingress for NGINX.
+	isNGINX := r.Settings.Value("global.ingress.provider") == "nginx"
+	if isNGINX && r.Settings.Value("global.ingress.configureCertmanager") == true {
 		fault = fault.Advise("set openbao.ingress.configureCertmanager: true")
 	}
 	return fault, true
+}
+
+// servesOwnCertificate reports whether the Ingress passes TLS through to pods that have the user's certificate.
+func servesOwnCertificate(r *review, ingress *unstructured.Unstructured) bool {
+	passesThrough := ingress.GetAnnotations()["nginx.ingress.kubernetes.io/ssl-passthrough"] == "true"
+	return passesThrough && r.isSetByUser("openbao.tlsSecretName")
 }
 
 // checkOpenBaoGateway warns if OpenBao's route keeps the default Gateway of its subchart, which does not exist.
@@ -65,7 +75,10 @@ func checkOpenBaoGateway(r *review) []finding.Fault {
 
 	message := "OpenBao's route names " + r.describeObject("Gateway", parent.name) + ", which nothing creates"
 	remedy := "name the Gateway in " + namePath
-	if global.namespace != r.Key.Namespace {
+	if i := slices.IndexFunc(r.Rendered.Objects, isGateway); i >= 0 {
+		remedy = "name the release's " + r.describeObject("Gateway", r.Rendered.Objects[i].GetName()) +
+			" in " + namePath
+	} else if global.namespace != r.Key.Namespace {
 		message += ", and cannot name a Gateway in another namespace"
 		remedy = "set openbao.gatewayRoute.enabled: false, and create an HTTPRoute to OpenBao's active Service"
 	}

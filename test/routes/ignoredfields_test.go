@@ -40,12 +40,8 @@ func TestAChartThatIgnoresTheGatewayIsAdvisedAnIngress(t *testing.T) {
 
 	for _, networking := range []string{gateway, `networking: {gatewayClass: {name: envoy}}`} {
 		faults := review(t, r, nil, core(t, version, backups, exposed, networking)).Verdict.Faults
-		if got := fmt.Sprint(
-			withCode(faults, finding.FeatureNeedsVersion),
-		); !strings.Contains(
-			got,
-			"global.ingress.class",
-		) {
+		got := fmt.Sprint(withCode(faults, finding.FeatureNeedsVersion))
+		if !strings.Contains(got, "global.ingress.class") {
 			t.Errorf("with %s: findings = %s, want them to advise an Ingress", networking, got)
 		}
 	}
@@ -54,4 +50,16 @@ func TestAChartThatIgnoresTheGatewayIsAdvisedAnIngress(t *testing.T) {
 	repaired := review(t, r, nil, core(t, version, backups, exposed, advised))
 	expectVerdict(t, withCode(repaired.Verdict.Faults, finding.FeatureNeedsVersion, finding.NoRoute))
 	expectRendered(t, repaired, "webservice", "ingressClassName:edge")
+}
+
+func TestOpenBaoOnAnOldChartIsAdvisedToCopyItsTablesBeforeTheUpgrade(t *testing.T) {
+	const version = "9.10.0"
+	skipWithoutChart(t, version)
+
+	found := review(t, reviewerOf(t, published(t)), nil, core(t, version, withOpenBao()...))
+
+	got := fmt.Sprint(withCode(found.Verdict.Faults, finding.FeatureNeedsVersion))
+	if !strings.Contains(got, "first copy its tables") || strings.Contains(got, "upgrade first") {
+		t.Errorf("findings = %s, want them to advise the copy before the upgrade", got)
+	}
 }

@@ -171,6 +171,75 @@ func TestTheAdviceForABrokenOpenBaoRepairsIt(t *testing.T) {
 	}
 }
 
+func TestAWorkingOpenBaoGetsNoFinding(t *testing.T) {
+	const passthrough = "{tlsSecretName: bao-tls, config: {tlsDisable: false}, ingress: {sslPassthroughNginx: true}}"
+	tests := []struct {
+		name                       string
+		parts                      []string
+		wantConsumer, wantRendered string
+	}{
+		{
+			name:         "TLS that ends in its pods",
+			parts:        []string{ingress, withChartValue("openbao", passthrough)},
+			wantConsumer: "Deployment",
+			wantRendered: "secretName:bao-tls",
+		},
+		{
+			name: "a pooler on the host of its database",
+			parts: []string{
+				gateway, openBaoPort, withChartValue("openbao.config.storage.postgresql.connection.port", "25061"),
+			},
+			wantConsumer: "openbao",
+			wantRendered: "@bao-db:25061/",
+		},
+	}
+	r := reviewerOf(t, published(t))
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			found := review(t, r, nil, core(t, "10.3.0", withOpenBao(tt.parts...)...))
+
+			expectVerdict(t, found.Verdict.Faults)
+			expectRendered(t, found, tt.wantConsumer, tt.wantRendered)
+		})
+	}
+}
+
+func TestOpenBaoIsNotAdvisedAnIssuerThatNeedsNGINX(t *testing.T) {
+	parts := withOpenBao(
+		withChartValue("global.ingress", "{enabled: true, provider: traefik, class: traefik, configureCertmanager: true}"),
+		withChartValue("certmanager-issuer.email", "a@example.com"),
+	)
+
+	found := review(t, reviewerOf(t, published(t)), nil, core(t, "10.3.0", parts...))
+
+	got := fmt.Sprint(found.Verdict.Faults)
+	advisesSecret := strings.Contains(got, "openbao.ingress.tls.secretName")
+	advisesIssuer := strings.Contains(got, "openbao.ingress.configureCertmanager")
+	if !advisesSecret || advisesIssuer {
+		t.Errorf("findings = %s, want them to advise only a Secret for OpenBao", got)
+	}
+}
+
+func TestOpenBaoIsAdvisedTheGatewayOfTheReleaseByName(t *testing.T) {
+	r := reviewerOf(t, published(t))
+	parts := withOpenBao(
+		withChartValue("global.gatewayApi", "{enabled: true, configureCertmanager: false}"),
+		withChartValue("gatewayApiResources.class.name", "edge"),
+	)
+
+	found := review(t, r, nil, core(t, "10.3.0", parts...))
+	expectRendered(t, found, "Gateway", "name:gitlab-gw")
+	const want = `"gitlab-gw" in openbao.gatewayRoute.gatewayName`
+	if got := fmt.Sprint(found.Verdict.Faults); !strings.Contains(got, want) {
+		t.Errorf("findings = %s, want them to advise %s", got, want)
+	}
+
+	parts = append(parts, withChartValue("openbao.gatewayRoute.gatewayName", "gitlab-gw"))
+	repaired := review(t, r, nil, core(t, "10.3.0", parts...))
+	expectVerdict(t, repaired.Verdict.Faults)
+	expectRendered(t, repaired, "openbao", "name:gitlab-gw")
+}
+
 func TestOpenBaosPortGoesOnlyWithItsHost(t *testing.T) {
 	tests := []struct{ name, version, values, wantAddress string }{
 		{name: "the field alone", version: "10.3.0", wantAddress: "@bao-db:25060/"},

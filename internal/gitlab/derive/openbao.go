@@ -48,14 +48,17 @@ func setOpenBaoPort(b *values.Builder, openBao *v2alpha1.OpenBao, chartVersion s
 		return
 	}
 
-	// The port does not apply if chart values replace it, or send OpenBao to another host such as a pooler.
+	// The port does not apply if chart values replace it, or send OpenBao to another host or port, such as a
+	// pooler's. The backup then still uses the field.
 	chartValues := values.Merge(written...)
 	connection := []string{"openbao", "config", "storage", "postgresql", "connection"}
 	if host := textAt(chartValues, under(connection, "host")...); host != "" && host != database.Host {
 		return
 	}
-	if port, isSet := numberAt(chartValues, "global", "openbao", "psql", "port"); isSet && port != int(database.Port) {
-		return
+	for _, path := range [][]string{{"global", "openbao", "psql", "port"}, under(connection, "port")} {
+		if port, isSet := numberAt(chartValues, path...); isSet && port != int(database.Port) {
+			return
+		}
 	}
 
 	b.Set("spec.openbao.postgresql.port", database.Port, under(connection, "port")...)

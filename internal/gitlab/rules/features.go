@@ -89,8 +89,8 @@ func ignoredFieldFault(field derive.Field, chartVersion string) finding.Fault {
 		return fault.Advise(useIngress)
 	}
 	if field == derive.FieldOpenBaoPostgreSQL { // The field is required, so it cannot be removed.
-		return fault.WithNote("this chart keeps OpenBao's tables in GitLab's own database by default, " +
-			"so copy them before you upgrade an OpenBao that has run")
+		fault.Remedy = "upgrade, but if OpenBao has run, first copy its tables to the database in this field"
+		return fault.WithNote("this chart keeps OpenBao's tables in GitLab's own database by default")
 	}
 	return fault.Advise("remove the field")
 }
