@@ -96,8 +96,8 @@ func (n *Node) mayStillBeGenerated(before, after applicationset.Expansion) bool 
 	}
 
 	for i, application := range after.Applications {
-		name := values.StringAt(application, "metadata", "name")
-		if after.Assumed[i] && applicationset.MayBeEqual(n.ID.Name, name) {
+		name := applicationset.Unqualified(values.StringAt(application, "metadata", "name"))
+		if after.Assumed[i] && values.MayBeEqual(applicationset.Unqualified(n.ID.Name), name) {
 			return true
 		}
 	}

@@ -82,18 +82,3 @@ func (w Wildcard) capture(name string) (captured []string, matches bool) {
 	}
 	return groups[1:], true
 }
-
-// MayBeEqual reports whether two texts may be the same once their marks get values.
-func MayBeEqual(a, b string) bool {
-	a = Unqualified(a)
-	b = Unqualified(b)
-
-	// A mark that occurs in both texts has the same value in both, so any example can take its place.
-	for _, mark := range markPattern.FindAllString(a, -1) {
-		if strings.Contains(b, mark) {
-			a = strings.ReplaceAll(a, mark, Example(mark))
-			b = strings.ReplaceAll(b, mark, Example(mark))
-		}
-	}
-	return NewWildcard(a).Matches(b) || NewWildcard(b).Matches(a)
-}
