@@ -57,7 +57,7 @@ func (r *run) reportCauseOfFailure(build folderBuild, provenance Resource, posit
 		}
 	}
 
-	// Deprecated patches run in another order here, and faulty entries are dropped. Either may be the cause.
+	// The entries of patchesJson6902 run in another order here, and faulty entries are dropped. Either may be the cause.
 	differsFromOriginal := func(f *folder) bool { return f.reordered || len(f.problems) > 0 }
 	if slices.ContainsFunc(build.folders, differsFromOriginal) {
 		failure.certain = false
