@@ -17,8 +17,7 @@ func committed(t *testing.T, name string) string {
 	checkout(t, name, work).initRevision(t, dir)
 	must(t, os.MkdirAll(filepath.Join(dir, "shop"), 0o755))
 	must(t, os.WriteFile(filepath.Join(dir, "shop/generate.sh"), []byte("cat terms.md\n"), 0o644))
-	run(t, dir, "git", "add", ".")
-	run(t, dir, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "-qm", "Start")
+	commitAll(t, dir)
 	return dir
 }
 

@@ -1,0 +1,86 @@
+//go:build bridge
+
+package cases_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/test/changes"
+)
+
+func commitAll(t *testing.T, dir string) {
+	t.Helper()
+	run(t, dir, "git", "add", ".")
+	run(
+		t,
+		dir,
+		"git",
+		"-c",
+		"user.name=Test",
+		"-c",
+		"user.email=test@example.com",
+		"commit",
+		"--allow-empty",
+		"-qm",
+		"Edit",
+	)
+}
+
+func TestAnUnchangedTemplateOfASyncFileBlocksNoEdit(t *testing.T) {
+	syncFile := func(stage string) string {
+		return strings.NewReplacer("./clusters/STAGE", "'./clusters/"+stage+"'", "main", "'"+stage+"'").
+			Replace(changes.Cluster("STAGE"))
+	}
+	dir := filepath.Join(changes.Files{
+		"generator/sync.yaml":     syncFile("{{ .stage }}"),
+		"clusters/dev/sync.yaml":  syncFile("dev"),
+		"clusters/prod/sync.yaml": syncFile("prod"),
+	}.Write(t), "new")
+	validation := testCase{
+		Origin: "https://git.example.com/fleet.git",
+		Args:   strings.Fields("validate --base HEAD ."),
+		Exit:   []int{0},
+		Lacks:  []string{"generator/sync.yaml"},
+	}
+
+	// Each cluster follows a branch that is behind main.
+	validation.initRevision(t, dir)
+	commitAll(t, dir)
+	run(t, dir, "git", "update-ref", "refs/remotes/origin/dev", "HEAD")
+	run(t, dir, "git", "update-ref", "refs/remotes/origin/prod", "HEAD")
+	commitAll(t, dir)
+
+	namespace := changes.Object("v1", "Namespace", "shop", "")
+	must(t, os.WriteFile(filepath.Join(dir, "clusters/dev/shop.yaml"), []byte(namespace), 0o644))
+
+	validation.check(t, inProcess, dir)
+}
+
+func TestTheRepairOfAMergePatchPasses(t *testing.T) {
+	dir := filepath.Join(changes.Manifests(changes.Files{
+		"apps/kustomization.yaml": "{resources: [all.yaml], patchesStrategicMerge: [patch.yaml]}",
+		"apps/all.yaml":           changes.InWeb("ConfigMap", "settings", ""),
+	}).Write(t), "new")
+	writePatchFor := func(name string) {
+		patch := changes.InWeb("ConfigMap", name, "data: {color: red}")
+		must(t, os.WriteFile(filepath.Join(dir, "apps/patch.yaml"), []byte(patch), 0o644))
+	}
+	validation := testCase{
+		Origin: "https://git.example.com/fleet.git",
+		Args:   strings.Fields("validate --base HEAD ."),
+		Exit:   []int{0},
+		Lacks:  []string{"NotCompared"},
+	}
+
+	validation.initRevision(t, dir)
+	writePatchFor("settings")
+	commitAll(t, dir)
+	writePatchFor("missing")
+	commitAll(t, dir)
+	writePatchFor("settings")
+
+	validation.check(t, inProcess, dir)
+}
