@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
@@ -66,6 +67,11 @@ func (r *Snapshot) buildOverlays(
 // Gaps returns the parts of each cluster whose objects are unknown because they were not built.
 func (r *Snapshot) Gaps() []build.Gap {
 	return r.built.Gaps
+}
+
+// FilesAroundGap returns the files of the builds that have a skipped part with the given Gap.Inputs.
+func (r *Snapshot) FilesAroundGap(inputs memo.Digest) []string {
+	return r.built.FilesAroundGap[inputs]
 }
 
 // splitPaths sorts the paths of the command line into folders and files, relative to the repository's root.

@@ -32,6 +32,8 @@ type fileChanges struct {
 	folderCache memo.Map[string, folderChange]
 	// otherToolCache has the results of readByOtherTool.
 	otherToolCache memo.Map[string, []string]
+	// appOfAppsCache tells for a chart folder whether its templates declare releases.
+	appOfAppsCache memo.Map[string, bool]
 }
 
 // folderChange describes the differences at or below a path.

@@ -28,7 +28,9 @@ const (
 	useNone fileUse = iota
 	// useCompared means that the file is an input of a build or render that was compared.
 	useCompared
-	// useVisible means that such a build or render also shows a difference in the diff.
+	// usePartial means that such a build also has a part that is unknown, and that the change may affect.
+	usePartial
+	// useVisible means that a compared build or render also shows a difference in the diff.
 	useVisible
 	// useHidden means that the file is an input of something that a revision could not build or render.
 	useHidden
@@ -104,6 +106,7 @@ func (u *fileUses) addRevision(c *Comparison, side *Side) {
 	for _, entry := range side.Entries {
 		if !c.isComparedEarlier(entry) {
 			u.add(useHidden, entry.Document.Suspects...)
+			u.add(usePartial, side.filesOfEditedPart(entry.Document)...)
 		}
 	}
 
@@ -111,6 +114,9 @@ func (u *fileUses) addRevision(c *Comparison, side *Side) {
 		if c.mayHideChange(release) || c.mayHideChange(release.InOtherRevision) {
 			u.addRelease(release, useHidden)
 			u.add(useHidden, release.Resource.ownFile())
+			if built := release.Entry.Document.Built; built != nil {
+				u.add(usePartial, built.Inputs...)
+			}
 		} else {
 			u.addRelease(release, useCompared)
 		}

@@ -54,9 +54,12 @@ func compareAsDeployed(ctx context.Context, base, head Revision) (*Comparison, e
 
 	c.unbumped = unbumped
 
-	// These files follow from the NotBuilt findings, so collect them before an ignore rule can remove a finding.
+	// These files follow from findings, so collect them before an ignore rule can remove a finding.
 	for _, entry := range c.Head.Entries {
 		c.readByUnbuilt = append(c.readByUnbuilt, c.Head.files.readByUnbuilt(entry)...)
+		for _, f := range entry.Findings {
+			c.readByUnbuilt = append(c.readByUnbuilt, c.Head.readBehind(entry, f)...)
+		}
 	}
 
 	return c, nil

@@ -111,6 +111,7 @@ func (f *fileChanges) affectsEntry(entry *lint.Entry) bool {
 	}
 
 	return f.affectsUnbuilt(entry) ||
+		f.isUnrenderedAppOfApps(entry) ||
 		slices.ContainsFunc(entry.Document.Suspects, f.isChanged) ||
 		slices.ContainsFunc(entry.Findings, f.isInChangedFile)
 }

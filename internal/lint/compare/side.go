@@ -46,6 +46,10 @@ type Side struct {
 	unrenderedReleases func() []*ReleaseNode
 	// buildSamples returns the result of sampleBuilds for all nodes.
 	buildSamples func() []buildSample
+	// unclaimedFiles returns the changed charts and values files that no known release reads.
+	unclaimedFiles func() unclaimedFiles
+	// readBehindCache has the results of readBehind.
+	readBehindCache memo.Map[*lint.Entry, []string]
 
 	// editedLinesCache has the results of EditedLines by file.
 	editedLinesCache sync.Map
@@ -66,6 +70,7 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 	// These are computed on first use, because rendering and pairing still change the nodes.
 	s.childrenByOwner = sync.OnceValue(s.groupByOwner)
 	s.unrenderedReleases = sync.OnceValue(s.findUnrenderedReleases)
+	s.unclaimedFiles = sync.OnceValue(s.findUnclaimedFiles)
 	s.buildSamples = sync.OnceValue(func() []buildSample { return sampleBuilds(s.Nodes) })
 
 	documentNodes := s.addEntries()

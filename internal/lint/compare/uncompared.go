@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"io/fs"
 	"maps"
 	"path"
 	"reflect"
@@ -15,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Gap is a build or a Helm release whose objects in the base revision are unknown, and that the change may affect.
@@ -174,7 +176,15 @@ func (r *ReleaseNode) isAffectedGap() bool {
 
 	isRepaired := r.Entry.HasError() && r.InOtherRevision.Rendered != nil
 
-	return r.Edited || isRepaired
+	return r.Edited || isRepaired || r.failsAboveChange()
+}
+
+// failsAboveChange reports whether an error keeps an app of apps from rendering, and its releases may read a changed
+// file. The Applications of its last good render go on syncing.
+func (r *ReleaseNode) failsAboveChange() bool {
+	return slices.ContainsFunc(r.Entry.Findings, func(f lint.Finding) bool {
+		return f.Unchecked == "" && len(r.Resource.Side.readBehind(r.Entry, f)) > 0
+	})
 }
 
 // isEditHiddenByStandIn reports whether the change edits the real chart of a release, while both revisions render the
@@ -236,6 +246,25 @@ func (s *Side) skippedPartInputs(skipped *repo.Document) map[memo.Digest]bool {
 	return digests
 }
 
+// filesOfEditedPart returns the files of the builds that give a skipped part other inputs than the other revision does.
+// One of them may be a patch of a remote base.
+func (s *Side) filesOfEditedPart(skipped *repo.Document) []string {
+	if skipped.FailedBuild == "" {
+		return nil
+	}
+
+	otherInputs := s.Other.skippedPartInputs(skipped)
+
+	var files []string
+	for inputs := range s.skippedPartInputs(skipped) {
+		if !otherInputs[inputs] {
+			files = append(files, s.Snapshot.FilesAroundGap(inputs)...)
+		}
+	}
+
+	return files
+}
+
 // dropsSkippedPart reports whether a base build that loses a skipped part goes on, or is deleted with its owner.
 func (s *Side) dropsSkippedPart(skipped *repo.Document) bool {
 	return slices.ContainsFunc(s.usesOfSkippedPart(skipped), func(use build.Gap) bool {
@@ -270,7 +299,16 @@ func (s *Side) editsBuild(failure *repo.Document) bool {
 	}
 
 	return slices.ContainsFunc(failure.Suspects, s.files.isChanged) ||
-		slices.ContainsFunc(owners, (*Node).hasChangedBuildInputs)
+		slices.ContainsFunc(owners, (*Node).hasChangedBuildInputs) ||
+		len(owners) > 0 && s.editsReleaseIn(failure.Suspects)
+}
+
+// editsReleaseIn reports whether the change edits a release that is declared in one of the files, or its chart.
+// Such a release goes on running while the build of its file fails, but seems to have no owner.
+func (s *Side) editsReleaseIn(files []string) bool {
+	return slices.ContainsFunc(s.Releases, func(release *ReleaseNode) bool {
+		return release.Edited && release.Resource.Owner == nil && slices.Contains(files, release.Resource.ownFile())
+	})
 }
 
 // hasChangedBuildInputs reports whether an owner that is in both revisions gets another spec, source, variable or file.
@@ -282,7 +320,23 @@ func (n *Node) hasChangedBuildInputs() bool {
 	source := n.Source()
 	sourceChanged := source != nil && source.InOtherRevision != nil && source.relevantSpecChanged()
 
-	return n.relevantSpecChanged() || n.mayGetOtherVariables() || sourceChanged || n.mayReadChangedFile()
+	return n.relevantSpecChanged() || n.mayGetOtherVariables() || sourceChanged ||
+		n.mayReadChangedFile() || n.mayNameChangedFolder()
+}
+
+// mayNameChangedFolder reports whether a path such as ./apps/${STAGE} can lead to a changed file. A Kustomization that
+// nothing applies is taken for a template.
+func (n *Node) mayNameChangedFolder() bool {
+	folder := n.StringAt("spec", "path")
+	if n.Owner == nil || !values.HasVariable(folder) || n.Entry.IsPathInOtherRepository(folder) {
+		return false
+	}
+
+	files := n.Side.files
+	pattern := path.Join(".", variableReference.ReplaceAllString(folder, "*"))
+	folders, _ := fs.Glob(n.Side.Snapshot.Files, pattern) // A malformed pattern matches nothing.
+
+	return len(files.changedInSources(folders)) > 0
 }
 
 // relevantSpecChanged compares the specs of both revisions, apart from fields such as intervals and credentials.

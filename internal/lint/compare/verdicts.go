@@ -76,7 +76,7 @@ func (c *Comparison) addVerdict(paths *lint.ChangedPaths, file changedFile, scop
 	case file.use == useVisible:
 		paths.Compared = append(paths.Compared, file.displayName)
 
-	case file.use == useCompared:
+	case file.use == useCompared, file.use == usePartial && (file.isReported || c.isHarmless(file)):
 		paths.Compared = append(paths.Compared, file.displayName)
 		if c.isHarmless(file) {
 			paths.HarmlessEdits++
@@ -93,7 +93,7 @@ func (c *Comparison) addVerdict(paths *lint.ChangedPaths, file changedFile, scop
 	default:
 		paths.Unread = append(paths.Unread, file.displayName)
 		paths.Unreported = append(paths.Unreported, file.displayName)
-		if file.use == useHidden || !lint.IsAtOrBelow(file.name, scope.Asked...) {
+		if file.use != useNone || !lint.IsAtOrBelow(file.name, scope.Asked...) {
 			paths.Hidden = true
 		}
 		if file.use == useNone && convention.IsSourceCode(file.name) {

@@ -148,7 +148,7 @@ func markUnrenderedAsUnchecked(entry *lint.Entry) {
 	warning := &entry.Findings[index]
 	warning.Unchecked = finding.DependsOnCluster
 	if entry.UsesGuessedValues() && entry.Parent == nil {
-		warning.Fault = warning.AsGap(lint.RootValuesUnknown, remedyDeclareRoot)
+		warning.Fault = asRootChartGap(warning.Fault, entry.Release.GitOps.Chart.Files, entry.Document.ChartFolder)
 	}
 }
 

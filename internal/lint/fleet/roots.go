@@ -3,7 +3,6 @@ package fleet
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -22,9 +21,6 @@ import (
 
 // A root chart is a chart that is installed from outside the repository, so that no manifest names its values files.
 // The user can declare it in .portcullis.yaml. Otherwise its values files are reported as not checked.
-
-const remedyDeclareRoot = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), ` +
-	"or under exclude to skip it"
 
 // environmentFilePattern matches the values file of an environment, relative to its chart.
 // Each alternative captures the name of the environment.
@@ -72,7 +68,6 @@ func (f *Fleet) reportUnreadValuesFiles(entry *lint.Entry, readFiles map[string]
 		return false
 	}
 
-	fixes := rootChartFixes(unread)
 	for _, file := range slices.Sorted(maps.Values(unreadFiles)) {
 		fault := finding.Fault{
 			Severity: finding.Warning,
@@ -81,7 +76,7 @@ func (f *Fleet) reportUnreadValuesFiles(entry *lint.Entry, readFiles map[string]
 		}
 		entry.AddAt(repo.Located{
 			Position: repo.Position{File: f.snapshot.DisplayPath(file), Line: 1, Column: 1},
-			Fault:    fault.AsGap(lint.RootValuesUnknown, remedyDeclareRoot).WithFix(fixes...),
+			Fault:    asRootChartGap(fault, f.snapshot.Files, chartFolder),
 		})
 	}
 
@@ -92,29 +87,6 @@ func (f *Fleet) reportUnreadValuesFiles(entry *lint.Entry, readFiles map[string]
 // declared, and none of them installs it. An app of apps may be another root that is not declared yet.
 func (f *Fleet) isDisabledByRootCharts(unread lint.UnreadValues) bool {
 	return len(f.options.Roots) > 0 && !unread.AppOfApps
-}
-
-// rootChartFixes returns configuration to copy, which either checks a chart with its first unread file or skips it.
-func rootChartFixes(unread lint.UnreadValues) []finding.Fix {
-	environment := slices.Sorted(maps.Keys(unread.Files))[0]
-	rootChart := fmt.Sprintf("{path: %q, valuesFiles: [%q]}", unread.Folder, unread.Files[environment])
-	declare := finding.Fix{
-		When: "to check the chart",
-		Do:   `add this, with paths relative to .portcullis.yaml (a new file starts with "version: 1"):`,
-		Copy: fmt.Sprintf("clusters: [{name: %q, rootCharts: [%s]}]", environment, rootChart),
-	}
-
-	// Excluding this folder would skip the whole repository.
-	if unread.Folder == "." {
-		return []finding.Fix{declare}
-	}
-
-	exclude := finding.Fix{
-		When: "if the chart is not deployed",
-		Do:   "add:",
-		Copy: fmt.Sprintf("exclude: [%q]", unread.Folder),
-	}
-	return []finding.Fix{declare, exclude}
 }
 
 // findEnvironmentFiles returns the values files in a chart's folder by environment, such as "prod" for

@@ -113,6 +113,8 @@ type Result struct {
 	SecretVariables []string
 	// Suspects holds the files that may have stopped a build, by the file and line of its entry in Skipped or Problems.
 	Suspects map[Position][]string
+	// FilesAroundGap holds the files of each build that has a skipped part, by the Inputs of that part's Gap.
+	FilesAroundGap map[memo.Digest][]string
 
 	// substitutions hold the variables of each Flux Kustomization that was built.
 	substitutions []substitution

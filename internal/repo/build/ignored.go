@@ -80,7 +80,9 @@ func (r *run) reportOmittedPart(build folderBuild, f *folder, skipped Skipped) {
 		return
 	}
 
-	r.reportSkippedPart(skipped, r.skippedPartDigest(build, f, skipped))
+	digest := r.skippedPartDigest(build, f, skipped)
+	r.result.FilesAroundGap[digest] = append(r.result.FilesAroundGap[digest], build.inputs...)
+	r.reportSkippedPart(skipped, digest)
 }
 
 // ReadsGit reports whether the resource certainly builds the files of a commit as they are.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 )
 
@@ -43,6 +44,7 @@ func newProgress() progress {
 			Ignored:        map[string]bool{},
 			Files:          map[string]Resource{},
 			NotIncluded:    map[string]*Resource{},
+			FilesAroundGap: map[memo.Digest][]string{},
 			Suspects:       map[Position][]string{},
 			templatedPaths: map[string]applicationset.Wildcard{},
 			unreadFolders:  map[string]unreadFolder{},
