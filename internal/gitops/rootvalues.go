@@ -31,7 +31,7 @@ func ReadTopLevelKeys(files fs.FS, folder string) TopLevelKeys {
 	return keys
 }
 
-// MatchFile reports whether a file looks like values for the chart, because the chart reads most of its top-level keys.
+// MatchFile reports whether a file looks like values for the chart, which reads half or more of its top-level keys.
 func (k TopLevelKeys) MatchFile(files fs.FS, name string) bool {
 	tree := ReadPossibleValues(files, name)
 
@@ -42,7 +42,7 @@ func (k TopLevelKeys) MatchFile(files fs.FS, name string) bool {
 		}
 	}
 
-	return known > len(tree)/2
+	return known > 0 && 2*known >= len(tree)
 }
 
 // ReadPossibleValues returns the content of a YAML file that is a map and not a manifest, and nil for any other file.

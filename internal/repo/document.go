@@ -43,6 +43,8 @@ type Document struct {
 	ofEnvFile bool
 	// OfEmptyBase says that the kustomization file of a base is empty.
 	OfEmptyBase bool
+	// OfMergePatches is true if the failed build has patchesStrategicMerge.
+	OfMergePatches bool
 	// OtherRelease is the release of helmfile or Fleet that the Problem is about. What is not known of it is a placeholder or empty.
 	OtherRelease *types.NamespacedName
 	// ChartFolder is the folder of the repository whose Chart.yaml the document is.

@@ -47,6 +47,21 @@ func undeclaredRoots() map[string]Files {
 		"a root chart whose values are elsewhere": rootChart().With(Files{
 			"settings/prod.yaml": "wiki: {enabled: true}",
 		}),
+		"a root chart whose defaults install nothing": rootChart().With(Files{
+			"root/values.yaml":   "wiki: {enabled: false}",
+			"settings/prod.yaml": "{wiki: {enabled: true}, region: north}",
+		}),
+		"a root chart with shared values": rootChart().With(Files{
+			"root/templates/region.yaml": "# {{ .Values.region.name }}",
+			"root/values-common.yaml":    "region: {name: north}",
+			"root/values-prod.yaml":      "wiki: {enabled: true}",
+		}),
+		"a root chart that is declared for another environment": rootChart().With(Files{
+			"root/values-dev.yaml":  "wiki: {enabled: false}",
+			"root/values-prod.yaml": "wiki: {enabled: true}",
+			".portcullis.yaml": `version: 1
+clusters: [{name: dev, rootCharts: [{path: root, valuesFiles: [root/values-dev.yaml]}]}]`,
+		}),
 		"a root chart with unused values files": rootChart().With(Files{
 			"root/values.yaml":      "wiki: {enabled: false}",
 			"root/values-dev.yaml":  "wiki: {enabled: false}",
@@ -113,10 +128,11 @@ func TestAnEditBelowAnUnknownAppOfAppsDoesNotPass(t *testing.T) {
 
 func TestAnUnrelatedEditBesideAnUnknownAppOfAppsPasses(t *testing.T) {
 	edits := Files{
-		"charts/wiki/README.md":   "<<old|new>>",
-		"charts/wiki/values.yaml": "claim: pages # <<old|new>>",
-		"ansible/hosts.yaml":      "all: <<old|new>>",
-		"tools/settings.yaml":     InWeb("ConfigMap", "settings", "data: {color: <<red|blue>>}"),
+		"charts/wiki/README.md":    "<<old|new>>",
+		"charts/wiki/values.yaml":  "claim: pages # <<old|new>>",
+		"charts/wiki/tests/a.yaml": "suite: <<old|new>>",
+		"ansible/hosts.yaml":       "all: <<old|new>>",
+		"tools/settings.yaml":      InWeb("ConfigMap", "settings", "data: {color: <<red|blue>>}"),
 	}
 
 	for reason, repository := range unknownAppsOfApps() {
@@ -214,4 +230,13 @@ func TestAnEditOfAPartThatNeitherRevisionChecksDoesNotPass(t *testing.T) {
 			g.Expect(out).NotTo(ContainSubstring("without a visible effect"))
 		})
 	}
+}
+
+func TestAPathThatIsOnlyAVariableBlocksNoOtherEdit(t *testing.T) {
+	files := Files{
+		"clusters/prod/sync.yaml": Cluster("prod") + Kustomization("apps", "'${FOLDER}'", "prune: true"),
+		"scripts/deploy.sh":       "echo <<old|new>>",
+	}
+
+	verdict{files: files, code: cli.ExitOK}.check(t)
 }

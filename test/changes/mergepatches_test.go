@@ -50,3 +50,14 @@ func TestMergePatchesAreRefusedExactlyWhenKustomizeRefusesThem(t *testing.T) {
 		})
 	}
 }
+
+func TestAnIgnoreOfNotBuiltStillAcceptsAFailingMergePatch(t *testing.T) {
+	files := Manifests(Files{
+		".portcullis.yaml":        "{version: 1, ignores: [{code: NotBuilt, reason: known}]}",
+		"apps/kustomization.yaml": "{resources: [all.yaml], patchesStrategicMerge: [patch.yaml]}",
+		"apps/all.yaml":           InWeb("ConfigMap", "settings", ""),
+		"apps/patch.yaml":         InWeb("ConfigMap", "<<settings|missing>>", "data: {color: red}"),
+	})
+
+	verdict{files: files, code: 0, lacks: anyFinding}.check(t)
+}

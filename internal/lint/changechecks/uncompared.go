@@ -45,6 +45,10 @@ func checkUncomparedParts(_ context.Context, comparison *compare.Comparison) []F
 		findings = append(findings, reportUnknownGenerator(application))
 	}
 
+	for entry, fault := range comparison.UnknownEnvironments {
+		findings = append(findings, Finding{Fault: fault, Entry: entry})
+	}
+
 	return findings
 }
 

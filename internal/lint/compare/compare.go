@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -77,6 +78,8 @@ type Comparison struct {
 
 	// unbumped has the releases whose chart edits are left to the Pending comparison.
 	unbumped unbumpedReleases
+	// UnknownEnvironments has a warning for each app of apps that may read a changed file if it gets other values.
+	UnknownEnvironments map[*lint.Entry]finding.Fault
 	// readByUnbuilt are the changed files that a source which is not built, such as a plugin, may read.
 	readByUnbuilt []string
 	// existing tells for each finding of each head entry whether HideExisting removes it.

@@ -61,6 +61,7 @@ func compareAsDeployed(ctx context.Context, base, head Revision) (*Comparison, e
 			c.readByUnbuilt = append(c.readByUnbuilt, c.Head.readBehind(entry, f)...)
 		}
 	}
+	c.findChangesInUnknownEnvironments()
 
 	return c, nil
 }

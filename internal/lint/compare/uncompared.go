@@ -6,6 +6,7 @@ import (
 	"path"
 	"reflect"
 	"slices"
+	"strings"
 
 	"sigs.k8s.io/kustomize/api/konfig"
 
@@ -334,6 +335,10 @@ func (n *Node) mayNameChangedFolder() bool {
 
 	files := n.Side.files
 	pattern := path.Join(".", variableReference.ReplaceAllString(folder, "*"))
+	if strings.Trim(pattern, "*/") == "" {
+		return false // Every change would match.
+	}
+
 	folders, _ := fs.Glob(n.Side.Snapshot.Files, pattern) // A malformed pattern matches nothing.
 
 	return len(files.changedInSources(folders)) > 0

@@ -33,7 +33,7 @@ func formerCodes(entry *lint.Entry, f lint.Finding) []finding.Code {
 		return []finding.Code{finding.ManifestInvalid, finding.ReferenceMissing}
 	case f.Code == finding.NotCompared && needsKSOPS:
 		return []finding.Code{finding.NotBuilt}
-	case f.Code == finding.ManifestInvalid && entry.Document.OfEmptyBase:
+	case f.Code == finding.ManifestInvalid && entry.Document.OfEmptyBase, entry.Document.OfMergePatches:
 		return []finding.Code{finding.NotBuilt}
 	default:
 		return nil

@@ -5,7 +5,9 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -16,14 +18,13 @@ import (
 
 const remedyDeclareRoot = "list the chart under clusters[].rootCharts in .portcullis.yaml, or under exclude to skip it"
 
+// sharedValuesName matches a name such as that of values-common.yaml, which every environment reads before its own file.
+var sharedValuesName = regexp.MustCompile(`\b(common|base|global|shared|defaults?)$`)
+
 // asRootChartGap marks a fault as a check that was skipped because the values of a chart are unknown. It adds
 // configuration to copy, which either checks the chart or skips it.
 func asRootChartGap(fault finding.Fault, files fs.FS, chartFolder string) finding.Fault {
-	fault = fault.AsGap(lint.RootValuesUnknown, remedyDeclareRoot).WithFix(finding.Fix{
-		When: "to check the chart",
-		Do:   "write this .portcullis.yaml, or add its clusters to yours; name the values that you install it with:",
-		Copy: rootChartConfig(files, chartFolder),
-	})
+	fault = fault.AsGap(lint.RootValuesUnknown, remedyDeclareRoot).WithFix(declareRootFix(files, chartFolder))
 
 	// Excluding this folder would skip the whole repository.
 	if chartFolder == "." {
@@ -37,6 +38,14 @@ func asRootChartGap(fault finding.Fault, files fs.FS, chartFolder string) findin
 	})
 }
 
+func declareRootFix(files fs.FS, chartFolder string) finding.Fix {
+	return finding.Fix{
+		When: "to check the chart",
+		Do:   "put this in .portcullis.yaml at the repository's root, with the values that you install it with:",
+		Copy: rootChartConfig(files, chartFolder),
+	}
+}
+
 // rootChartConfig returns a .portcullis.yaml that has a cluster for each environment of a chart.
 func rootChartConfig(files fs.FS, chartFolder string) string {
 	const configFormat = "{version: 1, clusters: [%s]}"
@@ -46,14 +55,26 @@ func rootChartConfig(files fs.FS, chartFolder string) string {
 	if len(environments) == 0 && gitops.DeclaresReleases(files, chartFolder) {
 		environments = findValuesByKeys(files, chartFolder)
 	}
-	if len(environments) == 0 {
-		return fmt.Sprintf(configFormat, fmt.Sprintf(clusterFormat, "default", chartFolder, ""))
+
+	var names, sharedFiles []string
+	for _, name := range slices.Sorted(maps.Keys(environments)) {
+		if sharedValuesName.MatchString(name) {
+			sharedFiles = append(sharedFiles, strconv.Quote(environments[name]))
+		} else {
+			names = append(names, name)
+		}
 	}
 
-	clusters := make([]string, 0, len(environments))
-	for _, name := range slices.Sorted(maps.Keys(environments)) {
-		file := fmt.Sprintf("%q", environments[name])
-		clusters = append(clusters, fmt.Sprintf(clusterFormat, name, chartFolder, file))
+	cluster := func(name string, ownFiles ...string) string {
+		return fmt.Sprintf(clusterFormat, name, chartFolder, strings.Join(slices.Concat(sharedFiles, ownFiles), ", "))
+	}
+	if len(names) == 0 {
+		return fmt.Sprintf(configFormat, cluster("default"))
+	}
+
+	clusters := make([]string, len(names))
+	for i, name := range names {
+		clusters[i] = cluster(name, strconv.Quote(environments[name]))
 	}
 
 	return fmt.Sprintf(configFormat, strings.Join(clusters, ", "))

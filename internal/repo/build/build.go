@@ -175,6 +175,8 @@ type Problem struct {
 	OfEnvFile bool
 	// OfEmptyBase is true if the kustomization file of a base is empty.
 	OfEmptyBase bool
+	// OfMergePatches is true if the failed build has patchesStrategicMerge.
+	OfMergePatches bool
 	// NotServed is true if the Git server does not have the revision to build.
 	NotServed bool
 }

@@ -62,6 +62,8 @@ func (r *run) reportCauseOfFailure(build folderBuild, provenance Resource, posit
 	if slices.ContainsFunc(build.folders, differsFromOriginal) {
 		failure.certain = false
 	}
+
+	failure.ofMergePatches = slices.ContainsFunc(build.folders, func(f *folder) bool { return f.hasMergePatches })
 	r.reportObstacle(position, provenance.BuiltBy, failure)
 }
 

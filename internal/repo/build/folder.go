@@ -63,8 +63,10 @@ type folder struct {
 	encryptedPatches []encryptedPatch
 	// targets are those of its patches that select by name.
 	targets []namedTarget
-	// reordered says that it has patches in the deprecated fields, which Kustomize applies at other steps than the copy does.
+	// reordered says that it has patchesJson6902, which Kustomize applies at another step than the copy does.
 	reordered bool
+	// hasMergePatches is true if the kustomization file has patchesStrategicMerge.
+	hasMergePatches bool
 	// inflators are its HelmChartInflationGenerators.
 	inflators []built
 	skipped   []Skipped
