@@ -154,7 +154,7 @@ func TestInitDeclaresTheEnvironmentsOfARootChart(t *testing.T) {
 		"root/values-dev.yaml": "env: dev", "web/values-dev.yaml": "replicas: 1",
 		"root/values-prod.yaml": "env: prod", "web/values-prod.yaml": "replicas: many",
 	})
-	files.expect(t, "validate .", 2, "!: error:", "^root/values-dev.yaml:1:1: .*values-prod.yaml.*ValuesFileUnused", "^not checked: .*portcullis init")
+	files.expect(t, "validate .", 2, "!: error:", "^root/values-dev.yaml:1:1: .*values-prod.yaml.*ValuesFileUnused", "^not checked: .*rootCharts")
 	files.expect(t, "init", 0, "clusters: 2")
 	files.expect(t, "init", 2, "already exists")
 	files.expect(t, "validate .", 1, "^web/values-prod.yaml:1:1: error", "^3 passed, 1 failed, 0 warnings, 0 skipped$")
