@@ -73,7 +73,7 @@ func (v argoValues) addInline(out *layers) {
 	}
 	if err != nil {
 		out.fault(finding.Error, finding.ValuesReferenceInvalid, v.field+".values", problemOf(err))
-		out.advise(remedyInvalidValues)
+		out.advise(adviseInvalidValues(err))
 		out.markUnparsed([]byte(text))
 		text = ""
 	}

@@ -59,7 +59,8 @@ func (l *layers) addReference(field string, ref fields, namespace string, facts 
 	if err != nil {
 		l.fault(finding.Error, finding.ValuesReferenceInvalid, field, fmt.Sprintf("%s: key %q %s",
 			source, cmp.Or(ref.text("valuesKey"), "values.yaml"), problemOf(err)))
-		l.advise("write it like a values.yaml file, or set targetPath if it holds a single value")
+		remedy := cmp.Or(values.SyntaxRemedy(err), "write it like a values.yaml file")
+		l.advise(remedy + ", or set targetPath if it holds a single value")
 		l.markUnparsed([]byte(text))
 		l.lacks(source)
 		return

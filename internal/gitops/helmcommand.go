@@ -131,7 +131,8 @@ func (c HelmCommand) decodeValuesFiles(files []chart.File) layers {
 	for _, file := range files {
 		tree, err := values.DecodeFile(file.Data)
 		if err != nil {
-			stack.faults = append(stack.faults, invalidValuesFileFault(noField, file.Name, "the file "+problemOf(err)))
+			fault := invalidValuesFileFault(noField, file.Name, "the file "+problemOf(err), err)
+			stack.faults = append(stack.faults, fault)
 			stack.lacks("the invalid file")
 			stack.markUnparsed(file.Data)
 			continue

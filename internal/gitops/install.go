@@ -74,7 +74,7 @@ func declaredLayers(install fields, repository fs.FS, cache *Cache) layers {
 		if err != nil {
 			stack.lacks("file " + name)
 			stack.markUnparsed(text)
-			stack.faults = append(stack.faults, invalidValuesFileFault(field, name, problemOf(err)))
+			stack.faults = append(stack.faults, invalidValuesFileFault(field, name, problemOf(err), err))
 			text = nil // Do not search an invalid file for duplicate keys.
 		}
 

@@ -196,13 +196,10 @@ func (l *layers) addNote(note string) {
 	l.faults[last] = l.faults[last].WithNote(note)
 }
 
-// remedyInvalidValues is the advice for a text that cannot be read as values.
-const remedyInvalidValues = "correct it, so that it can be read as a YAML map of values"
-
 // invalidFile reports a file that is no map of values, at the line where it goes wrong.
 func (l *layers) invalidFile(field, file string, err error) {
 	l.fault(finding.Error, finding.ValuesReferenceInvalid, field, file+" "+problemOf(err))
-	l.advise(remedyInvalidValues)
+	l.advise(adviseInvalidValues(err))
 	l.faults[len(l.faults)-1].Source = values.Source{Reference: field, Name: file}
 	l.lacks("file " + file)
 }

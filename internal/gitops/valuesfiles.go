@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"cmp"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -58,8 +59,13 @@ func (c *Cache) duplicates(text []byte) []values.Duplicate {
 
 // invalidValuesFileFault returns the error for a file that cannot be read as values.
 // field is the field that refers to the file, and may be empty.
-func invalidValuesFileFault(field, file, message string) finding.Fault {
+func invalidValuesFileFault(field, file, message string, cause error) finding.Fault {
 	fault := chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, "", message)
-	fault.Remedy = remedyInvalidValues
+	fault.Remedy = adviseInvalidValues(cause)
 	return fault.At(values.InFile(field, file, ""))
+}
+
+// adviseInvalidValues returns the advice for a text that cannot be read as values.
+func adviseInvalidValues(cause error) string {
+	return cmp.Or(values.SyntaxRemedy(cause), "correct it, so that it can be read as a YAML map of values")
 }

@@ -178,17 +178,9 @@ func (d *Document) setSyntaxError(text []byte, cause error) {
 	if !ok {
 		return
 	}
-	if last := bytes.Count(text, []byte("\n")); syntax.Line > 0 {
-		line = d.offset + max(1, min(syntax.Line, last))
-	}
+	line = d.offset + max(1, syntax.Line)
 	if syntax.Problem != "" {
-		message, remedy = message+": "+syntax.Problem, syntaxHint(syntax.Problem)
-	}
-	if number, content := build.FirstBadLine(text, syntax.Problem); number > 0 {
-		line = d.offset + number
-		if bytes.Contains(content, []byte(":\u00a0")) || bytes.HasPrefix(bytes.TrimLeft(content, " -"), []byte("\u00a0")) {
-			message, remedy = "invalid YAML: the line has a no-break space (U+00A0)", "replace it with a space"
-		}
+		message, remedy = message+": "+syntax.Problem, syntax.Remedy()
 	}
 }
 
@@ -216,20 +208,6 @@ func (d *Document) mayMatter(text []byte) bool {
 
 func (d *Document) setUnreadable(line int, message, remedy string) {
 	d.Problem = &Located{Position{d.File, line, 1}, finding.Fault{Code: finding.ManifestInvalid, Message: message}.Advise(remedy)}
-}
-
-// syntaxHint says what to do about the usual cause of a parser's message.
-func syntaxHint(problem string) string {
-	return map[string]string{
-		"mapping values are not allowed in this context":         `check the indentation, and quote a value that contains ": "`,
-		"did not find expected key":                              "check the indentation, and close every quote",
-		"did not find expected '-' indicator":                    "align the items of the list",
-		"found character that cannot start any token":            "indent with spaces, and quote a value that starts with @, ` or %",
-		"found a tab character that violates indentation":        "indent with spaces",
-		"could not find expected ':'":                            "write a colon and a space after the key, or render the template first",
-		"did not find expected node content":                     "close every brace and bracket, or render the template first",
-		"block sequence entries are not allowed in this context": "start the list on a new line",
-	}[problem]
 }
 
 // items returns the items of a list as documents of their own, and any other document as it is.

@@ -127,6 +127,7 @@ func yamlSyntax(source []byte, err error) error {
 			return found
 		}
 	}
+	out.moveToBadLine(source)
 	return out
 }
 

@@ -24,7 +24,7 @@ func referenceFaults(in Inputs) []finding.Fault {
 		switch {
 		case ref.Invalid:
 			fault := chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, ref.Field, ref.Problem)
-			faults = append(faults, fault)
+			faults = append(faults, fault.WithFix(ref.Fix))
 		case ref.Problem != "" && ref.Incomplete():
 			fault := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, ref.Field, ref.Problem)
 			faults = append(faults, fault.WithFix(ref.Fix))

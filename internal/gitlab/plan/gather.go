@@ -190,6 +190,7 @@ func reference(
 	if err != nil {
 		// The decoder's errors never quote the document, so this sentence is safe for a Secret too.
 		out.Problem, out.Invalid = fmt.Sprintf("key %s of %s %s %s", ref.Key(), ref.Kind, ref.Name, err), true
+		out.Fix = finding.Fix{Do: values.SyntaxRemedy(err)}
 		return out, nil
 	}
 	out.Tree, out.Missing = tree, false

@@ -1,7 +1,6 @@
 package build
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -184,8 +183,6 @@ func parse(text []byte) ([]*nodes.Node, error) {
 func syntaxError(text []byte, cause error) error {
 	if _, err := values.Decode(text); err != nil {
 		if syntax, ok := errors.AsType[*values.SyntaxError](err); ok {
-			line, _ := FirstBadLine(text, syntax.Problem)
-			syntax.Line = cmp.Or(line, syntax.Line)
 			return syntax
 		}
 	}
