@@ -92,6 +92,11 @@ func isServerHostPath(path values.Path) bool {
 		return false
 	}
 
+	// The chart copies this section into redis.yml unchanged, and its manual shows a host with a port there.
+	if slices.Contains(path, "redisYmlOverride") {
+		return false
+	}
+
 	sections := []string{"psql", "postgresql", "database", "databases", "redis", "clickhouse"}
 	return slices.ContainsFunc(path, func(key string) bool { return slices.Contains(sections, key) })
 }

@@ -41,6 +41,10 @@ func TestAHostInTheValuesIsAHostAlone(t *testing.T) {
 				"clickhouse.graph.host": server + ` (found "ch:1")`,
 			},
 		},
+		"a host with a port is allowed only in the raw settings of Redis": {
+			written: `global: {redis: {host: "redis:6379", redisYmlOverride: {extra: {host: "cache:6379"}}}}`,
+			want:    map[string]string{"global.redis.host": server + ` (found "redis:6379")`},
+		},
 		"a password in an address is not repeated": {
 			written: `global: {redis: {host: "redis://:Hunter2Hunter2@redis"}}`,
 			want:    map[string]string{"global.redis.host": server},
