@@ -29,6 +29,10 @@ type violation struct {
 	quotes               quotes // whether the type is wrong for want of quotes, or for having them
 	allowed              []any
 	forms                [][]violation // what keeps the value from each of several forms
+	// conditions are the keys that decide whether the rule applies, as paths in the values of the chart.
+	conditions []values.Path
+	// rivals are two groups of keys of the value that exclude each other, or nil.
+	rivals [][]values.Path
 }
 
 // explainer puts the errors of one chart's values into findings.
@@ -50,6 +54,16 @@ type site struct {
 
 // explain flattens an error into the violations a person can act on.
 func (x *explainer) explain(e *jsonschema.ValidationError) []violation {
+	found := x.explainRule(e)
+	conditions := x.conditionKeys(e)
+	for i := range found {
+		found[i].conditions = append(found[i].conditions, conditions...)
+	}
+	return found
+}
+
+// explainRule is explain without the conditions under which the rule applies.
+func (x *explainer) explainRule(e *jsonschema.ValidationError) []violation {
 	switch k := e.ErrorKind.(type) {
 	case *kind.RefCycle:
 		x.circular = true
@@ -64,6 +78,11 @@ func (x *explainer) explain(e *jsonschema.ValidationError) []violation {
 	case *kind.AnyOf, *kind.OneOf:
 		if len(e.Causes) > 0 {
 			return x.alternatives(x.site(e), e.Causes)
+		}
+		if oneOf, ok := k.(*kind.OneOf); ok {
+			if found := x.conflict(e, oneOf.Subschemas); found != nil {
+				return found
+			}
 		}
 	case *kind.PropertyNames:
 		return x.name(e, k.Property)

@@ -121,6 +121,8 @@ func (r *reporter) report(f violation, given map[string]any, at []string) {
 		fault = fault.Advise("set " + r.effective.FieldFor(path) + " to override it")
 	}
 
+	fault = fault.WithNote(r.conditionNote(f, at)).WithFix(r.conflictFixes(path, f.rivals)...)
+
 	pending := pendingFault{Fault: fault.WithSource(r.source(at, f.where)), hint: f.hint}
 	if f.unknown {
 		pending.unknownKey = path
