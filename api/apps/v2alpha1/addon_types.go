@@ -15,6 +15,7 @@ type GitLabReference struct {
 // is derived, and the Operator's overrides over them. Values of ConfigMaps and Secrets belong to GitLabCore alone.
 type ChartValues struct {
 	// Values are merged over the structured fields, as Helm merges value files.
+	// To complete their keys in an editor, use the JSON schema that `portcullis schema --pull -f FILE` prints.
 	// +kubebuilder:validation:Type=object
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +optional

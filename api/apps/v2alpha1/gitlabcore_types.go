@@ -66,6 +66,7 @@ const (
 // GitLabCoreSpec is the desired state of a GitLab instance.
 type GitLabCoreSpec struct {
 	// Version chooses the chart version.
+	// +kubebuilder:example={type: Static, version: "10.3.0"}
 	Version VersionSpec `json:"version"`
 	// Hostname is the address GitLab is served at. The sibling hosts (registry, kas) live beside it in its domain.
 	// +kubebuilder:validation:MaxLength=253
@@ -254,6 +255,7 @@ type Chart struct {
 	// +optional
 	ValuesFrom []ValuesReference `json:"valuesFrom,omitempty"`
 	// Values are merged over the structured fields and over ValuesFrom, as Helm merges value files.
+	// To complete their keys in an editor, use the JSON schema that `portcullis schema --pull -f FILE` prints.
 	// +kubebuilder:validation:Type=object
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +optional

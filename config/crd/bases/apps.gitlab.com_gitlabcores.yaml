@@ -91,8 +91,9 @@ spec:
                   of each, run portcullis values --origins.
                 properties:
                   values:
-                    description: Values are merged over the structured fields and
-                      over ValuesFrom, as Helm merges value files.
+                    description: |-
+                      Values are merged over the structured fields and over ValuesFrom, as Helm merges value files.
+                      To complete their keys in an editor, use the JSON schema that `portcullis schema --pull -f FILE` prints.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   valuesFrom:
@@ -714,6 +715,9 @@ spec:
                 type: object
               version:
                 description: Version chooses the chart version.
+                example:
+                  type: Static
+                  version: 10.3.0
                 properties:
                   major:
                     description: 'Major is the major that types Latest, Previous and

@@ -76,8 +76,9 @@ spec:
                 description: Chart holds free-form chart values.
                 properties:
                   values:
-                    description: Values are merged over the structured fields, as
-                      Helm merges value files.
+                    description: |-
+                      Values are merged over the structured fields, as Helm merges value files.
+                      To complete their keys in an editor, use the JSON schema that `portcullis schema --pull -f FILE` prints.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                 type: object

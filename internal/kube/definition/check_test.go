@@ -47,6 +47,10 @@ func failure(code finding.Code, field, message string) corpus.Fault {
 
 const wrongLabel = "must be empty, or letters, digits, dashes, underscores and dots that start and end with a letter or a digit"
 
+const specAdvice = "; write it as {version: {type: Static, version: 10.3.0}}, and add as needed: " +
+	"adoptHelmRelease, certificates, chart, clickhouse, components, domain, edition, hostname, license, networking, " +
+	"objectStorage, onSecretChange and 6 more"
+
 func TestCheckOfANewObject(t *testing.T) {
 	cases := map[string]struct {
 		object string
@@ -65,11 +69,11 @@ func TestCheckOfANewObject(t *testing.T) {
 		},
 		"a missing spec is a fault at spec": {
 			object: header + "metadata:\n  name: gitlab\n",
-			want:   []corpus.Fault{failure(finding.FieldInvalid, "spec", "is required and missing")},
+			want:   []corpus.Fault{failure(finding.FieldInvalid, "spec", "is required and missing"+specAdvice)},
 		},
 		"a spec that is text is a fault at spec": {
 			object: header + "metadata:\n  name: gitlab\nspec: all of it\n",
-			want:   []corpus.Fault{failure(finding.FieldInvalid, "spec", "must be a map of fields, not a string")},
+			want:   []corpus.Fault{failure(finding.FieldInvalid, "spec", "must be a map of fields, not a string"+specAdvice)},
 		},
 		"a null counts as absent, as the API server drops it": {
 			object: header + "metadata:\n  name: gitlab\nspec:\n" + static + "  hostname: null\n",
@@ -115,10 +119,11 @@ func TestCheckOfANewObject(t *testing.T) {
 			object: header + "metadata:\n  name: 9\nspec:\n  version: {}\n  hostname: gitlab\n  clickhouse: 1\n",
 			want: []corpus.Fault{
 				failure(finding.FieldInvalid, "metadata.name", "must be a string, not a whole number: write it in quotes"),
-				failure(finding.FieldInvalid, "spec.clickhouse", "must be a map of fields, not a whole number"),
+				failure(finding.FieldInvalid, "spec.clickhouse", "must be a map of fields, not a whole number; write it as "+
+					"{database: <string>, passwordSecretRef: {key: <string>, name: <string>}, url: <string>, username: <string>}"),
 				failure(finding.RuleViolated, "spec.hostname", `must be a lower-case DNS name of at least two labels, such as gitlab.example.com, `+
 					`without scheme, port or path (found "gitlab")`),
-				failure(finding.FieldInvalid, "spec.version.type", "is required and missing"),
+				failure(finding.FieldInvalid, "spec.version.type", "is required and missing; set it to one of Static, Patch, Latest, Previous, OldestSupported"),
 			},
 		},
 	}

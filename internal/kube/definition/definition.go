@@ -42,6 +42,8 @@ type kind struct {
 	structural *structuralschema.Structural
 	schema     validation.SchemaValidator
 	lists      func() *lists
+	// declared is the schema as the CRD has it. The structural schema lacks its examples.
+	declared apiextensions.JSONSchemaProps
 	// rules compiles the CEL rules on first use. That is most of the work, and a run meets few of the built-in kinds.
 	rules func() *cel.Validator
 	// partial is nil if all rules are compiled at once.
@@ -104,6 +106,7 @@ func compile(crd *apiextensionsv1.CustomResourceDefinition, v *apiextensionsv1.C
 		namespaced: crd.Spec.Scope == apiextensionsv1.NamespaceScoped,
 		hasStatus:  v.Subresources != nil && v.Subresources.Status != nil,
 		structural: structural,
+		declared:   props,
 		schema:     validator,
 		rules:      sync.OnceValue(func() *cel.Validator { return cel.NewValidator(structural, true, celconfig.PerCallLimit) }),
 		lists:      found,

@@ -55,8 +55,13 @@ func (t *teller) structural(errs field.ErrorList) []finding.Fault {
 		rule, quote := t.sentence(e, name, found.value, found.present)
 		f := quoting(found.fault(finding.FieldInvalid, name, rule), quote)
 		f.Expected = t.expectation(e, name)
-		if e.Type == field.ErrorTypeRequired && !found.present {
+		isMissing := e.Type == field.ErrorTypeRequired && !found.present
+		if isMissing {
 			f.Value = finding.Absent
+		}
+		needsMap := e.Type == field.ErrorTypeTypeInvalid && t.typeAt(name) == "object"
+		if isMissing || needsMap {
+			f = f.Advise(t.adviseShape(name))
 		}
 		faults = append(faults, f)
 	}

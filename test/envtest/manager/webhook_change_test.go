@@ -131,7 +131,7 @@ var _ = Describe("A change of a GitLabCore that ran", func() {
 		Expect(webhookSuite.Live.Get(ctx, client.ObjectKey{Namespace: ranLater, Name: "gitlab"}, core)).To(Succeed())
 		u := untyped(core)
 		delete(u.Object, "spec")
-		Expect(refusedUpdate(webhookSuite.Live.Update(ctx, u))).To(ContainElement(And(HaveField("Field", "spec"), HaveField("Message", "is required and missing"))))
+		Expect(refusedUpdate(webhookSuite.Live.Update(ctx, u))).To(ContainElement(And(HaveField("Field", "spec"), HaveField("Message", HavePrefix("is required and missing")))))
 	})
 
 	It("by server-side apply with a field nobody knows is answered by the API server itself", func(ctx SpecContext) {

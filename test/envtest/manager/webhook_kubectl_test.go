@@ -23,6 +23,12 @@ func kubectlApply(ctx context.Context, mode string, core *v2alpha1.GitLabCore) (
 	manifest, err := yaml.Marshal(untyped(core).Object)
 	Expect(err).NotTo(HaveOccurred())
 
+	return kubectlApplyText(ctx, mode, manifest)
+}
+
+// kubectlApplyText is kubectlApply for a manifest that need not fit the Go type.
+func kubectlApplyText(ctx context.Context, mode string, manifest []byte) (string, error) {
+	GinkgoHelper()
 	kubectl := filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), "kubectl")
 	command := exec.CommandContext(ctx, kubectl, "apply", mode, "-f", "-")
 	command.Env = []string{
@@ -68,4 +74,23 @@ var _ = DescribeTable("kubectl apply prints the layout of each finding",
 	},
 	Entry("below its JSON", "client-side", "--server-side=false", `error when applying patch:\n\{(.+\n)+for: .+`),
 	Entry("without JSON for a server-side apply", "server-side", "--server-side", ""),
+)
+
+var _ = DescribeTable("kubectl apply answers a malformed spec as the manual says",
+	func(ctx SpecContext, namespace, mode, spec, wantOutput string) {
+		manifest := "apiVersion: apps.gitlab.com/v2alpha1\nkind: GitLabCore\n" +
+			"metadata: {name: gitlab, namespace: " + webhookSuite.namespace(ctx, namespace) + "}\n" +
+			"spec: " + spec
+
+		output, err := kubectlApplyText(ctx, mode, []byte(manifest))
+
+		Expect(err).To(HaveOccurred(), output)
+		Expect(output).To(MatchRegexp(wantOutput))
+	},
+	Entry("with the webhook's example for a wrong type", "wrong-type", "--server-side=false",
+		"{version: 10.3.0}", `\{type: Static, version: 10.3.0\}`),
+	Entry("with the API server's error for a wrong type, server-side", "wrong-type-server", "--server-side",
+		"{version: 10.3.0}", "failed to create typed patch object.*expected map"),
+	Entry("with the API server's error for an unknown field, server-side", "unknown-field", "--server-side",
+		"{hostnam: gitlab.example.com}", "hostnam: field not declared in schema"),
 )
