@@ -100,7 +100,12 @@ func (t *trace) locate(ctx context.Context, problems []problem) bool {
 		if m.wantsSecret {
 			one.fixes = []finding.Fix{{Do: m.remedy()}}
 		}
-		t.faults = append(t.faults, one.fault(t.release, t.release.Effective.Origin(culprit)))
+		fault := one.fault(t.release, t.release.Effective.Origin(culprit))
+		if refused := t.refusedItemKey(ctx, one, culprit); refused != nil {
+			fault.FormerField = cmp.Or(fault.Source.Path, fault.Field)
+			fault = fault.At(t.release.Effective.Origin(refused))
+		}
+		t.faults = append(t.faults, fault)
 		culprits = append(culprits, culprit)
 	}
 	t.removed = append(t.removed, culprits...)
