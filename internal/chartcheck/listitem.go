@@ -33,6 +33,9 @@ func (t *trace) refusedItemKey(ctx context.Context, refusal problem, suspect val
 	if len(unmentioned) > 0 && passesWithout(unmentioned...) {
 		// Several keys may be refused. The shortest prefix whose removal satisfies the chart ends with one of them.
 		last := sort.Search(len(unmentioned)-1, func(i int) bool { return passesWithout(unmentioned[:i+1]...) })
+		if t.left == 0 || ctx.Err() != nil {
+			return parentPath(parentPath(suspect)) // The search may be incomplete, so only the list is certain.
+		}
 		return unmentioned[last]
 	}
 

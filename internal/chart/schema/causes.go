@@ -61,8 +61,8 @@ func (x *explainer) conditionKeys(e *jsonschema.ValidationError) []values.Path {
 		}
 
 		at := e.InstanceLocation[:depth]
-		condition, _ := values.Lookup(doc, join(place[:i], "if"))
-		value, _ := values.Lookup(x.given, at)
+		condition := values.At(doc, join(place[:i], "if")...)
+		value := values.At(x.given, at...)
 		for _, key := range testedKeys(doc, condition, value) {
 			keys = append(keys, join(at, key...))
 		}
@@ -152,8 +152,8 @@ func (r *reporter) conditionNote(f violation, chartAt []string) string {
 // not offered.
 func (r *reporter) conflictFixes(parent values.Path, rivals [][]values.Path) []finding.Fix {
 	isWritten := func(key values.Path) bool {
-		value, _ := r.effective.Lookup(join(parent, key...))
-		return value != nil
+		_, found := r.effective.Lookup(join(parent, key...))
+		return found
 	}
 
 	var fixes []finding.Fix

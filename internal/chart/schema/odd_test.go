@@ -234,7 +234,7 @@ func TestEveryKeywordHasPlainWords(t *testing.T) {
 		"a key of a form that does not fit": {
 			`{"oneOf": [{"properties": {"a": {}, "b": {}}, "required": ["b"]}], "unevaluatedProperties": false}`, `{a: 1}`, `v.b: is required and not set`,
 		},
-		"a condition":      {`{"if": {"required": ["a"]}, "then": {"required": ["b"]}}`, `{a: 1}`, `v.b: is required and not set`},
+		"a condition":      {`{"if": {"required": ["a"]}, "then": {"required": ["b"]}}`, `{a: 1}`, `v.b: is required and not set; this rule depends on v.a`},
 		"a closed map":     {`{"properties": {"a": {}}, "unevaluatedProperties": false}`, `{b: 1}`, `v.b: unknown key; known keys: a; if no other key does the job, remove this key`},
 		"a forbidden key":  {`{"properties": {"a": false}}`, `{a: 1}`, `v.a: is not allowed here`},
 		"an odd key":       {`{"properties": {"a.b/c": {"type": "string"}}}`, `{"a.b/c": 1}`, `v["a.b/c"]: must be a string, not a number; put it in quotes`},
