@@ -21,6 +21,8 @@ const helmArguments = "It takes the arguments of \"helm upgrade\" and contacts n
 	"CHART is a folder, an archive, REPO/NAME, a URL, or a name with --repo.\n" +
 	"Helm's other flags, such as --install and --wait, are accepted too, except those for post-renderers."
 
+var errNoHelm = errors.New("this program cannot find charts as Helm does")
+
 func (c *command) helmValidateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "validate [flags] RELEASE CHART",
@@ -124,7 +126,7 @@ func checkHelmArguments(cmd *cobra.Command, args []string) error {
 // helmUpgrade describes the "helm upgrade" command that the flags and arguments stand for.
 func (c *command) helmUpgrade(ctx context.Context, flags helmFlags, name, chart string) (workspace.HelmUpgrade, error) {
 	if c.Helm == nil {
-		return workspace.HelmUpgrade{}, errors.New("this program cannot find charts as Helm does")
+		return workspace.HelmUpgrade{}, errNoHelm
 	}
 
 	upgrade := flags.HelmUpgrade

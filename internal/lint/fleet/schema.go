@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
@@ -35,18 +36,32 @@ func (g GitOps) Schema(ctx context.Context, req lint.Request) (map[string]any, e
 		return nil, fmt.Errorf("open the chart of %s %s: %w", kind, resource.GetName(), err)
 	}
 
-	valuesSchema, definitions, err := g.Tools.Schemas.Document(helmChart)
+	document, err := g.ValuesSchema(helmChart)
+	if err != nil {
+		return nil, err
+	}
+
+	valuesSchema := map[string]any{"allOf": document["allOf"]}
+	return map[string]any{
+		"$schema":     document["$schema"],
+		"title":       kind + " with chart " + helmChart.Ref.String(),
+		"definitions": document["definitions"],
+		"type":        "object",
+		"properties":  nestProperties(strings.Split(release.ValuesField, "."), valuesSchema),
+	}, nil
+}
+
+// ValuesSchema returns a JSON schema with which an editor can complete a plain values file of a chart.
+func (g GitOps) ValuesSchema(helmChart *chart.Chart) (map[string]any, error) {
+	document, definitions, err := g.Tools.Schemas.Document(helmChart)
 	if err != nil {
 		return nil, fmt.Errorf("read the schema of chart %s: %w", helmChart.Ref, err)
 	}
 
-	return map[string]any{
-		"$schema":     "http://json-schema.org/draft-07/schema#",
-		"title":       kind + " with chart " + helmChart.Ref.String(),
-		"definitions": definitions,
-		"type":        "object",
-		"properties":  nestProperties(strings.Split(release.ValuesField, "."), valuesSchema),
-	}, nil
+	document["$schema"] = "http://json-schema.org/draft-07/schema#"
+	document["title"] = "Values of chart " + helmChart.Ref.String()
+	document["definitions"] = definitions
+	return document, nil
 }
 
 // nestProperties returns the "properties" of a schema that applies leafSchema to a nested field.

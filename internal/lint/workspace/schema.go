@@ -48,6 +48,16 @@ func (w *Workspace) Schema(
 	})
 }
 
+// ValuesSchema returns a JSON schema for a plain values file. The chart is named as in a command of Helm.
+func (w *Workspace) ValuesSchema(ctx context.Context, helm HelmClient, chart, version string) (map[string]any, error) {
+	run, err := w.OpenHelm(HelmUpgrade{Helm: helm, Chart: chart, Version: version})
+	if err != nil {
+		return nil, err
+	}
+
+	return w.gitopsChecker(ctx).ValuesSchema(run.next.chart.opened)
+}
+
 // newEmptyResource returns an empty resource of a kind, which may be written in lower case.
 func newEmptyResource(kind string, supported []schema.GroupVersionKind) (*repo.Document, error) {
 	for _, gvk := range supported {
