@@ -24,6 +24,7 @@ var (
 
 // foreignMessages are quoted from Kubernetes, Go, Helm, PostgreSQL, OpenBao and GitLab.
 var foreignMessages = []string{
+	"Apply failed with 1 conflict",
 	"certificate signed by unknown authority",
 	"client didn't provide a certificate",
 	"connection reset by peer",
