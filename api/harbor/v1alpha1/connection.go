@@ -12,6 +12,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:printcolumn:name="REASON",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="MESSAGE",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="AGE",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:validation:XValidation:rule="self.spec.baseURL == oldSelf.spec.baseURL || has(oldSelf.status) && has(oldSelf.status.neverLoggedIn) && oldSelf.status.neverLoggedIn",fieldPath=".spec.baseURL",message="cannot be changed unless status.neverLoggedIn is true: create another connection, and refer to that one"
 type HarborConnection struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -35,10 +36,9 @@ type HarborConnectionList struct {
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.caBundle) || !has(self.caBundleSecretRef)",fieldPath=".caBundleSecretRef",message="caBundle and caBundleSecretRef exclude each other: keep one of them"
 type HarborConnectionSpec struct {
-	// BaseURL is the address of Harbor, such as https://harbor.example.com. It cannot be changed: what was made with it belongs there.
+	// BaseURL is the address of Harbor, such as https://harbor.example.com. It cannot be changed after the first login: what was made with it belongs there.
 	// +kubebuilder:validation:MaxLength=2048
 	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/?#@]+(/[^?#]*)?$')",message="must be the http:// or https:// address of Harbor, such as https://harbor.example.com, without credentials and query"
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="cannot be changed: create another connection for another Harbor"
 	BaseURL string `json:"baseURL"`
 	// Credentials log in to Harbor. Without them only its reachability is checked.
 	// +optional
@@ -94,6 +94,9 @@ type ConnectionStatus struct {
 	// Authenticated says that Harbor accepts the credentials.
 	// +optional
 	Authenticated bool `json:"authenticated,omitempty"`
+	// NeverLoggedIn says that no login has succeeded since the connection was created. Only then can baseURL be changed.
+	// +optional
+	NeverLoggedIn bool `json:"neverLoggedIn,omitempty"`
 }
 
 // ClusterHarborConnection is the address of a Harbor and the credentials for it, shared by several namespaces.
@@ -106,6 +109,7 @@ type ConnectionStatus struct {
 // +kubebuilder:printcolumn:name="REASON",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="MESSAGE",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="AGE",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:validation:XValidation:rule="self.spec.baseURL == oldSelf.spec.baseURL || has(oldSelf.status) && has(oldSelf.status.neverLoggedIn) && oldSelf.status.neverLoggedIn",fieldPath=".spec.baseURL",message="cannot be changed unless status.neverLoggedIn is true: create another connection, and refer to that one"
 type ClusterHarborConnection struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

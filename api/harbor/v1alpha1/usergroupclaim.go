@@ -34,7 +34,7 @@ type UserGroupClaimList struct {
 
 // UserGroupClaimSpec names a group.
 //
-// +kubebuilder:validation:XValidation:rule="self.groupName == oldSelf.groupName && self.groupType == oldSelf.groupType && has(self.ldapGroupDN) == has(oldSelf.ldapGroupDN) && (!has(self.ldapGroupDN) || self.ldapGroupDN == oldSelf.ldapGroupDN)",fieldPath=".groupName",message="a group cannot be changed: create another UserGroupClaim"
+// +kubebuilder:validation:XValidation:rule="self.groupName == oldSelf.groupName && self.groupType == oldSelf.groupType && has(self.ldapGroupDN) == has(oldSelf.ldapGroupDN) && (!has(self.ldapGroupDN) || self.ldapGroupDN == oldSelf.ldapGroupDN)",fieldPath=".groupName",message="cannot be changed, nor can groupType and ldapGroupDN: delete this UserGroupClaim and apply it again"
 // +kubebuilder:validation:XValidation:rule="!has(self.ldapGroupDN) || self.groupType == 1",fieldPath=".ldapGroupDN",message="belongs to groupType 1 (LDAP)"
 type UserGroupClaimSpec struct {
 	HarborSpec `json:",inline"`

@@ -77,16 +77,14 @@ spec:
                 x-kubernetes-list-type: set
               baseURL:
                 description: 'BaseURL is the address of Harbor, such as https://harbor.example.com.
-                  It cannot be changed: what was made with it belongs there.'
+                  It cannot be changed after the first login: what was made with it
+                  belongs there.'
                 maxLength: 2048
                 type: string
                 x-kubernetes-validations:
                 - message: must be the http:// or https:// address of Harbor, such
                     as https://harbor.example.com, without credentials and query
                   rule: self.matches('^https?://[^/?#@]+(/[^?#]*)?$')
-                - message: 'cannot be changed: create another connection for another
-                    Harbor'
-                  rule: self == oldSelf
               caBundle:
                 description: CABundle holds certificate authorities in PEM format,
                   trusted beside those of the system.
@@ -313,6 +311,10 @@ spec:
                 description: CreationStarted says that Harbor was asked to create
                   the object and its answer is not on record yet.
                 type: boolean
+              neverLoggedIn:
+                description: NeverLoggedIn says that no login has succeeded since
+                  the connection was created. Only then can baseURL be changed.
+                type: boolean
               observedGeneration:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
@@ -428,6 +430,12 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-validations:
+        - fieldPath: .spec.baseURL
+          message: 'cannot be changed unless status.neverLoggedIn is true: create
+            another connection, and refer to that one'
+          rule: self.spec.baseURL == oldSelf.spec.baseURL || has(oldSelf.status) &&
+            has(oldSelf.status.neverLoggedIn) && oldSelf.status.neverLoggedIn
     served: true
     storage: true
     subresources:

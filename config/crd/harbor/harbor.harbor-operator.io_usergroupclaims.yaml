@@ -121,7 +121,8 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .groupName
-              message: 'a group cannot be changed: create another UserGroupClaim'
+              message: 'cannot be changed, nor can groupType and ldapGroupDN: delete
+                this UserGroupClaim and apply it again'
               rule: self.groupName == oldSelf.groupName && self.groupType == oldSelf.groupType
                 && has(self.ldapGroupDN) == has(oldSelf.ldapGroupDN) && (!has(self.ldapGroupDN)
                 || self.ldapGroupDN == oldSelf.ldapGroupDN)

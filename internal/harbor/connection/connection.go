@@ -62,6 +62,8 @@ type Connection struct {
 	Deleting bool
 	// Administrative says that the namespace may adopt what is there, and manage what concerns all of Harbor.
 	Administrative bool
+
+	neverLoggedIn bool
 }
 
 // retry is when a connection that cannot be used is looked at again. A change of it wakes its resources earlier.
@@ -74,6 +76,7 @@ type described struct {
 	// secrets is the namespace of Secrets that name none.
 	secrets                  string
 	administrative, deleting bool
+	neverLoggedIn            bool
 }
 
 // Resolve returns the connection of a resource. Without credentials there is none: anonymous requests change nothing.
@@ -95,7 +98,10 @@ func (d described) with(c *harborclient.Client) Connection {
 	if home == "" && d.spec.Credentials != nil {
 		home = d.spec.Credentials.PasswordSecretRef.Namespace
 	}
-	return Connection{Client: c, Identity: d.identity, BaseURL: d.spec.BaseURL, Home: home, Administrative: d.administrative, Deleting: d.deleting}
+	return Connection{
+		Client: c, Identity: d.identity, BaseURL: d.spec.BaseURL, Home: home, Administrative: d.administrative, Deleting: d.deleting,
+		neverLoggedIn: d.neverLoggedIn,
+	}
 }
 
 // Bound returns the connection that a status names, without a client, if it still exists. It asks the cache alone.
@@ -140,6 +146,7 @@ func (r *Resolver) describe(ctx context.Context, namespace string, ref *v1alpha1
 	}
 	return described{
 		identity: identity(v1alpha1.KindHarborConnection, found), spec: found.Spec, secrets: namespace, administrative: true, deleting: found.DeletionTimestamp != nil,
+		neverLoggedIn: found.Status.NeverLoggedIn,
 	}, outcome.Continue{}
 }
 
@@ -156,7 +163,7 @@ func (r *Resolver) shared(ctx context.Context, namespace, name string) (describe
 	}
 	return described{
 		identity: identity(v1alpha1.KindClusterHarborConnection, found), spec: found.Spec.HarborConnectionSpec, administrative: administrative,
-		deleting: found.DeletionTimestamp != nil,
+		deleting: found.DeletionTimestamp != nil, neverLoggedIn: found.Status.NeverLoggedIn,
 	}, outcome.Continue{}
 }
 

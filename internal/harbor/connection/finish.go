@@ -33,7 +33,9 @@ func (r *Reconciler) finish(ctx context.Context, before, after client.Object) (c
 		r.Resolver.transports.forget(string(before.GetUID()))
 		return ctrl.Result{}, nil
 	}
-	o := outcome.Wait{Reason: v1alpha1.ReasonDeletionBlocked, Message: "this is deleted with the last resource that uses it; one is " + user, After: useInterval}
+	message := "this is deleted with the last resource that uses it; one is " + user +
+		"; to keep that resource, name another connection in its spec.harborConnectionRef"
+	o := outcome.Wait{Reason: v1alpha1.ReasonDeletionBlocked, Message: message, After: useInterval}
 	status := statusOf(after)
 	status.Conditions = condition.Summarise(status.Conditions, condition.Pass{Generation: after.GetGeneration(), Now: r.Now()}, condition.Summary{Outcome: o})
 	_, result, err := reconciler.Report(ctx, r.Client, before, after, o, useInterval)

@@ -72,6 +72,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl
 	if before.GetDeletionTimestamp() != nil {
 		return r.finish(ctx, before, after)
 	}
+	wasUnused := isUnused(before)
 	if again, err := reconciler.EnsureFinalizer(ctx, r.Client, before, v1alpha1.Finalizer); again || err != nil {
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
@@ -84,6 +85,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl
 		done, message = v1alpha1.ReasonReachable, "Harbor answers; without credentials nothing can be changed in it"
 	}
 	status.Authenticated = !o.Stops() && d.spec.Credentials != nil
+	status.NeverLoggedIn = wasUnused && !status.Authenticated && !r.mayHaveObjects(ctx, d)
 	status.Conditions = condition.Summarise(status.Conditions, at, condition.Summary{Outcome: o, Done: done, DoneMessage: message})
 	status.ObservedGeneration = after.GetGeneration()
 	if _, result, err := reconciler.Report(ctx, r.Client, before, after, o, checkInterval); err != nil || o.Stops() {

@@ -116,7 +116,7 @@ func copyOf[P Managed](o P) P {
 
 // perform takes a resource through the steps of the drawing above.
 func (r *Reconciler[P, R]) perform(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	for _, step := range []func(context.Context, *pass[P, R]) outcome.Outcome{r.markReconciling, r.connect, r.desired, r.find, r.arbitrate, r.acquire} {
+	for _, step := range []func(context.Context, *pass[P, R]) outcome.Outcome{r.markReconciling, r.connect, r.desired, r.find, r.arbitrate, r.lockAddress, r.acquire} {
 		if o := step(ctx, p); o.Stops() {
 			return o
 		}
@@ -182,7 +182,7 @@ func (r *Reconciler[P, R]) connect(ctx context.Context, p *pass[P, R]) outcome.O
 	}
 	status, found := p.object.GetHarborStatus(), p.harbor.Identity
 	bound := status.ResolvedHarborConnection
-	if bound != nil && *bound != found && p.object.GetAnnotations()[v1alpha1.AnnotationRebind] != found.UID && !r.connectionRenamed(ctx, p) {
+	if bound != nil && *bound != found && !r.mayRebind(ctx, p) {
 		return outcome.Refuse{Reason: v1alpha1.ReasonHarborConnectionChanged, Message: fmt.Sprintf(
 			"this was reconciled with %s %s (UID %s), and %s %s (UID %s) is another one; if both are the same Harbor, allow it: kubectl annotate --overwrite -n %s %s %s %s=%s",
 			bound.Kind, bound.Name, bound.UID, found.Kind, found.Name, found.UID,

@@ -60,6 +60,29 @@ func (s Store) Key() client.ObjectKey {
 	}
 }
 
+// HasRecords reports whether a namespace holds a record of any resource on the Harbor with the normalized URL.
+func HasRecords(ctx context.Context, reader client.Reader, secretNamespace, harbor string) (bool, error) {
+	secrets := &metav1.PartialObjectMetadataList{}
+	secrets.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("SecretList"))
+
+	managed := client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
+	if err := reader.List(ctx, secrets, client.InNamespace(secretNamespace), managed); err != nil {
+		return false, fmt.Errorf("list the ownership Secrets in namespace %s: %w", secretNamespace, err)
+	}
+
+	for _, secret := range secrets.Items {
+		store := Store{
+			Harbor:    harbor,
+			Kind:      secret.Annotations[v1alpha1.AnnotationOwnerKind],
+			Namespace: secret.Annotations[v1alpha1.AnnotationOwnerNamespace],
+		}
+		if store.Key().Name == secret.Name {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
 // Load returns the record of the named resource. If the record is missing or damaged, it returns the zero Record.
 func (s Store) Load(ctx context.Context, name string) (Record, error) {
 	secret, err := s.readSecret(ctx)
