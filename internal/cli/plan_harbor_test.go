@@ -248,7 +248,7 @@ func TestStatusOfHarbor(t *testing.T) {
 		want            string
 	}{
 		{want: "Harbor: 2 of 4 resources ready"},
-		{want: "Robot registry/ci: Conflict: taken by another\n    Fix: follow the message"},
+		{want: "Robot registry/ci: Conflict: taken by another\n    Next: "},
 		{want: "kubectl -n registry describe robot.harbor.harbor-operator.io ci"},
 		{want: "the operator has not seen the current spec"},
 		{want: "deletes 2 of 9 artifacts"},

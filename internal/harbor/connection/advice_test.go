@@ -46,3 +46,24 @@ func TestRefusedCreationIsNotToldToAdopt(t *testing.T) {
 		t.Errorf("got %q, want only Harbor's cause", message)
 	}
 }
+
+func TestOnlyABareForbiddenIsToldToGiveRights(t *testing.T) {
+	tests := []struct {
+		name, answer string
+		wantAdvice   bool
+	}{
+		{name: "no cause", answer: "forbidden", wantAdvice: true},
+		{name: "read-only mode", answer: "The system is in read only mode."},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			harbor := refusedClient(t, "dev", http.StatusForbidden, tt.answer)
+
+			_, err := harbor.Post(t.Context(), "/projects", struct{}{}, nil)
+
+			if message := describeFailure(err); strings.Contains(message, "rights") != tt.wantAdvice {
+				t.Errorf("message = %q, want advice on rights: %t", message, tt.wantAdvice)
+			}
+		})
+	}
+}

@@ -158,7 +158,8 @@ func (c configurations) Update(ctx context.Context, _ string, live, want configu
 		return refused
 	case locked != nil:
 		refused.Class, refused.Message = harborclient.Blocked, "Harbor does not let "+strings.Join(locked, ", ")+" be changed: "+
-			"auth_mode is fixed once there are users, and everything is where CONFIG_OVERWRITE_JSON is set"
+			"it locks auth_mode once it has users, and every setting if it runs with CONFIG_OVERWRITE_JSON"
+		refused.Advice = "remove " + strings.Join(locked, ", ") + " from spec.settings"
 		return refused
 	}
 	if err := c.harbor.Put(ctx, "/configurations", body); err != nil || !allowlistDiffers(live, want) {

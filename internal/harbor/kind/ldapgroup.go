@@ -62,7 +62,8 @@ func (g groups) Create(ctx context.Context, want groupBody) (string, error) {
 			Path:   directorySearchPath,
 			Class:  harborclient.NotFound,
 			Message: "spec.ldapGroupDN: Harbor cannot find the group in the directory; " +
-				"check the DN, and that Harbor's LDAP settings are complete and the directory answers",
+				"check the DN, and that Harbor's LDAP settings are complete and the directory answers; " +
+				"to correct the DN, delete this UserGroupClaim and apply it again",
 		}
 	}
 	if err != nil {

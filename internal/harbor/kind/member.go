@@ -195,7 +195,8 @@ func (m members) Create(ctx context.Context, want memberBody) (string, error) {
 	body.MemberUser = &memberUserBody{name}
 	id, err := m.post(ctx, want, body)
 	if e, ok := errors.AsType[*harborclient.Error](err); ok && e.Class == harborclient.NotFound {
-		e.Message += "; check the name. With OIDC, a person must log in to Harbor once, and is then added automatically"
+		e.Message += "; create the user in Harbor, or delete this Member and apply it again with the right name. " +
+			"With OIDC, a person must log in to Harbor once, and is then added automatically"
 	}
 	return id, err
 }

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -70,7 +71,7 @@ func (r *Reconciler[P, R]) suspend(ctx context.Context, p *pass[P, R]) error {
 // The rules stay in effect, because the resource may be older than the webhook's check.
 func (r *Reconciler[P, R]) warnMisread(ctx context.Context, p *pass[P, R]) {
 	findings := rules.Misread(p.object)
-	findings = append(findings, r.checkLabelFilters(ctx, p.object)...)
+	findings = append(findings, r.checkReplication(ctx, p.object)...)
 	message := joinFindings(findings)
 
 	previous := apimeta.FindStatusCondition(p.object.GetHarborStatus().Conditions, v1alpha1.ConditionSpecWarning)
@@ -82,26 +83,32 @@ func (r *Reconciler[P, R]) warnMisread(ctx context.Context, p *pass[P, R]) {
 	r.flag(p, v1alpha1.ConditionSpecWarning, string(finding.RuleMisread), message)
 }
 
-// checkLabelFilters reports the label filters of a ReplicationPolicy whose source registry does not support labels.
-// The check is made here because the webhook cannot read the Registry. A Registry in another namespace is skipped.
-func (r *Reconciler[P, R]) checkLabelFilters(ctx context.Context, resource client.Object) []finding.Fault {
-	policy, ok := resource.(*v1alpha1.ReplicationPolicy)
-	if !ok || policy.Spec.SourceRegistryRef == nil {
+// checkReplication reports what a ReplicationPolicy cannot do with its source Registry or its destination Project.
+// The check is made here because the webhook cannot read those resources. Other namespaces are not read.
+func (r *Reconciler[P, R]) checkReplication(ctx context.Context, resource client.Object) []finding.Fault {
+	if _, isPolicy := resource.(*v1alpha1.ReplicationPolicy); !isPolicy {
 		return nil
 	}
 
-	ref := policy.Spec.SourceRegistryRef
-	if ref.Namespace != "" && ref.Namespace != policy.Namespace {
-		return nil
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(resource)
+	if err != nil {
+		return nil // The resource was decoded from this form.
 	}
+	policy := &unstructured.Unstructured{Object: content}
+	policy.SetKind(r.Kind.Name)
 
-	var source v1alpha1.Registry
-	key := client.ObjectKey{Namespace: policy.Namespace, Name: ref.Name}
-	if err := r.Client.Get(ctx, key, &source); err != nil {
-		return nil // The Ready condition reports a source that cannot be read.
-	}
+	return rules.WithReferences(policy, nil, func(kind, namespace, name string) map[string]any {
+		if name == "" || namespace != policy.GetNamespace() {
+			return nil
+		}
 
-	return rules.CheckLabelFilters(policy.Spec, string(source.Spec.Type))
+		referenced := &unstructured.Unstructured{}
+		referenced.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
+		if err := r.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, referenced); err != nil {
+			return nil // Ready reports a source that cannot be read, and the destination needs no resource.
+		}
+		return referenced.Object
+	})
 }
 
 // refuseMisread keeps a rule that the webhook would have rejected from reaching Harbor for the first time.

@@ -55,9 +55,10 @@ func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Ou
 func (r *Reconciler[P, R]) checkCreation(p *pass[P, R]) outcome.Outcome {
 	if r.creationPolicy(p) == v1alpha1.CreationAdopt {
 		return outcome.Wait{
-			Reason:  v1alpha1.ReasonNotFound,
-			Message: "Harbor has no such object to adopt (creationPolicy Adopt)",
-			After:   reconciler.Interval,
+			Reason: v1alpha1.ReasonNotFound,
+			Message: "Harbor has no such object to adopt (creationPolicy Adopt); " +
+				"to create it, set creationPolicy to CreateOrAdopt",
+			After: reconciler.Interval,
 		}
 	}
 	return refuseMisread(p.object)

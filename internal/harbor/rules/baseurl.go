@@ -36,5 +36,5 @@ func checkBaseURL(spec v1alpha1.HarborConnectionSpec) []finding.Fault {
 
 func warnOfBaseURL(message, correctURL string) []finding.Fault {
 	warning := warn(finding.HarborValueInvalid, "spec.baseURL", "%s", message)
-	return withRemedy(warning, "use %q; the field is immutable, so recreate the connection if it exists", correctURL)
+	return withRemedy(warning, "use %q", correctURL)
 }

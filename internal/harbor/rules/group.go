@@ -18,7 +18,8 @@ func checkLDAPGroup(spec v1alpha1.UserGroupClaimSpec) []finding.Fault {
 		return nil
 	}
 
-	return warn(finding.HarborValueInvalid, "spec.ldapGroupDN",
+	warning := warn(finding.HarborValueInvalid, "spec.ldapGroupDN",
 		"Harbor cannot create an LDAP group without its distinguished name, "+
 			`such as "cn=developers,ou=groups,dc=example,dc=com"`)
+	return withRemedy(warning, "set it; if this UserGroupClaim is in the cluster, delete it and apply it again")
 }

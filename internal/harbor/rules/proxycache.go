@@ -69,7 +69,8 @@ func checkCacheableRegistry(registry *unstructured.Unstructured) []finding.Fault
 
 	warning := warn(finding.HarborValueInvalid, "spec.registryRef",
 		"by default Harbor refuses a proxy cache of a registry of type %q", registryType)
-	return withRemedy(warning, "use one of %s", strings.Join(cacheableTypes, ", "))
+	return withRemedy(warning, "use one of %s; if the Registry is in the cluster, delete it and apply it again",
+		strings.Join(cacheableTypes, ", "))
 }
 
 // checkReplicationIntoProxyCache warns about a ReplicationPolicy that copies images into a proxy cache.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"text/tabwriter"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
 const (
@@ -58,11 +60,25 @@ func writeProblems(table *tabwriter.Writer, resources []Resource) {
 			}
 
 			writeRow(table, itemIndent, resource.title()+": "+problem.Reason+": "+problem.Message)
-			if problem.Remedy != "" {
+			if problem.Remedy != "" && !hasOwnAdvice(problem.Reason) {
 				writeRow(table, adviceIndent, "Fix: "+problem.Remedy)
 			}
 			writeRow(table, adviceIndent, "Next: "+problem.Next)
 		}
+	}
+}
+
+// hasOwnAdvice reports whether the messages of a reason name their own cause or fix. A general fix below such a
+// message would repeat it, or point to another cause.
+func hasOwnAdvice(reason string) bool {
+	switch reason {
+	case v1alpha1.ReasonUnauthorized, v1alpha1.ReasonForbidden, v1alpha1.ReasonNotFound, v1alpha1.ReasonConflict,
+		v1alpha1.ReasonHarborUnavailable, v1alpha1.ReasonInvalidSpec, v1alpha1.ReasonTokenRefused,
+		v1alpha1.ReasonConnectionRefused, v1alpha1.ReasonHarborConnectionChanged, v1alpha1.ReasonOwnedByAnother,
+		v1alpha1.ReasonDeletionBlocked, v1alpha1.ReasonDryRunFailed:
+		return true
+	default:
+		return false
 	}
 }
 
