@@ -154,6 +154,12 @@ func (p *Plan) updateRefusedFault(
 func adviseReplacement(fault finding.Fault, replacement hazard.Replacement) finding.Fault {
 	const revert = "revert the change"
 
+	if replacement.IfClaimsMatch != nil {
+		replace := replacementFix(*replacement.IfClaimsMatch)
+		replace.When = hazard.ClaimsMatch
+		return fault.Advise(revert).Advise(replacement.Alternative).WithFix(replace)
+	}
+
 	if replacement.Command == "" {
 		if replacement.Effect == "" {
 			return fault.Advise(revert).Advise(replacement.Alternative)
@@ -162,6 +168,11 @@ func adviseReplacement(fault finding.Fault, replacement hazard.Replacement) find
 		return fault.Advise(revert + " (" + replacement.Effect + ")").Advise(replacement.Alternative)
 	}
 
+	return fault.Advise(revert).WithFix(replacementFix(replacement))
+}
+
+// replacementFix returns the steps that let the operator create an object again.
+func replacementFix(replacement hazard.Replacement) finding.Fix {
 	steps := slices.Concat(
 		[]finding.Step{{Do: "set spec.suspend: true, and wait for the condition Suspended"}},
 		replacement.ClaimSteps,
@@ -169,7 +180,7 @@ func adviseReplacement(fault finding.Fault, replacement hazard.Replacement) find
 		[]finding.Step{replacement.DeletionStep(), {Do: "apply the change, and set spec.suspend: false"}},
 		replacement.RestoreSteps,
 	)
-	return fault.Advise(revert).WithFix(finding.Fix{Do: "replace it by hand", Steps: steps})
+	return finding.Fix{Do: "replace it by hand", Steps: steps}
 }
 
 // checkStatefulSetRename reports a removed StatefulSet that the chart now renders under another name.

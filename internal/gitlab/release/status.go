@@ -131,9 +131,10 @@ func choosePhase(
 	status v2alpha1.ReleaseStatus, evidence Evidence, readyOutcome, available outcome.Outcome,
 ) v2alpha1.Phase {
 	initialized := evidence.Result.Initialized()
-	_, refused := readyOutcome.(outcome.Refuse)
+	refusal, refused := readyOutcome.(outcome.Refuse)
 	upgradeStuck := refused && evidence.Result.Stage == decision.Upgrading
-	if isFailure(initialized) || isFailure(available) || upgradeStuck {
+	claimLost := refusal.Reason == v2alpha1.ReasonClaimLost
+	if isFailure(initialized) || isFailure(available) || upgradeStuck || claimLost {
 		return v2alpha1.PhaseFailed
 	}
 

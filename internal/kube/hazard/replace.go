@@ -27,7 +27,12 @@ type Replacement struct {
 	RestoreSteps []finding.Step
 	// Alternative says how to achieve the change if there is no command. It may be empty.
 	Alternative string
+	// IfClaimsMatch replaces a StatefulSet and keeps its pods, under the condition ClaimsMatch. It may be nil.
+	IfClaimsMatch *Replacement
 }
+
+// ClaimsMatch is the condition under which a changed volume claim template needs no move of data.
+const ClaimsMatch = "if its PersistentVolumeClaims already have the new class, size and other settings"
 
 // DeletionStep returns the step that runs the command.
 func (r Replacement) DeletionStep() finding.Step {
@@ -73,18 +78,22 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 		return Replacement{Effect: "replacing it deletes " + lostData}
 	}
 
-	claims := pairClaimTemplates(before, after)
-	for _, claim := range claims {
-		if obstacle := claim.describeObstacle(); obstacle != "" {
-			return Replacement{Alternative: "move the data to new volumes, because the existing volumes " + obstacle +
-				", even if the StatefulSet is replaced"}
-		}
-	}
-
 	replacement := Replacement{Command: deleteCommand(after), Effect: "its pods stop in between"}
 	if keepsPods {
 		// This orphans the claims too, so they outlast "whenDeleted: Delete".
 		replacement = Replacement{Command: deleteCommand(after) + " --cascade=orphan", Effect: "its pods keep running"}
+	}
+
+	claims := pairClaimTemplates(before, after)
+	for _, claim := range claims {
+		if obstacle := claim.describeObstacle(); obstacle != "" {
+			move := Replacement{Alternative: "move the data to new volumes, because the existing volumes " + obstacle +
+				", even if the StatefulSet is replaced"}
+			if keepsPods {
+				move.IfClaimsMatch = &replacement
+			}
+			return move
+		}
 	}
 
 	switch {

@@ -49,6 +49,20 @@ func storageClassNames(obj *unstructured.Unstructured) []string {
 	return names
 }
 
+// WritesOutDefaultClass reports whether a volume claim template of a StatefulSet had no class, and now names the
+// default among the given StorageClasses. Its claims then have that class, unless the default has changed.
+func WritesOutDefaultClass(before, after *unstructured.Unstructured, classes []*unstructured.Unstructured) bool {
+	for _, claim := range pairClaimTemplates(before, after) {
+		isNamedDefault := func(class *unstructured.Unstructured) bool {
+			return isDefaultClass(class) && slices.Contains(storageClassNames(claim.after), class.GetName())
+		}
+		if len(storageClassNames(claim.before)) == 0 && slices.ContainsFunc(classes, isNamedDefault) {
+			return true
+		}
+	}
+	return false
+}
+
 // defaultClassRetains reports whether there is a default class that retains volumes.
 // If several classes are marked as the default, all of them must retain volumes.
 func defaultClassRetains(classes []*unstructured.Unstructured) bool {

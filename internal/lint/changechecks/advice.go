@@ -44,6 +44,9 @@ func refusalWithFixes(change *compare.Change, refusal hazard.Refusal, preparatio
 	}
 
 	replacement := hazard.ReplacementOf(change.Before.Unstructured, change.After.Unstructured)
+	if replacement.IfClaimsMatch != nil {
+		return fault.WithFix(claimTemplateFixes(change.Before, change.After, replacement, preparation)...)
+	}
 	if replacement.Command == "" {
 		return fault.WithNote(replacement.Effect).Advise(replacement.Alternative)
 	}
@@ -57,6 +60,27 @@ func refusalWithFixes(change *compare.Change, refusal hazard.Refusal, preparatio
 		replacement.RestoreSteps,
 	)
 	return fault.WithFix(finding.Fix{Do: "replace it by hand", Steps: steps})
+}
+
+// claimTemplateFixes returns the ways to give a StatefulSet a claim template that existing claims cannot follow.
+// The replacement comes first, and with its commands, only if the files suggest that no data has to move.
+func claimTemplateFixes(
+	before, after *compare.Node,
+	replacement hazard.Replacement,
+	preparation []finding.Step,
+) []finding.Fix {
+	if !hazard.WritesOutDefaultClass(before.Unstructured, after.Unstructured, appliedStorageClasses(after)) {
+		return []finding.Fix{
+			{Do: replacement.Alternative},
+			{When: hazard.ClaimsMatch, Do: "delete the StatefulSet with --cascade=orphan, and apply the change"},
+		}
+	}
+
+	deletion := manualCommandSteps(after, replacement.IfClaimsMatch.DeletionStep())
+	return []finding.Fix{
+		{When: hazard.ClaimsMatch, Do: "replace it by hand", Steps: slices.Concat(preparation, deletion)},
+		{When: "if the claims differ", Do: replacement.Alternative},
+	}
 }
 
 // manualCommandSteps surrounds a command on a live object with the steps that get the new manifest applied.

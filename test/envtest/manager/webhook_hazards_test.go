@@ -46,7 +46,7 @@ var _ = Describe("An update that changes immutable fields", func() {
 			*core = *with(core, `gitlab: {gitaly: {persistence: {size: 900Gi, storageClass: fast}}}`)
 		}
 		Expect(change(ctx, "resized", changeClass)).To(MatchError(And(refusal,
-			ContainSubstring("move the data"), Not(ContainSubstring("kubectl delete")))))
+			ContainSubstring("move the data"), MatchRegexp(`(?s)already have the new class.*--cascade=orphan`))))
 		Expect(change(ctx, "resized", grow)).To(MatchError(And(refusal,
 			ContainSubstring("spec.chart.values.gitlab.gitaly.persistence.size"),
 			ContainSubstring("kubectl delete statefulset gitlab-gitaly -n resized --cascade=orphan"))))
@@ -54,6 +54,20 @@ var _ = Describe("An update that changes immutable fields", func() {
 		Expect(change(ctx, "resized", suspend)).To(Succeed())
 		Expect(webhookSuite.Live.Delete(ctx, gitaly, client.PropagationPolicy("Orphan"))).To(Succeed())
 		Expect(change(ctx, "resized", func(core *v2alpha1.GitLabCore) { grow(core); resume(core) })).To(Succeed())
+		Expect(webhookSuite.warned.take()).NotTo(ContainElement(refusal))
+	})
+
+	It("accepts another class once the StatefulSet is deleted as the refusal says", func(ctx SpecContext) {
+		gitaly := running(ctx, "moved")
+		nameClass := func(core *v2alpha1.GitLabCore) {
+			*core = *with(core, `gitlab: {gitaly: {persistence: {storageClass: fast}}}`)
+		}
+		Expect(change(ctx, "moved", nameClass)).To(MatchError(
+			ContainSubstring("kubectl delete statefulset gitlab-gitaly -n moved --cascade=orphan")))
+
+		Expect(change(ctx, "moved", suspend)).To(Succeed())
+		Expect(webhookSuite.Live.Delete(ctx, gitaly, client.PropagationPolicy("Orphan"))).To(Succeed())
+		Expect(change(ctx, "moved", func(core *v2alpha1.GitLabCore) { nameClass(core); resume(core) })).To(Succeed())
 		Expect(webhookSuite.warned.take()).NotTo(ContainElement(refusal))
 	})
 
