@@ -21,6 +21,9 @@ const (
 // rendered objects do not show that it is generated.
 const envoyGatewaySecret = "envoy-gateway"
 
+// selfSignedCASuffix ends the name of the Secret with the CA of the chart's self-signed certificate.
+const selfSignedCASuffix = "-wildcard-tls-ca"
+
 // checkMountedSecrets warns about Secrets that pods need in order to start, and that the release does not create.
 //
 // A Secret with one of the chart's default names is reported unless it is known to exist. A Secret that the user has
@@ -152,12 +155,17 @@ func notGeneratedFault(r *review, mount binding.Mount) finding.Fault {
 	origin := r.firstUserOrigin(causes...)
 
 	const format = "%s mounts %s, which nothing generates, so its pods start only if you create it"
-	return finding.Fault{
+	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.NotProvided,
 		Message:  fmt.Sprintf(format, mount.Client, describeSecret(r, mount.Secret)),
 		Fixes:    fixes,
 	}.At(r.visibleOrigin(origin))
+
+	if strings.HasSuffix(mount.Secret, selfSignedCASuffix) {
+		fault.FormerField = r.Fields.Spec
+	}
+	return fault
 }
 
 // adviseOnDefaultSecret returns the chart values that can leave a default Secret ungenerated, and the ways to fix it.
@@ -181,6 +189,15 @@ func adviseOnDefaultSecret(r *review, mount binding.Mount) (causes []string, fix
 	case strings.Contains(mount.Secret, "-registry-database-password"):
 		causes = []string{"registry.database.enabled"}
 		fixes = []finding.Fix{{Do: "name your Secret in registry.database.password.secret"}}
+
+	case strings.HasSuffix(mount.Secret, selfSignedCASuffix):
+		// The chart generates no CA once each Ingress names a Secret, but mounts it while global.ingress.tls is empty.
+		causes = []string{
+			"gitlab.webservice.ingress.tls.secretName",
+			"gitlab.kas.ingress.tls.secretName",
+			"registry.ingress.tls.secretName",
+		}
+		fixes = []finding.Fix{{Do: "set global.ingress.tls.enabled: true, so that no pod mounts it"}}
 
 	case strings.Contains(mount.Secret, "-openbao-"):
 		causes = []string{"global.openbao.enabled", "openbao.install"}

@@ -97,7 +97,7 @@ func TestWhatThePublishedChartLeavesOutIsWarnedOf(t *testing.T) {
 		"the user has created it":       {parts: []string{gateway, allowList}, beside: []string{policy}},
 		"one Secret for two issuances":  {parts: []string{issuer, exposed}, want: []string{"warning NotProvided spec.chart.values.global.ingress.enabled"}},
 		"a Secret for each":             {parts: []string{issuer, exposed, secrets, withTLS}},
-		"a CA that nothing generates":   {parts: []string{issuer, exposed, secrets}, want: []string{"warning NotProvided spec"}},
+		"a CA that nothing generates":   {parts: []string{issuer, exposed, secrets}, want: []string{"warning NotProvided spec.chart.values.gitlab.webservice.ingress.tls.secretName"}},
 		"a registry beside a web route": {parts: []string{registry, exposed}, beside: []string{ownWeb}, want: []string{"warning NoRoute spec.chart.values.registry.enabled"}},
 	} {
 		found := review(t, asWebhook(r, beside(t, c.beside...)), nil, core(t, "10.3.0", append(c.parts, backups)...))
