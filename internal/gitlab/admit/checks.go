@@ -87,6 +87,7 @@ func checks() []check {
 		{name: "lowered minor", run: checkLoweredMinor, needs: composed},
 		{name: "rollback", run: checkRollback, needs: rendered},
 		{name: "external Gitaly", run: checkExternalGitaly, needs: composed},
+		{name: "stored defaults", run: checkStoredDefaults, needs: composed},
 		{name: "postponed", run: checkPostponed, needs: composed},
 		{name: "path", run: checkPath, needs: rendered, ratchets: true},
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -194,7 +195,13 @@ func TestOverridingADefault(t *testing.T) {
 			updated := withValue(t, exported, leaf.Path, other)
 			want, _ := resultOf(t, r, admit.Request{New: edited, Old: manifest, NoRender: true})
 			got, _ := resultOf(t, r, admit.Request{New: appliedFrom(t, edited, updated), Old: old, NoRender: true})
-			if diff := cmp.Diff(want, got); diff != "" {
+			isStale := func(line string) bool { return strings.Contains(line, "set "+field+" instead of this value") }
+			if !slices.ContainsFunc(got.Findings, isStale) {
+				t.Errorf("findings = %q, want a warning that %s shows its default", got.Findings, field)
+			}
+
+			got.Findings = slices.DeleteFunc(got.Findings, isStale)
+			if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("an update that overrides %s (-without defaults +with them):\n%s", field, diff)
 			}
 

@@ -7,10 +7,13 @@ import (
 
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
@@ -29,8 +32,15 @@ func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
 		return nil, nil
 	}
 
-	sameValues := apiequality.Semantic.DeepEqual(plan.ValueFields(oldCore.Spec), plan.ValueFields(newCore.Spec))
-	if sameValues {
+	oldFields, err := comparableValueFields(oldCore)
+	if err != nil {
+		return nil, err
+	}
+	newFields, err := comparableValueFields(newCore)
+	if err != nil {
+		return nil, err
+	}
+	if apiequality.Semantic.DeepEqual(oldFields, newFields) {
 		return nil, nil
 	}
 
@@ -46,6 +56,19 @@ func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
 		Message:  "this edit is not applied until " + until,
 	}
 	return []finding.Fault{fault.WithFix(fix)}, nil
+}
+
+// comparableValueFields returns the fields that become chart values, without the defaults. An edit that only adds or
+// removes a default, as "kubectl replace" does, changes no value.
+func comparableValueFields(core *v2alpha1.GitLabCore) (map[string]any, error) {
+	fields := &v2alpha1.GitLabCore{Spec: plan.ValueFields(core.Spec)}
+	fields.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabCore))
+
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(fields)
+	if err != nil {
+		return nil, fmt.Errorf("convert the spec of %s: %w", core.Name, err)
+	}
+	return derive.WithoutDefaults(&unstructured.Unstructured{Object: content}).Object, nil
 }
 
 // postponement returns the event that changed values wait for, worded to follow "until", and a way to end the wait.

@@ -1,6 +1,7 @@
 package derive
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -44,6 +45,49 @@ func AsWritten(resource *unstructured.Unstructured) *unstructured.Unstructured {
 		}
 	}
 	return written
+}
+
+// WithoutDefaults returns a copy of a resource without the fields that have their default value, whoever wrote them.
+func WithoutDefaults(resource *unstructured.Unstructured) *unstructured.Unstructured {
+	bare := resource.DeepCopy()
+	for _, d := range specDefaults(resource.GroupVersionKind()) {
+		if parent, key := d.locate(bare); parent[key] == d.value {
+			delete(parent, key)
+		}
+	}
+	return bare
+}
+
+// StaleDefault is a stored default that a resource still shows, although a chart value has replaced it.
+type StaleDefault struct {
+	// Field is the path of the default, such as spec.edition.
+	Field string
+	// Value is the default.
+	Value any
+	// ReplacedBy is the path of the value in spec.chart.values.
+	ReplacedBy values.Path
+}
+
+// StaleDefaults returns the defaults that only the webhook wrote, and that spec.chart.values contradicts.
+func StaleDefaults(resource *unstructured.Unstructured) []StaleDefault {
+	inline, _ := values.At(resource.Object, "spec", "chart", "values").(map[string]any)
+	owned := ownedFieldsOf(resource)
+
+	var stale []StaleDefault
+	for _, d := range specDefaults(resource.GroupVersionKind()) {
+		parent, key := d.locate(resource)
+		isStored := parent[key] == d.value && owned.isUnowned(d.field)
+		// The kind of an issuer chooses among several annotations, so there is no one value to compare it with.
+		if !isStored || len(d.overriddenBy) != 1 {
+			continue
+		}
+
+		path := d.overriddenBy[0]
+		if value := values.At(inline, path...); value != nil && fmt.Sprint(value) != fmt.Sprint(d.value) {
+			stale = append(stale, StaleDefault{Field: d.field, Value: d.value, ReplacedBy: path})
+		}
+	}
+	return stale
 }
 
 // locate returns the map of the resource that holds the field, and the field's key. The map is nil if it is absent.
