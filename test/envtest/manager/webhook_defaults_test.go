@@ -73,11 +73,11 @@ var _ = DescribeTable("Stored defaults under kubectl apply",
 		user.run(ctx, "apply", mode)
 		Expect(user.stored(ctx, "metadata.generation")).To(Equal("1 1 1"))
 
-		By("removing a default with its parent, and blaming none that the values override")
+		By("removing a default with its parent, and warning of one that the values override")
 		user.edit(`gatewayClass: {name: envoy, certManager: {issuerRef: {name: acme}}}`, `gateway: {name: edge}`)
 		user.edit(`upgrade: {window: {schedule: "0 2 * * SAT", duration: 4h}}`, `chart: {values: {global: {edition: ce}}}`)
 		user.edit(`, tls: {secretName: nats}`, ``)
-		Expect(user.run(ctx, "apply", mode)).NotTo(ContainSubstring("spec.edition"))
+		Expect(user.run(ctx, "apply", mode)).To(ContainSubstring("set spec.edition instead of this value"))
 		Expect(user.stored(ctx, "spec.networking")).To(MatchJSON(`{"gateway": {"name": "edge"}}`))
 		Expect(user.stored(ctx, "spec.queue")).To(MatchJSON(`{"url": "nats://nats:4222"}`))
 		Expect(user.stored(ctx, "spec.upgrade")).To(BeEmpty())
@@ -85,7 +85,7 @@ var _ = DescribeTable("Stored defaults under kubectl apply",
 
 		By("letting the manifest take a default over, without a conflict")
 		user.edit(`chart: {values: {global: {edition: ce}}}`, `edition: ce`)
-		user.run(ctx, "apply", mode)
+		Expect(user.run(ctx, "apply", mode)).NotTo(ContainSubstring("spec.edition"))
 		Expect(user.stored(ctx, "spec.edition")).To(Equal("ce"))
 
 		By("adding nothing to an update")
