@@ -18,6 +18,8 @@ type mismatch struct {
 	guessed bool
 	// wantsSecret says that a scalar, such as a password, stands where the chart reads the name and key of a Secret.
 	wantsSecret bool
+	// wroteVariables says that the value is a list like the env of a container.
+	wroteVariables bool
 }
 
 // The types of values as a person knows them.
@@ -54,7 +56,22 @@ func (m mismatch) remedy() string {
 	if m.wantsSecret {
 		return "store the value in a Secret, and write {secret: NAME, key: KEY} here with that Secret's name and key"
 	}
+	if m.wroteVariables && m.wants == aMap {
+		return "write a map: replace each item {name: NAME, value: VALUE} with NAME: VALUE"
+	}
 	return "write " + m.wants + ", as in the chart's values.yaml"
+}
+
+// isVariableList reports whether a value is a list whose items have only a name and a value.
+func isVariableList(value any) bool {
+	items, _ := value.([]any)
+	for _, item := range items {
+		fields, _ := item.(map[string]any)
+		if len(fields) != 2 || fields["name"] == nil || fields["value"] == nil {
+			return false
+		}
+	}
+	return len(items) > 0
 }
 
 // mismatches compares written values with the defaults of the chart and with what its templates read, by their paths. A default
@@ -74,7 +91,7 @@ func (r Release) compare(tools Tools, written, fallback any, at values.Path, out
 	if wrote != "" && wants != "" && wrote != wants {
 		isTextOrNumber := values.IsScalar(written) && wrote != aBoolean
 		wantsSecret := isTextOrNumber && tools.Schemas.TakesSecretReference(r.Chart, at)
-		out[at.String()] = mismatch{at, wrote, wants, defaults, fallback == nil, wantsSecret}
+		out[at.String()] = mismatch{at, wrote, wants, defaults, fallback == nil, wantsSecret, isVariableList(written)}
 		return
 	}
 	switch v := written.(type) {

@@ -63,6 +63,7 @@ func rules() []rule {
 		proxyRules(),
 		autoscalerRules(),
 		databaseRules(),
+		editionRules(),
 	)
 }
 

@@ -87,6 +87,8 @@ func examples() []example {
 		named("backups: {bucket: a/backups}", "warning bucket", "backups: {bucket: a-backups}"),
 		named("backups: {tmpBucket: b}", "warning tmpBucket", "backups: {bucket: c, tmpBucket: c}"),
 		global("extraEnv: {HTTPS_PROXY: p}", "warning extraEnv", "extraEnv: {HTTPS_PROXY: p}, extraEnvFrom: {NO_PROXY: {configMapKeyRef: {name: a}}}"),
+		global("edition: community", "warning edition", "edition: ce"),
+		global("edition: CE", "warning edition", "edition: EE"),
 		sidekiq("extraEnv: {http_proxy: p, no_proxy: ''}", "warning extraEnv", "extraEnv: {http_proxy: p, no_proxy: .svc}"),
 		global("extraEnv: {http_proxy: p, no_proxy: .cluster.local}", "warning no_proxy", "clusterDomain: cluster.local, extraEnv: {http_proxy: p, no_proxy: .cluster.local}"),
 		global("clusterDomain: c.example, extraEnv: {http_proxy: p, no_proxy: .svc}", "warning no_proxy", "extraEnv: {no_proxy: localhost}"),
