@@ -3,6 +3,7 @@ package chartcheck
 import (
 	"context"
 	"maps"
+	"reflect"
 	"slices"
 	"sort"
 	"strconv"
@@ -33,10 +34,15 @@ func (t *trace) refusedItemKey(ctx context.Context, refusal problem, suspect val
 	if len(unmentioned) > 0 && passesWithout(unmentioned...) {
 		// Several keys may be refused. The shortest prefix whose removal satisfies the chart ends with one of them.
 		last := sort.Search(len(unmentioned)-1, func(i int) bool { return passesWithout(unmentioned[:i+1]...) })
+
+		// A key such as "type: s3" may only turn on the check of the suspect. A refused key is refused when empty too.
+		isRefused := refusal.shows(t.withEmptyItemKey(ctx, unmentioned[last], unmentioned[:last]))
 		if t.left == 0 || ctx.Err() != nil {
 			return parentPath(parentPath(suspect)) // The search may be incomplete, so only the list is certain.
 		}
-		return unmentioned[last]
+		if isRefused {
+			return unmentioned[last]
+		}
 	}
 
 	for _, key := range mentioned[:min(len(mentioned), maxMentions)] {
@@ -48,40 +54,62 @@ func (t *trace) refusedItemKey(ctx context.Context, refusal problem, suspect val
 }
 
 // otherItemKeys returns the other keys of all items in the suspect's list, by whether the chart's words have them.
-// It leaves out "enabled", whose removal hides any mistake in an item.
+// "enabled" counts as unmentioned and comes last, because its removal may hide any mistake in an item.
 func (t *trace) otherItemKeys(refusal problem, suspect values.Path) (mentioned, unmentioned []values.Path) {
 	listPath := parentPath(parentPath(suspect))
 	list, _ := t.release.Effective.Lookup(listPath)
 	items, _ := list.([]any)
 	words := wordingOf(refusal.said)
 
+	var switches []values.Path
 	for i, item := range items {
 		entries, _ := item.(map[string]any)
 		for _, key := range slices.Sorted(maps.Keys(entries)) {
 			path := slices.Concat(listPath, values.Path{strconv.Itoa(i), key})
-			if key == "enabled" || slices.Equal(path, suspect) {
+			if slices.Equal(path, suspect) {
 				continue
 			}
 
-			if len(words[plainWord(key)]) > 0 {
+			switch {
+			case key == "enabled":
+				switches = append(switches, path)
+			case len(words[plainWord(key)]) > 0:
 				mentioned = append(mentioned, path)
-			} else {
+			default:
 				unmentioned = append(unmentioned, path)
 			}
 		}
 	}
-	return mentioned, unmentioned
+	return mentioned, append(unmentioned, switches...)
 }
 
 // withoutItemKeys renders the chart without some keys of the items of one list, and keeps the rest of that list.
 func (t *trace) withoutItemKeys(ctx context.Context, keys ...values.Path) (render.Result, error) {
-	remaining := t.release.Effective.Without(t.removed...)
-	edited := remaining.Values()
+	return t.tryList(ctx, parentPath(parentPath(keys[0])), t.valuesWithoutItemKeys(keys))
+}
+
+// withEmptyItemKey is withoutItemKeys for the removed keys, and gives one more key the empty value of its type.
+func (t *trace) withEmptyItemKey(ctx context.Context, key values.Path, removed []values.Path) (render.Result, error) {
+	edited := t.valuesWithoutItemKeys(removed)
+	item, _ := values.At(edited, parentPath(key)...).(map[string]any)
+	if value := item[lastKey(key)]; value != nil {
+		item[lastKey(key)] = reflect.Zero(reflect.TypeOf(value)).Interface()
+	}
+
+	return t.tryList(ctx, parentPath(parentPath(key)), edited)
+}
+
+func (t *trace) valuesWithoutItemKeys(keys []values.Path) map[string]any {
+	edited := t.release.Effective.Without(t.removed...).Values()
 	for _, key := range keys {
 		item, _ := values.At(edited, parentPath(key)...).(map[string]any)
 		delete(item, lastKey(key))
 	}
+	return edited
+}
 
-	listPath := parentPath(parentPath(keys[0]))
-	return t.try(ctx, remaining.With(listPath, values.At(edited, listPath...)))
+// tryList renders the chart with one list taken from the edited values.
+func (t *trace) tryList(ctx context.Context, list values.Path, edited map[string]any) (render.Result, error) {
+	remaining := t.release.Effective.Without(t.removed...)
+	return t.try(ctx, remaining.With(list, values.At(edited, list...)))
 }
