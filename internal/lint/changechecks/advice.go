@@ -63,22 +63,26 @@ func refusalWithFixes(change *compare.Change, refusal hazard.Refusal, preparatio
 }
 
 // claimTemplateFixes returns the ways to give a StatefulSet a claim template that existing claims cannot follow.
-// The replacement comes first, and with its commands, only if the files suggest that no data has to move.
+// The replacement comes first, and with a deletion to copy, only if the files suggest that no data has to move.
 func claimTemplateFixes(
 	before, after *compare.Node,
 	replacement hazard.Replacement,
 	preparation []finding.Step,
 ) []finding.Fix {
+	replaceWith := func(deletion finding.Step) finding.Fix {
+		steps := slices.Concat(preparation, manualCommandSteps(after, deletion))
+		return finding.Fix{When: hazard.ClaimsMatch, Do: "replace it by hand", Steps: steps}
+	}
+
 	if !hazard.WritesOutDefaultClass(before.Unstructured, after.Unstructured, appliedStorageClasses(after)) {
 		return []finding.Fix{
 			{Do: replacement.Alternative},
-			{When: hazard.ClaimsMatch, Do: "delete the StatefulSet with --cascade=orphan, and apply the change"},
+			replaceWith(finding.Step{Do: "delete the StatefulSet with --cascade=orphan"}),
 		}
 	}
 
-	deletion := manualCommandSteps(after, replacement.IfClaimsMatch.DeletionStep())
 	return []finding.Fix{
-		{When: hazard.ClaimsMatch, Do: "replace it by hand", Steps: slices.Concat(preparation, deletion)},
+		replaceWith(replacement.IfClaimsMatch.DeletionStep()),
 		{When: "if the claims differ", Do: replacement.Alternative},
 	}
 }

@@ -31,7 +31,11 @@ func TestAdviceDeletesNoData(t *testing.T) {
 		"larger volumes": {plain(set("<<1|2>>Gi", deletes), "prune: true"), refused, `statefulset a -n web --cascade=orphan;`},
 		"their claims":   {plain(set("<<1|2>>Gi", ""), "prune: true"), refused, "expand each of its PersistentVolumeClaims"},
 		"smaller":        {plain(set("<<2|1>>Gi", ""), "prune: true"), refused, "or move the data to new volumes, because the existing volumes cannot shrink"},
-		"forced":         {plain(set("<<1|2>>Gi", deletes), "prune: true, force: true"), "error DataLoss", "; revert the change; to accept"},
+		"moved": {
+			plain(set("<<2|1>>Gi", ""), "prune: true"), refused,
+			"wait until the update has failed; (3) delete the StatefulSet with --cascade=orphan; (4) retry the update",
+		},
+		"forced": {plain(set("<<1|2>>Gi", deletes), "prune: true, force: true"), "error DataLoss", "; revert the change; to accept"},
 		"renamed claim template": {
 			plain(strings.Replace(set("1Gi", ""), "{metadata: {name: data}", "{metadata: {name: <<data|files>>}", 1), "prune: true"), refused, "would not mount the existing claims",
 		},
