@@ -36,5 +36,5 @@ func checkBaseURL(spec v1alpha1.HarborConnectionSpec) []finding.Fault {
 
 func warnOfBaseURL(message, correctURL string) []finding.Fault {
 	warning := warn(finding.HarborValueInvalid, "spec.baseURL", "%s", message)
-	return withRemedy(warning, "use %q", correctURL)
+	return withRemedy(warning, "use %q; if that edit is refused, create another connection with it", correctURL)
 }
