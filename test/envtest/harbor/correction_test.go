@@ -159,6 +159,17 @@ var _ = Describe("Correcting a mistake", func() {
 		s.establish(ctx, withSpec(s.samples()["UserGroupClaim"].object, `"groupType":1,`+dn))
 	})
 
+	It("replaces a Registry whose type allows no proxy cache", func(ctx context.Context) {
+		registry := withSpec(s.registry().object, `"type":"gitlab"`)
+		s.establish(ctx, registry)
+		Expect(w.Live.Update(ctx, withSpec(registry, `"type":"docker-registry"`))).To(beRefused)
+
+		s.discard(ctx, registry)
+		s.establish(ctx, s.registry().object, withSpec(s.project().object, `"registryRef":{"name":"upstream"}`))
+
+		Expect(s.harbor.Objects("registries")).To(ConsistOf(HaveKeyWithValue("type", "docker-registry")))
+	})
+
 	It("creates an object that was not there to adopt", func(ctx context.Context) {
 		project := withSpec(s.project().object, adopting)
 		s.attempt(ctx, project)
