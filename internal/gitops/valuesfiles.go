@@ -2,6 +2,7 @@ package gitops
 
 import (
 	"cmp"
+
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/memo"
