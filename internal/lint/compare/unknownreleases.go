@@ -123,7 +123,9 @@ func (c *Comparison) findChangesInUnknownEnvironments() {
 	for _, release := range slices.Concat(c.Base.Releases, c.Head.Releases) {
 		accountedFor = append(accountedFor, release.Effective.Files()...)
 		if release.Entry.Parent != nil && hasChartInWorkTree(release.Release) {
-			accountedFor = append(accountedFor, withBases(c.Head.Snapshot.Files, []string{release.GitOps.Chart.Path})...)
+			accountedFor = append(
+				accountedFor,
+				withBases(c.Head.Snapshot.Files, []string{release.GitOps.Chart.Path})...)
 		}
 	}
 

@@ -19,7 +19,8 @@ func (f *Fleet) UnknownEnvironments() map[*lint.Entry]finding.Fault {
 	warnings := map[*lint.Entry]finding.Fault{}
 	for _, entry := range entries {
 		release := entry.Release
-		if release == nil || release.Rendered == nil || release.GitOps == nil || !isInCheckedRepository(release.GitOps.Chart) {
+		if release == nil || release.Rendered == nil || release.GitOps == nil ||
+			!isInCheckedRepository(release.GitOps.Chart) {
 			continue
 		}
 
