@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // editionRules report a global.edition such as "community" or "CE". The chart only compares the value with "ce".
@@ -13,6 +14,10 @@ func editionRules() []rule {
 		severity:    finding.Warning,
 		quotesValue: true,
 		violatedBy: func(edition setting) bool {
+			if edition.origin().Kind == values.Derived {
+				return false // The CRD checks spec.edition.
+			}
+
 			meansEnterprise := isOneOf(strings.ToLower(edition.text()), "", "ee", "enterprise")
 			return edition.text() != "ce" && !meansEnterprise
 		},
