@@ -75,7 +75,7 @@ func isReportedAtWrongLine(problem string) bool {
 
 // hasSyntaxProblem reports whether parsing the text fails with the given problem. It expands no aliases.
 func hasSyntaxProblem(text []byte, problem string) bool {
-	err := nodes.Unmarshal(text, new(nodes.Node))
+	err := nodes.Unmarshal(text, new(nodes.Node)) //nolint:forbidigo // A node keeps its aliases unexpanded.
 	return err != nil && strings.Contains(err.Error(), problem)
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -144,7 +145,7 @@ func markAddOnField(t *testing.T, field string, value reflect.Value) string {
 		return switchEffects[field]
 	case value.CanInt():
 		value.SetInt(markedNumber)
-		return fmt.Sprint(markedNumber)
+		return strconv.Itoa(markedNumber)
 	default:
 		value.SetString(markedText)
 		return markedText

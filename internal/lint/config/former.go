@@ -132,7 +132,10 @@ func formerNames(entry *lint.Entry, object finding.Object) []finding.Object {
 	for _, application := range slices.Concat(expanded.Applications, expanded.Unbound) {
 		name := values.StringAt(application, "metadata", "name")
 		hasUnknownParameter := applicationset.HasMark(name)
-		mayBeSame := values.MayBeEqual(applicationset.Unqualified(name), applicationset.Unqualified(entry.Application()))
+		mayBeSame := values.MayBeEqual(
+			applicationset.Unqualified(name),
+			applicationset.Unqualified(entry.Application()),
+		)
 		if !hasUnknownParameter || !mayBeSame {
 			continue
 		}
