@@ -47,7 +47,7 @@ func AsWritten(resource *unstructured.Unstructured) *unstructured.Unstructured {
 	return written
 }
 
-// WithoutDefaults returns a copy of a resource without the fields that have their default value, whoever wrote them.
+// WithoutDefaults returns a copy of a resource without the fields that have their default value, even if written.
 func WithoutDefaults(resource *unstructured.Unstructured) *unstructured.Unstructured {
 	bare := resource.DeepCopy()
 	for _, d := range specDefaults(resource.GroupVersionKind()) {

@@ -14,7 +14,7 @@ func (r *Reconciler[P, R]) mayRebind(ctx context.Context, p *pass[P, R]) bool {
 }
 
 // hasNothingInHarbor reports whether a resource is known to have no object behind the connection in its status.
-// The status may have been lost and written anew, so the ownership record has to agree.
+// The status may have been lost and recreated, so the ownership record has to agree.
 func (r *Reconciler[P, R]) hasNothingInHarbor(ctx context.Context, p *pass[P, R]) bool {
 	if p.mayHaveObject() {
 		return false

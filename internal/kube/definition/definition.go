@@ -42,7 +42,7 @@ type kind struct {
 	structural *structuralschema.Structural
 	schema     validation.SchemaValidator
 	lists      func() *lists
-	// declared is the schema as the CRD has it. The structural schema lacks its examples.
+	// declared is the CRD's original schema. The structural schema lacks its examples.
 	declared apiextensions.JSONSchemaProps
 	// rules compiles the CEL rules on first use. That is most of the work, and a run meets few of the built-in kinds.
 	rules func() *cel.Validator

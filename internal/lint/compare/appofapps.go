@@ -117,7 +117,9 @@ func readTexts(files fs.FS, folders []string) string {
 }
 
 func isPlainManifest(name string, text []byte) bool {
-	if strings.Contains(name, "/templates/") || !strings.HasSuffix(name, ".yaml") && !strings.HasSuffix(name, ".yml") {
+	isTemplate := strings.Contains(name, "/templates/")
+	isYAML := path.Ext(name) == ".yaml" || path.Ext(name) == ".yml"
+	if isTemplate || !isYAML {
 		return false
 	}
 

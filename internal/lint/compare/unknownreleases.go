@@ -152,8 +152,11 @@ func mayHideReleases(entry *lint.Entry, f lint.Finding) bool {
 		return true
 	case f.Code == finding.SchemaUnreadable || f.Object != finding.Object{}:
 		return false
+	case f.Unchecked != "":
+		return true
 	default:
-		return f.Unchecked != "" || StopsRender(f) && entry.Release != nil && entry.Release.Rendered == nil
+		isUnrendered := entry.Release != nil && entry.Release.Rendered == nil
+		return isUnrendered && StopsRender(f)
 	}
 }
 
