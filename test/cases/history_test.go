@@ -31,8 +31,11 @@ func commitAll(t *testing.T, dir string) {
 
 func TestAnUnchangedTemplateOfASyncFileBlocksNoEdit(t *testing.T) {
 	syncFile := func(stage string) string {
-		return strings.NewReplacer("./clusters/STAGE", "'./clusters/"+stage+"'", "main", "'"+stage+"'").
-			Replace(changes.Cluster("STAGE"))
+		return strings.NewReplacer(
+			"./clusters/STAGE", "'./clusters/"+stage+"'",
+			"branch: main", "branch: '"+stage+"'",
+			"name: flux-system", "name: fleet",
+		).Replace(changes.Cluster("STAGE"))
 	}
 	dir := filepath.Join(changes.Files{
 		"generator/sync.yaml":     syncFile("{{ .stage }}"),
