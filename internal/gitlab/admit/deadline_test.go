@@ -9,25 +9,33 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-func TestARefusalDoesNotWaitForAChartPastTheDeadline(t *testing.T) {
+func TestUntilDeadlineStopsWaitingForAChartAtTheDeadline(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
-	_, err := untilDeadline(ctx, func() (plan.Plan, error) {
+	loadForever := func() (plan.Plan, error) {
 		<-t.Context().Done()
 		return plan.Plan{}, nil
-	})()
+	}
+
+	_, err := untilDeadline(ctx, loadForever)()
+
 	if !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("ended with %v", err)
+		t.Errorf("untilDeadline() error = %v, want %v", err, context.DeadlineExceeded)
 	}
 }
 
-func TestAPanicWhileAChartLoadsReachesTheCaller(t *testing.T) {
+// The chart loads in another goroutine, where a panic would end the whole process.
+func TestUntilDeadlinePassesAPanicToTheCaller(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 	defer cancel()
+	loadAndPanic := func() (plan.Plan, error) { panic("broken") }
+
+	var err error
 	defer func() {
 		if recover() == nil {
-			t.Error("the panic is lost")
+			t.Errorf("untilDeadline() returned with error %v, want a panic", err)
 		}
 	}()
-	_, _ = untilDeadline(ctx, func() (plan.Plan, error) { panic("broken") })()
+
+	_, err = untilDeadline(ctx, loadAndPanic)()
 }

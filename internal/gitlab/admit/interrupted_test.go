@@ -3,6 +3,7 @@ package admit_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"testing"
 
@@ -11,47 +12,67 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
-	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-// An update renders the stored resource too. Whichever render is lost, the change must be neither admitted nor refused.
-func TestAnInterruptedRenderOfAnUpdateMakesNoVerdict(t *testing.T) {
+// An update renders both the new and the stored resource. Each render is interrupted in turn.
+func TestUpdateIsNeitherAdmittedNorRefusedIfARenderIsInterrupted(t *testing.T) {
 	stored := object(t, good, "status: {version: 10.4.1}\n")
-	next := object(t, good+"  chart: {values: {global: {time_zone: UTC}}}\n", "")
+	updated := coreWithValues(t, "global: {time_zone: UTC}")
+	renderer := &interruptingRenderer{}
+	reviewer := build.Reviewer(t, build.Facts{Offline: true, Charts: gitlabCharts(t, "10.4.1")}, renderer.render)
 
-	var renders atomic.Int32
-	var interruptedRender int32
-	facts := build.Facts{Offline: true, Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.4.1"))}
-	interruptible := func(ctx context.Context, req render.Request) (render.Result, error) {
-		if renders.Add(1) == interruptedRender {
-			return render.Result{}, render.ErrInterrupted
-		}
-		return render.Render(ctx, req)
+	// Count the renders of an update that is not interrupted.
+	verdict, err := reviewer.Verdict(t.Context(), updated, stored)
+	if err != nil {
+		t.Fatalf("Verdict() error = %v", err)
 	}
-	reviewer := build.Reviewer(t, facts, interruptible)
-
-	if verdict, err := reviewer.Verdict(t.Context(), next, stored); err != nil || verdict.Refused() {
-		t.Fatalf("without an interruption: %v, %v", codes(verdict), err)
+	if verdict.Refused() {
+		t.Fatalf("findings without an interruption = %q, want no error", codes(verdict))
 	}
-	total := renders.Load()
+	total := renderer.calls.Load()
 	if total < 2 {
-		t.Fatalf("the update made %d renders, so it does not render the stored resource", total)
+		t.Fatalf("renders = %d, want at least 2, of the new and the stored resource", total)
 	}
 
-	for interruptedRender = 1; interruptedRender <= total; interruptedRender++ {
-		renders.Store(0)
-		if verdict, err := reviewer.Verdict(t.Context(), next, stored); !errors.Is(err, render.ErrInterrupted) {
-			t.Errorf("render %d: the webhook gets %v, %v", interruptedRender, codes(verdict), err)
-		}
+	for call := int32(1); call <= total; call++ {
+		t.Run(fmt.Sprintf("the webhook gets an error if render %d is interrupted", call), func(t *testing.T) {
+			renderer.interruptCall(call)
 
-		renders.Store(0)
-		review, err := reviewer.Review(t.Context(), admit.Request{New: next, Old: stored})
-		if err != nil {
-			t.Fatalf("render %d: %v", interruptedRender, err)
-		}
-		result := review.Outcome(true)
-		if wait, waits := result.(outcome.Wait); !waits || wait.Reason != v2alpha1.ReasonRenderPending {
-			t.Errorf("render %d: a reconcile gets %#v", interruptedRender, result)
-		}
+			_, err := reviewer.Verdict(t.Context(), updated, stored)
+
+			if !errors.Is(err, render.ErrInterrupted) {
+				t.Errorf("Verdict() error = %v, want %v", err, render.ErrInterrupted)
+			}
+		})
+
+		t.Run(fmt.Sprintf("the reconciler waits if render %d is interrupted", call), func(t *testing.T) {
+			renderer.interruptCall(call)
+
+			got := mustReview(t, reviewer, admit.Request{New: updated, Old: stored}).Outcome(true)
+
+			if wait, ok := got.(outcome.Wait); !ok || wait.Reason != v2alpha1.ReasonRenderPending {
+				t.Errorf("Outcome() = %#v, want a Wait with the reason RenderPending", got)
+			}
+		})
 	}
+}
+
+// interruptingRenderer is the real renderer, except for one call that is interrupted.
+type interruptingRenderer struct {
+	calls       atomic.Int32
+	interrupted int32
+}
+
+// interruptCall interrupts the nth call from now, counted from 1.
+func (r *interruptingRenderer) interruptCall(n int32) {
+	r.calls.Store(0)
+	r.interrupted = n
+}
+
+func (r *interruptingRenderer) render(ctx context.Context, request render.Request) (render.Result, error) {
+	if r.calls.Add(1) == r.interrupted {
+		return render.Result{}, render.ErrInterrupted
+	}
+
+	return render.Render(ctx, request)
 }

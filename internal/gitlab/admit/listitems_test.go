@@ -1,7 +1,6 @@
 package admit_test
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
-	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
@@ -26,11 +24,14 @@ data:
   routes: {{ toJson .Values.routes | quote }}
 `
 
-const closedPeersSchema = `{"properties": {"peers": {"items": {"properties": {"host": {}}, "additionalProperties": false}}}}`
+const closedPeersSchema = `{
+  "properties": {"peers": {"items": {"properties": {"host": {}}, "additionalProperties": false}}}
+}`
 
 func TestReviewChecksTheKeysOfListItemsWithOneRender(t *testing.T) {
+	const chartYAML = "{apiVersion: v2, name: gitlab, version: 10.4.1, appVersion: v19.4.1}"
 	catalogue := build.Catalogue(t, fstest.MapFS{
-		"gitlab/Chart.yaml":              {Data: []byte("{apiVersion: v2, name: gitlab, version: 10.4.1, appVersion: v19.4.1}")},
+		"gitlab/Chart.yaml":              {Data: []byte(chartYAML)},
 		"gitlab/values.yaml":             {Data: []byte("{customCAs: [], rules: [], routes: [{path: /}]}")},
 		"gitlab/values.schema.json":      {Data: []byte(closedPeersSchema)},
 		"gitlab/templates/settings.yaml": {Data: []byte(listsTemplate)},
@@ -56,26 +57,33 @@ func TestReviewChecksTheKeysOfListItemsWithOneRender(t *testing.T) {
 			values:       "routes: [{paths: /api}]",
 			wantWarnings: []string{`routes[0].paths: did you mean "path"?`},
 		},
-		{name: "accepts another key in a printed list that has default items", values: "routes: [{weight: 1}]"},
-		{name: "accepts the keys that the template reads", values: "customCAs: [{configMap: ca, keys: [root.crt]}]"},
-		{name: "accepts the label of an item", values: "customCAs: [{name: company, secret: ca}]"},
-		{name: "accepts a similar key of an item that is printed", values: "rules: [{port: 1, ports: [2]}]"},
-		{name: "does not repeat a schema violation", values: "peers: [{hots: a}]"},
+		{
+			name:   "accepts another key in a printed list that has default items",
+			values: "routes: [{weight: 1}]",
+		},
+		{
+			name:   "accepts the keys that the template reads",
+			values: "customCAs: [{configMap: ca, keys: [root.crt]}]",
+		},
+		{
+			name:   "accepts the label of an item",
+			values: "customCAs: [{name: company, secret: ca}]",
+		},
+		{
+			name:   "accepts a similar key of an item that is printed",
+			values: "rules: [{port: 1, ports: [2]}]",
+		},
+		{
+			name:   "does not repeat a schema violation",
+			values: "peers: [{hots: a}]",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			renders := 0
-			countRenders := func(ctx context.Context, req render.Request) (render.Result, error) {
-				renders++
-				return render.Render(ctx, req)
-			}
-			reviewer := build.Reviewer(t, build.Facts{Offline: true, Charts: catalogue}, countRenders)
-			resource := object(t, good+"  chart: {values: {"+tt.values+"}}\n", "")
+			reviewer := build.Reviewer(t, build.Facts{Offline: true, Charts: catalogue}, countingRenderer(&renders))
 
-			review, err := reviewer.Review(t.Context(), admit.Request{New: resource})
-			if err != nil {
-				t.Fatalf("Review() error = %v", err)
-			}
+			review := mustReview(t, reviewer, admit.Request{New: coreWithValues(t, tt.values)})
 
 			if got := unknownKeysWithRemedies(review.Verdict); !slices.Equal(got, tt.wantWarnings) {
 				t.Errorf("warnings = %q, want %q", got, tt.wantWarnings)
@@ -87,6 +95,7 @@ func TestReviewChecksTheKeysOfListItemsWithOneRender(t *testing.T) {
 	}
 }
 
+// unknownKeysWithRemedies returns "key: remedy" for each finding of an unknown key.
 func unknownKeysWithRemedies(verdict finding.Verdict) []string {
 	var warnings []string
 	for _, fault := range verdict.Faults {

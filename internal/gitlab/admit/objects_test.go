@@ -4,10 +4,8 @@ import (
 	"context"
 	"slices"
 	"testing"
-	"testing/fstest"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -18,9 +16,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
-	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
+// storeTemplate puts one value into a mutable field (store.pull) and one into an immutable field (store.size).
 const storeTemplate = `apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: store}
@@ -29,9 +27,141 @@ spec:
   template:
     metadata: {labels: {app: store}}
     spec: {containers: [{name: store, image: store, imagePullPolicy: {{ .Values.store.pull }}}]}
-  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: {{ .Values.store.size }}}}}}]
+  volumeClaimTemplates:
+  - metadata: {name: data}
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: {{ .Values.store.size }}}}}
 `
 
+func TestReviewOfEachKindRefusesObjectsThatKubernetesWouldRefuse(t *testing.T) {
+	facts := &withLiveObjects{Facts: build.Facts{Charts: chartsWithTemplate(t, storeTemplate)}}
+	reviewer := build.Reviewer(t, facts, render.NewInProcess().Render)
+
+	for _, resource := range []plan.Object{build.GitLabCore(), build.Siphon(), build.Orbit()} {
+		t.Run(kinds.Of(resource), func(t *testing.T) {
+			const invalidPolicy = "always"
+			valid := withStore(t, resource, "Always", "1Gi")
+			larger := withStore(t, resource, "Always", "2Gi")
+			invalid := withStore(t, resource, invalidPolicy, "1Gi")
+			facts.live = nil
+
+			t.Log("An invalid value is refused, but does not stop the reconciler of a running instance.")
+			review := mustReview(t, reviewer, admit.Request{New: invalid})
+			requireErrors(t, review, "ObjectInvalid spec.chart.values.store.pull")
+			if got := review.Outcome(true); got != (outcome.Continue{}) {
+				t.Errorf("outcome for a running instance = %#v, want Continue", got)
+			}
+			if got := review.Outcome(false); got == (outcome.Continue{}) {
+				t.Errorf("outcome for a new instance = %#v, want a stop", got)
+			}
+
+			t.Log("An edit beside a stored invalid value is accepted.")
+			edited := withStore(t, resource, invalidPolicy, "3Gi")
+			review = mustReview(t, reviewer, admit.Request{Old: invalid, New: edited})
+			requireNoErrors(t, review)
+
+			t.Log("A valid resource is accepted, and its objects go live.")
+			review = mustReview(t, reviewer, admit.Request{New: valid})
+			requireNoErrors(t, review)
+			facts.live = review.Plan.Rendered.Objects
+
+			t.Log("Another pull policy is accepted.")
+			review = mustReview(t, reviewer, admit.Request{Old: valid, New: withStore(t, resource, "Never", "1Gi")})
+			requireNoErrors(t, review)
+
+			t.Log("A larger claim template is refused.")
+			review = mustReview(t, reviewer, admit.Request{Old: valid, New: larger})
+			requireErrors(t, review, "UpdateRefused spec.chart.values.store.size")
+
+			t.Log("A return to the live size is accepted.")
+			review = mustReview(t, reviewer, admit.Request{Old: larger, New: valid})
+			requireNoErrors(t, review)
+		})
+	}
+}
+
+func TestSiphonTablesInAnImageVolumeNeedKubernetes135(t *testing.T) {
+	catalogue := chartsWithTemplate(t, storeTemplate)
+
+	tests := []struct {
+		name        string
+		kubernetes  string
+		tables      *v2alpha1.SiphonTables
+		wantInvalid bool
+	}{
+		{
+			name:       "accepts the default source on an old cluster",
+			kubernetes: "v1.30.0",
+		},
+		{
+			name:       "accepts a ConfigMap on 1.34",
+			kubernetes: "v1.34.3",
+			tables:     &v2alpha1.SiphonTables{Source: v2alpha1.TablesSourceConfigMap},
+		},
+		{
+			name:        "reports an image volume on 1.34",
+			kubernetes:  "v1.34.3",
+			tables:      &v2alpha1.SiphonTables{Source: v2alpha1.TablesSourceImageVolume},
+			wantInvalid: true,
+		},
+		{
+			name:       "accepts an image volume on 1.35",
+			kubernetes: "v1.35.0",
+			tables:     &v2alpha1.SiphonTables{Source: v2alpha1.TablesSourceImageVolume},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			siphon := build.Siphon()
+			siphon.Spec.Tables = tt.tables
+			facts := onKubernetes{Facts: build.Facts{Charts: catalogue}, version: tt.kubernetes}
+			reviewer := build.Reviewer(t, facts, render.NewInProcess().Render)
+
+			review := mustReview(t, reviewer, admit.Request{New: withStore(t, siphon, "Always", "1Gi")})
+
+			if review.Plan.Rendered == nil {
+				t.Fatalf("the chart was not rendered; findings: %v", review.Verdict.Faults)
+			}
+			findings := findingLines(review.Verdict, finding.ObjectInvalid)
+			if got := findings != ""; got != tt.wantInvalid {
+				t.Errorf("invalid = %t, want %t; findings: %q", got, tt.wantInvalid, findings)
+			}
+		})
+	}
+}
+
+// withStore returns the resource with the values that storeTemplate reads.
+func withStore(t *testing.T, resource plan.Object, pullPolicy, size string) *unstructured.Unstructured {
+	t.Helper()
+
+	store := map[string]any{"pull": pullPolicy, "size": size}
+	return withValue(t, toUnstructured(t, resource), []string{"store"}, store)
+}
+
+// requireNoErrors ends the test unless the chart was rendered without errors.
+func requireNoErrors(t *testing.T, review admit.Review) {
+	t.Helper()
+
+	requireErrors(t, review)
+}
+
+// requireErrors ends the test unless the chart was rendered with exactly these errors, each as "code field".
+func requireErrors(t *testing.T, review admit.Review, want ...string) {
+	t.Helper()
+
+	if review.Plan.Rendered == nil {
+		t.Fatalf("the chart was not rendered; findings: %v", review.Verdict.Faults)
+	}
+
+	var got []string
+	for _, fault := range review.Verdict.Errors() {
+		got = append(got, string(fault.Code)+" "+fault.Field)
+	}
+	if !slices.Equal(got, want) {
+		t.Fatalf("errors = %q, want %q", got, want)
+	}
+}
+
+// withLiveObjects is a cluster in which a release has the given objects.
 type withLiveObjects struct {
 	build.Facts
 	live []*unstructured.Unstructured
@@ -39,61 +169,6 @@ type withLiveObjects struct {
 
 func (f *withLiveObjects) Live(context.Context, kube.ReleaseKey) ([]*unstructured.Unstructured, error) {
 	return f.live, nil
-}
-
-func chartsWithStore(t *testing.T) fstest.MapFS {
-	t.Helper()
-	folder := fstest.MapFS{}
-	for _, c := range charts.All() {
-		for _, version := range c.Versions() {
-			files, err := c.Files(version)
-			if err != nil {
-				t.Fatal(err)
-			}
-			delete(files, "values.schema.json")
-			files["templates/store.yaml"] = []byte(storeTemplate)
-			for name, data := range files {
-				folder[c.Name()+version+"/"+name] = &fstest.MapFile{Data: data}
-			}
-		}
-	}
-	return folder
-}
-
-func TestEveryChartKindIsJudgedByItsObjects(t *testing.T) {
-	facts := &withLiveObjects{Facts: build.Facts{Charts: build.Catalogue(t, chartsWithStore(t))}}
-	reviewer := build.Reviewer(t, facts, render.NewInProcess().Render)
-	for _, resource := range []plan.Object{build.GitLabCore(), build.Siphon(), build.Orbit()} {
-		with := func(pull, size string) *unstructured.Unstructured {
-			content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(resource)
-			if err != nil || unstructured.SetNestedStringMap(content, map[string]string{"pull": pull, "size": size}, "spec", "chart", "values", "store") != nil {
-				t.Fatalf("set the values: %v", err)
-			}
-			u := &unstructured.Unstructured{Object: content}
-			u.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(kinds.Of(resource)))
-			return u
-		}
-		review := func(what string, old, next *unstructured.Unstructured, want ...string) admit.Review {
-			found, err := reviewer.Review(t.Context(), admit.Request{Old: old, New: next})
-			if err != nil || found.Plan.Rendered == nil || !slices.EqualFunc(found.Verdict.Errors(), want, func(f finding.Fault, want string) bool {
-				return string(f.Code)+" "+f.Field == want
-			}) {
-				t.Fatalf("%s of a %s: got %v (%v), want %q", what, next.GetKind(), found.Verdict.Faults, err, want)
-			}
-			return found
-		}
-		running, larger, invalid := with("Always", "1Gi"), with("Always", "2Gi"), with("always", "1Gi")
-		facts.live = nil
-		found := review("an invalid value", nil, invalid, "ObjectInvalid spec.chart.values.store.pull")
-		if found.Outcome(true) != (outcome.Continue{}) || found.Outcome(false) == (outcome.Continue{}) {
-			t.Errorf("only a running %s may be reconciled despite the finding", invalid.GetKind())
-		}
-		review("another edit beside it", invalid, with("always", "3Gi"))
-		facts.live = review("the first version", nil, running).Plan.Rendered.Objects
-		review("a mutable field", running, with("Never", "1Gi"))
-		review("a larger claim template", running, larger, "UpdateRefused spec.chart.values.store.size")
-		review("the revert", larger, running)
-	}
 }
 
 // onKubernetes is a cluster of the given version.
@@ -104,39 +179,4 @@ type onKubernetes struct {
 
 func (f onKubernetes) Capabilities(context.Context) (plan.Capabilities, error) {
 	return plan.Capabilities{Capabilities: render.BuiltIn(f.version)}, nil
-}
-
-func TestTheTablesOfASiphonAreCheckedAsTheyAreApplied(t *testing.T) {
-	catalogue := build.Catalogue(t, chartsWithStore(t))
-	for _, c := range []struct {
-		kubernetes string
-		source     v2alpha1.TablesSource
-		reported   bool
-	}{
-		{"v1.30.0", "", false},
-		{"v1.34.3", v2alpha1.TablesSourceConfigMap, false},
-		{"v1.34.3", v2alpha1.TablesSourceImageVolume, true},
-		{"v1.35.0", v2alpha1.TablesSourceImageVolume, false},
-	} {
-		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(build.Siphon(func(s *v2alpha1.Siphon) {
-			s.Spec.Chart = &v2alpha1.ChartValues{Values: build.Values(`{"store": {"pull": "Always", "size": "1Gi"}}`)}
-			if c.source != "" {
-				s.Spec.Tables = &v2alpha1.SiphonTables{Source: c.source}
-			}
-		}))
-		if err != nil {
-			t.Fatal(err)
-		}
-		siphon := &unstructured.Unstructured{Object: content}
-		siphon.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(v2alpha1.KindSiphon))
-		reviewer := build.Reviewer(t, onKubernetes{build.Facts{Charts: catalogue}, c.kubernetes}, render.NewInProcess().Render)
-		found, err := reviewer.Review(t.Context(), admit.Request{New: siphon})
-		if err != nil || found.Plan.Rendered == nil {
-			t.Fatalf("%+v: not rendered: %v (%v)", c, found.Verdict.Faults, err)
-		}
-		reported := slices.ContainsFunc(found.Verdict.Faults, func(f finding.Fault) bool { return f.Code == finding.ObjectInvalid })
-		if reported != c.reported {
-			t.Errorf("%+v: got %v", c, found.Verdict.Faults)
-		}
-	}
 }

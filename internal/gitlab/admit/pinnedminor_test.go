@@ -12,25 +12,56 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
-	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-func TestAPinnedMinorIsRefusedIfItSkipsWhatTheSpecAsksFor(t *testing.T) {
-	const backup = "backup: {enabled: true}"
-	tests := []struct {
-		name, upgrade, pin, wantSeverity string
-		// withoutBase checks one revision, as the CLI does without --base.
-		withoutBase bool
-	}{
-		{name: "a backup", upgrade: backup, pin: "19.4.0", wantSeverity: "error"},
-		{name: "a window", upgrade: "window: {schedule: 0 1 * * 6, duration: 4h}", pin: "19.4.0", wantSeverity: "error"},
-		{name: "an approval", upgrade: "requireApproval: true", pin: "19.4.0", wantSeverity: "error"},
-		{name: "no backup", upgrade: "backup: {enabled: false}", pin: "19.4.0", wantSeverity: "warning"},
-		{name: "a patch", upgrade: backup, pin: "19.3.2"},
-		{name: "a pin that may run", upgrade: backup, pin: "19.4.0", withoutBase: true, wantSeverity: "warning"},
-	}
+// Raising global.gitlabVersion to another minor upgrades GitLab without the steps that spec.upgrade asks for.
+func TestPinToTheNextMinorIsRefusedIfItBypassesAnUpgradeStep(t *testing.T) {
+	facts := build.Facts{Offline: true, Charts: gitlabCharts(t, "10.3.0")}
 
-	facts := build.Facts{Offline: true, Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0"))}
+	tests := []struct {
+		name         string
+		upgrade      string // The YAML of spec.upgrade.
+		pin          string // GitLab 19.3.0 runs.
+		withoutBase  bool   // Check one revision, as the CLI does without --base.
+		wantSeverity string // Of UpgradePathBroken, or empty for no finding.
+	}{
+		{
+			name:         "refuses to bypass a backup",
+			upgrade:      "backup: {enabled: true}",
+			pin:          "19.4.0",
+			wantSeverity: "error",
+		},
+		{
+			name:         "refuses to bypass a window",
+			upgrade:      "window: {schedule: 0 1 * * 6, duration: 4h}",
+			pin:          "19.4.0",
+			wantSeverity: "error",
+		},
+		{
+			name:         "refuses to bypass an approval",
+			upgrade:      "requireApproval: true",
+			pin:          "19.4.0",
+			wantSeverity: "error",
+		},
+		{
+			name:         "only warns if the backup is off",
+			upgrade:      "backup: {enabled: false}",
+			pin:          "19.4.0",
+			wantSeverity: "warning",
+		},
+		{
+			name:    "accepts a patch of the running minor",
+			upgrade: "backup: {enabled: true}",
+			pin:     "19.3.2",
+		},
+		{
+			name:         "only warns without a base, because the pin may run already",
+			upgrade:      "backup: {enabled: true}",
+			pin:          "19.4.0",
+			withoutBase:  true,
+			wantSeverity: "warning",
+		},
+	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			request := admit.Request{New: pinnedCore(t, tt.pin, tt.upgrade), NoRender: true}
@@ -38,12 +69,9 @@ func TestAPinnedMinorIsRefusedIfItSkipsWhatTheSpecAsksFor(t *testing.T) {
 				request.Baseline = admit.Planned(func() *plan.Plan { return nil })
 			}
 
-			review, err := build.Reviewer(t, facts, render.Render).Review(t.Context(), request)
-			if err != nil {
-				t.Fatalf("Review() error = %v", err)
-			}
+			review := mustReview(t, build.Reviewer(t, facts, render.Render), request)
 
-			got := said(review.Verdict, finding.UpgradePathBroken)
+			got := findingLines(review.Verdict, finding.UpgradePathBroken)
 			if severity, _, _ := strings.Cut(got, " "); severity != tt.wantSeverity {
 				t.Errorf("finding = %q, want the severity %q", got, tt.wantSeverity)
 			}

@@ -9,54 +9,121 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-func TestWhatAnEditWaitsFor(t *testing.T) {
+func TestPostponementNamesWhatAnEditWaitsFor(t *testing.T) {
+	const running, newer = "10.3.0", "10.4.0"
 	window := &v2alpha1.Upgrade{Window: &v2alpha1.MaintenanceWindow{Schedule: "0 1 * * SAT", Duration: "4h"}}
-	opens := metav1.NewTime(time.Date(2026, time.May, 9, 1, 0, 0, 0, time.UTC))
-	waits := func(step v2alpha1.UpgradeStep, held bool) *v2alpha1.UpgradeStatus {
-		return &v2alpha1.UpgradeStatus{Version: "10.4.0", Step: step, ValuesHeld: held, NextWindow: &opens}
-	}
-	progress := func(reason string) metav1.Condition {
-		return metav1.Condition{Type: v2alpha1.ConditionProgressing, Reason: reason}
-	}
-	for name, c := range map[string]struct {
-		// before and after are spec.version. Chart 10.3.0 runs.
-		before, after string
-		upgrade       *v2alpha1.Upgrade
-		hop           *v2alpha1.UpgradeStatus
+	nextWindow := metav1.NewTime(time.Date(2026, time.May, 9, 1, 0, 0, 0, time.UTC))
+
+	tests := []struct {
+		name          string
+		oldVersion    string
+		newVersion    string
+		upgradeSpec   *v2alpha1.Upgrade
+		upgradeStatus *v2alpha1.UpgradeStatus
 		condition     metav1.Condition
-		want          string
+		wantUntil     string // Empty if the edit is applied at once.
 	}{
-		"no upgrade":                {before: "10.3.0", after: "10.3.0", upgrade: window},
-		"an upgrade without gates":  {before: "10.3.0", after: "10.4.0"},
-		"a version and a window":    {before: "10.3.0", after: "10.4.0", upgrade: window, want: `the upgrade begins, in the maintenance window "0 1 * * SAT"`},
-		"a version and an approval": {before: "10.3.0", after: "10.4.0", upgrade: &v2alpha1.Upgrade{RequireApproval: true}, want: "the upgrade begins, after its approval"},
-		"only the version waits":    {before: "10.4.0", after: "10.4.0", upgrade: window, hop: waits(v2alpha1.UpgradeWindow, false)},
-		"the upgrade is canceled":   {before: "10.4.0", after: "10.3.0", upgrade: window, hop: waits(v2alpha1.UpgradeWindow, true)},
-		"the upgrade has begun":     {before: "10.4.0", after: "10.4.0", upgrade: window, hop: waits(v2alpha1.UpgradeRollout, false)},
-		"values wait": {
-			before: "10.4.0", after: "10.4.0", upgrade: window, hop: waits(v2alpha1.UpgradeWindow, true),
-			want: "the upgrade begins, in the maintenance window at 2026-05-09T01:00:00Z",
+		{
+			name:        "no upgrade",
+			oldVersion:  running,
+			newVersion:  running,
+			upgradeSpec: window,
 		},
-		"a backup runs": {
-			before: "10.4.0", after: "10.4.0", hop: waits(v2alpha1.UpgradeBackup, false), condition: progress("Backup"), want: "the backup before the upgrade has ended",
+		{
+			name:       "a new version without a window or an approval",
+			oldVersion: running,
+			newVersion: newer,
 		},
-		"the version is rejected": {
-			before: "10.4.0", after: "10.4.0", condition: progress(v2alpha1.ReasonValuesHeld),
-			want: "the requested version can be deployed (see the condition Upgradeable)",
+		{
+			name:        "a new version with a window",
+			oldVersion:  running,
+			newVersion:  newer,
+			upgradeSpec: window,
+			wantUntil:   `the upgrade begins, in the maintenance window "0 1 * * SAT"`,
 		},
-		"keys are lost": {
-			before: "10.3.0", after: "10.3.0", condition: metav1.Condition{Type: v2alpha1.ConditionKeysPresent, Reason: v2alpha1.ReasonSecretLost},
-			want: "the lost keys are restored",
+		{
+			name:        "a new version that needs approval",
+			oldVersion:  running,
+			newVersion:  newer,
+			upgradeSpec: &v2alpha1.Upgrade{RequireApproval: true},
+			wantUntil:   "the upgrade begins, after its approval",
 		},
-	} {
-		stored := &v2alpha1.GitLabCore{}
-		stored.Spec.Version.Version, stored.Spec.Upgrade = c.before, c.upgrade
-		stored.Status.Version, stored.Status.TargetVersion = "10.3.0", c.before
-		stored.Status.Upgrade, stored.Status.Conditions = c.hop, []metav1.Condition{c.condition}
-		next := stored.DeepCopy()
-		next.Spec.Version.Version = c.after
-		if got, fix := postponement(stored, next, c.after); got != c.want || (fix.Do == "") != (c.want == "") {
-			t.Errorf("%s: got %q and %q, want %q", name, got, fix.Do, c.want)
-		}
+		{
+			name:          "only the version waits for the window",
+			oldVersion:    newer,
+			newVersion:    newer,
+			upgradeSpec:   window,
+			upgradeStatus: &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeWindow},
+		},
+		{
+			name:          "the values wait for the window too",
+			oldVersion:    newer,
+			newVersion:    newer,
+			upgradeSpec:   window,
+			upgradeStatus: &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeWindow, ValuesHeld: true},
+			wantUntil:     "the upgrade begins, in the maintenance window at 2026-05-09T01:00:00Z",
+		},
+		{
+			name:          "the edit cancels the upgrade",
+			oldVersion:    newer,
+			newVersion:    running,
+			upgradeSpec:   window,
+			upgradeStatus: &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeWindow, ValuesHeld: true},
+		},
+		{
+			name:          "the rollout has begun",
+			oldVersion:    newer,
+			newVersion:    newer,
+			upgradeSpec:   window,
+			upgradeStatus: &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeRollout},
+		},
+		{
+			name:          "a backup runs",
+			oldVersion:    newer,
+			newVersion:    newer,
+			upgradeStatus: &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeBackup},
+			condition:     metav1.Condition{Type: v2alpha1.ConditionProgressing, Reason: "Backup"},
+			wantUntil:     "the backup before the upgrade has ended",
+		},
+		{
+			name:       "the version is rejected",
+			oldVersion: newer,
+			newVersion: newer,
+			condition:  metav1.Condition{Type: v2alpha1.ConditionProgressing, Reason: v2alpha1.ReasonValuesHeld},
+			wantUntil:  "the requested version can be deployed (see the condition Upgradeable)",
+		},
+		{
+			name:       "keys are lost",
+			oldVersion: running,
+			newVersion: running,
+			condition:  metav1.Condition{Type: v2alpha1.ConditionKeysPresent, Reason: v2alpha1.ReasonSecretLost},
+			wantUntil:  "the lost keys are restored",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			stored := &v2alpha1.GitLabCore{}
+			stored.Spec.Version.Version = tt.oldVersion
+			stored.Spec.Upgrade = tt.upgradeSpec
+			stored.Status.Version = running
+			stored.Status.TargetVersion = tt.oldVersion
+			stored.Status.Conditions = []metav1.Condition{tt.condition}
+			if tt.upgradeStatus != nil {
+				stored.Status.Upgrade = tt.upgradeStatus
+				stored.Status.Upgrade.Version = newer
+				stored.Status.Upgrade.NextWindow = &nextWindow
+			}
+			edited := stored.DeepCopy()
+			edited.Spec.Version.Version = tt.newVersion
+
+			until, fix := postponement(stored, edited, tt.newVersion)
+
+			if until != tt.wantUntil {
+				t.Errorf("postponement() = %q, want %q", until, tt.wantUntil)
+			}
+			if got, want := fix.Do != "", tt.wantUntil != ""; got != want {
+				t.Errorf("has a fix = %t, want %t; fix: %q", got, want, fix.Do)
+			}
+		})
 	}
 }

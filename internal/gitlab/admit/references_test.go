@@ -1,15 +1,9 @@
 package admit_test
 
 import (
-	"path"
 	"strings"
 	"testing"
-	"testing/fstest"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
-
-	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
@@ -18,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
+// readerTemplate renders the ConfigMap "reader-settings", and a Pod that reads the ConfigMap named by a value.
 const readerTemplate = `apiVersion: v1
 kind: ConfigMap
 metadata: {name: reader-settings}
@@ -29,33 +24,48 @@ metadata: {name: reader}
 spec: {containers: [{name: reader, image: reader, envFrom: [{configMapRef: {name: {{ .Values.reader.settings }}}}]}]}
 `
 
-func TestEveryChartKindIsWarnedOfABrokenReference(t *testing.T) {
-	folder := chartsWithStore(t)
-	for name := range folder {
-		if path.Base(name) == "store.yaml" {
-			folder[name] = &fstest.MapFile{Data: []byte(readerTemplate)}
-		}
+func TestReviewOfEachKindWarnsOfAMisspelledReferenceToARenderedObject(t *testing.T) {
+	const (
+		field      = "spec.chart.values.reader.settings"
+		suggestion = `did you mean "reader-settings"?`
+	)
+	facts := build.Facts{Charts: chartsWithTemplate(t, readerTemplate)}
+	reviewer := build.Reviewer(t, facts, render.NewInProcess().Render)
+
+	tests := []struct {
+		name         string
+		configMap    string
+		wantWarnings int
+	}{
+		{name: "warns of a misspelled name", configMap: "reader-setings", wantWarnings: 1},
+		{name: "accepts an unrelated name, which the cluster may have", configMap: "made-by-hand"},
 	}
-	reviewer := build.Reviewer(t, build.Facts{Charts: build.Catalogue(t, folder)}, render.NewInProcess().Render)
-	for _, resource := range []plan.Object{build.GitLabCore(), build.Siphon(), build.Orbit()} {
-		// The cluster may have an object that the render does not.
-		for settings, want := range map[string]int{"reader-setings": 1, "made-by-hand": 0} {
-			content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(resource)
-			if err != nil || unstructured.SetNestedField(content, settings, "spec", "chart", "values", "reader", "settings") != nil {
-				t.Fatalf("set the values: %v", err)
-			}
-			u := &unstructured.Unstructured{Object: content}
-			u.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(kinds.Of(resource)))
-			found, err := reviewer.Review(t.Context(), admit.Request{New: u})
-			got := 0
-			for _, f := range found.Verdict.Faults {
-				if f.Code == finding.ReferenceMissing && f.Field == "spec.chart.values.reader.settings" && strings.Contains(f.Text(), `did you mean "reader-settings"?`) {
-					got++
+	for _, typed := range []plan.Object{build.GitLabCore(), build.Siphon(), build.Orbit()} {
+		for _, tt := range tests {
+			t.Run(kinds.Of(typed)+"/"+tt.name, func(t *testing.T) {
+				resource := withValue(t, toUnstructured(t, typed), []string{"reader", "settings"}, tt.configMap)
+
+				verdict := mustReview(t, reviewer, admit.Request{New: resource}).Verdict
+
+				if got := verdict.Errors(); len(got) > 0 {
+					t.Errorf("errors = %v, want none", got)
 				}
-			}
-			if err != nil || got != want || len(found.Verdict.Errors()) > 0 {
-				t.Errorf("%s with %s: got %v (%v), want %d warnings at the value and no error", u.GetKind(), settings, found.Verdict.Faults, err, want)
-			}
+				if got := countMissingReferences(verdict, field, suggestion); got != tt.wantWarnings {
+					t.Errorf("%d warnings say %q, want %d; findings: %v", got, suggestion, tt.wantWarnings, verdict)
+				}
+			})
 		}
 	}
+}
+
+// countMissingReferences counts the ReferenceMissing findings at a field that contain a text.
+func countMissingReferences(verdict finding.Verdict, field, text string) int {
+	count := 0
+	for _, fault := range verdict.Faults {
+		if fault.Code == finding.ReferenceMissing && fault.Field == field && strings.Contains(fault.Text(), text) {
+			count++
+		}
+	}
+
+	return count
 }

@@ -6,37 +6,79 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
-	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-func TestADryRunIsCheckedAgainOnlyWhereACommitCanChangeTheVerdict(t *testing.T) {
-	facts := build.Facts{Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.4.1")), Objects: map[string]plan.Content{
-		"ConfigMap values": {Presence: plan.Present, Labels: map[string]string{"operator.gitlab.com/config-source": "true"}, Data: map[string]string{"values.yaml": "{}"}},
-	}}
+// StagedVerdict answers the dry run of a GitOps controller, whose commit may also change the referenced ConfigMaps.
+func TestStagedVerdictToleratesAFailedRenderOnlyWithValuesFrom(t *testing.T) {
+	facts := build.Facts{
+		Charts: gitlabCharts(t, "10.4.1"),
+		Objects: map[string]plan.Content{
+			"ConfigMap values": {
+				Presence: plan.Present,
+				Labels:   map[string]string{"operator.gitlab.com/config-source": "true"},
+				Data:     map[string]string{"values.yaml": "{}"},
+			},
+		},
+	}
 	renders := 0
-	r := build.Reviewer(t, facts, func(context.Context, render.Request) (render.Result, error) {
+	reviewer := build.Reviewer(t, facts, func(context.Context, render.Request) (render.Result, error) {
 		renders++
 		return render.Result{}, &render.Error{Kind: render.Failed, Text: "the chart refuses"}
 	})
-	core := runningCore(t, "10.4.1", "", "")
-	if verdict, err := r.Verdict(t.Context(), core, nil); err != nil || !verdict.Refused() || renders == 0 {
-		t.Fatalf("%v, %v after %d renders", verdict, err, renders)
-	}
-	once := renders
-	if verdict, err := r.StagedVerdict(t.Context(), core, nil); err != nil || !verdict.Refused() || renders != 2*once {
-		t.Errorf("without references: %v, %v after %d renders, want a refusal after %d", verdict, err, renders-once, once)
-	}
 
-	if err := unstructured.SetNestedSlice(core.Object, []any{map[string]any{"kind": "ConfigMap", "name": "values"}}, "spec", "chart", "valuesFrom"); err != nil {
-		t.Fatal(err)
+	t.Run("refuses inline values with no more renders than a write", func(t *testing.T) {
+		core := runningCore(t, "10.4.1", "", "")
+		requireWriteRefused(t, reviewer, core)
+		rendersOfWrite := renders
+		if rendersOfWrite == 0 {
+			t.Fatal("the write was refused without a render")
+		}
+
+		verdict, err := reviewer.StagedVerdict(t.Context(), core, nil)
+		if err != nil {
+			t.Fatalf("StagedVerdict() error = %v", err)
+		}
+
+		if !verdict.Refused() {
+			t.Errorf("StagedVerdict() = %v, want a refusal", verdict)
+		}
+		if got := renders - rendersOfWrite; got != rendersOfWrite {
+			t.Errorf("renders = %d, want %d as for the write", got, rendersOfWrite)
+		}
+	})
+
+	t.Run("admits values from a ConfigMap that the commit may correct", func(t *testing.T) {
+		core := runningCore(t, "10.4.1", "", "")
+		valuesFrom := []any{map[string]any{"kind": "ConfigMap", "name": "values"}}
+		if err := unstructured.SetNestedSlice(core.Object, valuesFrom, "spec", "chart", "valuesFrom"); err != nil {
+			t.Fatalf("setting valuesFrom: %v", err)
+		}
+		requireWriteRefused(t, reviewer, core)
+
+		verdict, err := reviewer.StagedVerdict(t.Context(), core, nil)
+		if err != nil {
+			t.Fatalf("StagedVerdict() error = %v", err)
+		}
+
+		if verdict.Refused() {
+			t.Errorf("StagedVerdict() = %v, want no refusal", verdict)
+		}
+	})
+}
+
+// requireWriteRefused ends the test unless a real creation of the resource is refused.
+func requireWriteRefused(t *testing.T, reviewer *admit.Reviewer, core *unstructured.Unstructured) {
+	t.Helper()
+
+	verdict, err := reviewer.Verdict(t.Context(), core, nil)
+	if err != nil {
+		t.Fatalf("Verdict() error = %v", err)
 	}
-	if verdict, err := r.Verdict(t.Context(), core, nil); err != nil || !verdict.Refused() {
-		t.Fatalf("the write: %v, %v", verdict, err)
-	}
-	if verdict, err := r.StagedVerdict(t.Context(), core, nil); err != nil || verdict.Refused() {
-		t.Errorf("with a ConfigMap that the commit may change: %v, %v", verdict, err)
+	if !verdict.Refused() {
+		t.Fatalf("Verdict() = %v, want a refusal", verdict)
 	}
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-var recordDigests = flag.Bool("record-digests", false, "write the stored digests; only in a checkout of their release")
+var recordDigests = flag.Bool("record-digests", false, "write the digests; only in a checkout of their release")
 
 // toleratedInput is a GitLabCore with findings that a running instance can have on record.
 type toleratedInput struct {
@@ -37,7 +37,9 @@ type toleratedInput struct {
 	Skipped bool `json:"skipped"`
 }
 
-// A digest that differs blocks the next change of every instance that has it on record. Correct the key, not the file.
+// The reconciler stores a digest of each error that it tolerates in a running instance. The golden file has the digests
+// that release 1600aa5e stores for the cases of tolerated.yaml. A digest that differs would block the next change of
+// every instance that has it on record, so correct the key of the finding, and not the golden file.
 func TestStoredDigestsAreThoseOfTheRelease(t *testing.T) {
 	var inputs []toleratedInput
 	if err := yaml.UnmarshalStrict([]byte(testfile.Text(t, "testdata/tolerated.yaml")), &inputs); err != nil {
@@ -55,15 +57,15 @@ func TestStoredDigestsAreThoseOfTheRelease(t *testing.T) {
 			Data:        map[string]string{"values.yaml": input.Secret},
 		}
 
-		review, err := reviewer.Review(t.Context(), input.request(t))
-		if err != nil || review.Plan.Rendered == nil {
-			t.Errorf("%s is not rendered, so nothing would be stored: %v, %v", input.Name, err, review.Verdict.Errors())
+		review := mustReview(t, reviewer, input.request(t))
+		if review.Plan.Rendered == nil {
+			t.Errorf("%s is not rendered, so nothing would be stored; errors: %v", input.Name, review.Verdict.Errors())
 			continue
 		}
 
 		lines := storedDigests(t, review, input.Skipped)
 		if len(lines) == 0 {
-			t.Errorf("%s stores no digest", input.Name)
+			t.Errorf("%s stores no digest, want at least one", input.Name)
 		}
 		fmt.Fprintf(&got, "# %s\n%s\n", input.Name, strings.Join(lines, "\n"))
 	}
@@ -88,11 +90,14 @@ func reconcilersReviewer(t *testing.T, objects map[string]plan.Content) *admit.R
 		}
 		return []*definition.CRD{widget}
 	}
-	reviewer.Tools.CRDs = func(context.Context, func()) func(schema.GroupVersionKind) []*definition.CRD { return lookUp }
+	reviewer.Tools.CRDs = func(context.Context, func()) func(schema.GroupVersionKind) []*definition.CRD {
+		return lookUp
+	}
 
 	return reviewer
 }
 
+// request returns the request to create the GitLabCore.
 func (in toleratedInput) request(t *testing.T) admit.Request {
 	t.Helper()
 	chart := map[string]any{}
@@ -116,18 +121,18 @@ func storedDigests(t *testing.T, review admit.Review, withSkipped bool) []string
 	var lines []string
 	labels := map[string]string{}
 
-	for _, f := range review.Verdict.Faults {
-		if withSkipped && f.Code == finding.ObjectSkipped {
-			lines = append(lines, "skippedObjectsDigest "+plan.SkippedDigest(f))
+	for _, fault := range review.Verdict.Faults {
+		if withSkipped && fault.Code == finding.ObjectSkipped {
+			lines = append(lines, "skippedObjectsDigest "+plan.SkippedDigest(fault))
 		}
-		if f.Severity == finding.Error && f.Value == "" {
-			t.Errorf("%s at %s has no Value, so its wording would be stored", f.Code, f.Field)
+		if fault.Severity == finding.Error && fault.Value == "" {
+			t.Errorf("%s at %s has no Value, so its wording would be stored", fault.Code, fault.Field)
 		}
 
-		identity := finding.Identities([]finding.Fault{f})[0]
-		labels[identity] = fmt.Sprintf("%s %s", f.Code, f.Field)
-		if f.Code == finding.ObjectInvalid {
-			labels[identity] = fmt.Sprintf("%s %s %s", f.Code, f.Object.Kind, f.Object.Field)
+		identity := finding.Identities([]finding.Fault{fault})[0]
+		labels[identity] = fmt.Sprintf("%s %s", fault.Code, fault.Field)
+		if fault.Code == finding.ObjectInvalid {
+			labels[identity] = fmt.Sprintf("%s %s %s", fault.Code, fault.Object.Kind, fault.Object.Field)
 		}
 	}
 

@@ -3,77 +3,149 @@ package admit_test
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
-	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-func TestANewResourceIsCheckedAgainstTheVersionThatRan(t *testing.T) {
-	type data = map[string]string
-	const downgrade, unknown = "error spec.version.version VersionDowngrade", "error spec.version VersionInvalid"
-	for name, tc := range map[string]struct {
-		record, info data
-		status, want string
+// The new resource asks for chart 10.4.1. What ran before is known from the ConfigMaps that were left behind.
+func TestCreateIsCheckedAgainstTheVersionThatRanBefore(t *testing.T) {
+	const privateText = "private"
+	downgrade := []string{"error spec.version.version VersionDowngrade"}
+
+	tests := []struct {
+		name      string
+		record    map[string]string // The operator's version record.
+		chartInfo map[string]string // The ConfigMap that the chart renders.
+		status    string
+		want      []string
 	}{
-		"the same version":             {record: data{"version": "10.4.1"}},
-		"a later one on record":        {record: data{"version": "10.5.0\r\n"}, want: downgrade},
-		"a later one that was begun":   {record: data{"version": "10.4.1", "lastAttemptedVersion": "10.5.0"}, want: downgrade},
-		"a later one of Helm":          {info: data{"gitlabChartVersion": "10.5.0+3"}, want: downgrade},
-		"objects ahead of the record":  {record: data{"version": "10.4.1"}, info: data{"gitlabChartVersion": "10.5.0"}, want: downgrade},
-		"a status from a backup":       {record: data{"version": "10.5.0"}, status: "status: {version: 10.5.0}\n", want: downgrade},
-		"minors without a chart":       {info: data{"gitlabChartVersion": "9.7.1"}, want: "error spec.version.version UpgradePathBroken"},
-		"a record without a version":   {record: data{"version": "private"}, want: unknown},
-		"a record with a damaged step": {record: data{"version": "10.4.1", "upgrade": `{"step":"private"}`}, want: unknown},
-	} {
-		t.Run(name, func(t *testing.T) {
-			objects := map[string]plan.Content{}
-			for key, content := range map[string]data{"instance-version-record": tc.record, "instance-gitlab-chart-info": tc.info} {
-				if content != nil {
-					objects["ConfigMap "+key] = plan.Content{Presence: plan.Present, Data: content}
+		{
+			name:   "accepts the recorded version",
+			record: map[string]string{"version": "10.4.1"},
+		},
+		{
+			name:   "refuses a downgrade from the recorded version",
+			record: map[string]string{"version": "10.5.0\r\n"},
+			want:   downgrade,
+		},
+		{
+			name:   "refuses a downgrade from an attempted version",
+			record: map[string]string{"version": "10.4.1", "lastAttemptedVersion": "10.5.0"},
+			want:   downgrade,
+		},
+		{
+			name:      "refuses a downgrade from a Helm release",
+			chartInfo: map[string]string{"gitlabChartVersion": "10.5.0+3"},
+			want:      downgrade,
+		},
+		{
+			name:      "refuses a downgrade from objects that are newer than the record",
+			record:    map[string]string{"version": "10.4.1"},
+			chartInfo: map[string]string{"gitlabChartVersion": "10.5.0"},
+			want:      downgrade,
+		},
+		{
+			name:   "refuses a downgrade with a status restored from a backup",
+			record: map[string]string{"version": "10.5.0"},
+			status: "status: {version: 10.5.0}\n",
+			want:   downgrade,
+		},
+		{
+			name:      "refuses an upgrade over minors that have no chart",
+			chartInfo: map[string]string{"gitlabChartVersion": "9.7.1"},
+			want:      []string{"error spec.version.version UpgradePathBroken"},
+		},
+		{
+			name:   "refuses a record with an invalid version",
+			record: map[string]string{"version": privateText},
+			want:   []string{"error spec.version VersionInvalid"},
+		},
+		{
+			name:   "refuses a record with an invalid upgrade step",
+			record: map[string]string{"version": "10.4.1", "upgrade": `{"step":"` + privateText + `"}`},
+			want:   []string{"error spec.version VersionInvalid"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster := map[string]plan.Content{}
+			if tt.record != nil {
+				cluster["ConfigMap instance-version-record"] = plan.Content{Presence: plan.Present, Data: tt.record}
+			}
+			if tt.chartInfo != nil {
+				cluster["ConfigMap instance-gitlab-chart-info"] = plan.Content{
+					Presence: plan.Present,
+					Data:     tt.chartInfo,
 				}
 			}
-			review, err := reviewer(t, objects).Review(t.Context(), admit.Request{New: object(t, good, tc.status), NoRender: true})
-			if got := strings.Join(codes(review.Verdict), ", "); err != nil || got != tc.want || strings.Contains(fmt.Sprint(review.Verdict), "private") {
-				t.Errorf("got %v, %v; want %q", review.Verdict, err, tc.want)
+			request := admit.Request{New: object(t, good, tt.status), NoRender: true}
+
+			verdict := mustReview(t, reviewer(t, cluster), request).Verdict
+
+			if diff := cmp.Diff(tt.want, codes(verdict)); diff != "" {
+				t.Errorf("findings (-want +got):\n%s", diff)
+			}
+			if got := fmt.Sprint(verdict); strings.Contains(got, privateText) {
+				t.Errorf("verdict = %s, want it not to reveal %q", got, privateText)
 			}
 		})
 	}
 }
 
-func TestAChartOnTheWayThatIsNotRenderedIsNamed(t *testing.T) {
-	facts := build.Facts{Offline: true, Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0", "10.4.1"))}
-	slow := build.Reviewer(t, facts, func(ctx context.Context, req render.Request) (render.Result, error) {
-		if req.Chart.Ref.Version == "10.3.0" {
+func TestReviewWarnsWhenRenderingAnIntermediateChartTimesOut(t *testing.T) {
+	const intermediate = "10.3.0" // Between the running 10.2.1 and the requested 10.4.1.
+	facts := build.Facts{Offline: true, Charts: gitlabCharts(t, intermediate, "10.4.1")}
+	reviewer := build.Reviewer(t, facts, func(ctx context.Context, request render.Request) (render.Result, error) {
+		if request.Chart.Ref.Version == intermediate {
 			return render.Result{}, context.DeadlineExceeded
 		}
-		return render.Render(ctx, req)
+		return render.Render(ctx, request)
 	})
-	review, err := slow.Review(t.Context(), admit.Request{New: object(t, good, "status: {version: 10.2.1}\n")})
-	if got := codes(review.Verdict); err != nil || !slices.Equal(got, []string{"warning spec.version.version RenderSkipped"}) {
-		t.Errorf("got %v, %v", review.Verdict, err)
+
+	verdict := mustReview(t, reviewer, admit.Request{New: object(t, good, "status: {version: 10.2.1}\n")}).Verdict
+
+	if diff := cmp.Diff([]string{"warning spec.version.version RenderSkipped"}, codes(verdict)); diff != "" {
+		t.Errorf("findings (-want +got):\n%s", diff)
+	}
+	if got := findingLines(verdict, finding.RenderSkipped); !strings.Contains(got, intermediate) {
+		t.Errorf("warning = %q, want it to name chart %s", got, intermediate)
 	}
 }
 
-func TestAFollowingVersionKeepsItsTargetWhileSecretsAreNotReady(t *testing.T) {
-	for reason, want := range map[string]string{v2alpha1.ReasonWaitingForSecrets: "10.5.0", v2alpha1.ReasonChartRendered: "10.5.1"} {
-		core := build.GitLabCore(func(c *v2alpha1.GitLabCore) {
-			c.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}
-			c.Status.Version, c.Status.TargetVersion = "10.5.0", "10.5.0"
-			c.Status.Conditions = []metav1.Condition{{Type: v2alpha1.ConditionInitialized, Reason: reason}}
+func TestLatestVersionKeepsItsTargetWhileSecretsAreNotReady(t *testing.T) {
+	facts := build.Facts{Available: []string{"10.5.0", "10.5.1"}}
+
+	tests := []struct{ reason, wantTarget string }{
+		{reason: v2alpha1.ReasonWaitingForSecrets, wantTarget: "10.5.0"},
+		{reason: v2alpha1.ReasonChartRendered, wantTarget: "10.5.1"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.reason, func(t *testing.T) {
+			core := build.GitLabCore()
+			core.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}
+			core.Status.Version = "10.5.0"
+			core.Status.TargetVersion = "10.5.0"
+			core.Status.Conditions = []metav1.Condition{{Type: v2alpha1.ConditionInitialized, Reason: tt.reason}}
+
+			inputs, err := plan.Gather(t.Context(), facts, plan.OfGitLabCore(core), derive.Settings{})
+			if err != nil {
+				t.Fatalf("Gather() error = %v", err)
+			}
+
+			if inputs.Target != tt.wantTarget {
+				t.Errorf("target = %q, want %q", inputs.Target, tt.wantTarget)
+			}
 		})
-		in, err := plan.Gather(t.Context(), build.Facts{Available: []string{"10.5.0", "10.5.1"}}, plan.OfGitLabCore(core), derive.Settings{})
-		if err != nil || in.Target != want {
-			t.Errorf("%s: target %q, %v; want %s", reason, in.Target, err, want)
-		}
 	}
 }
