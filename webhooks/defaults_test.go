@@ -4,16 +4,19 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	"github.com/google/go-cmp/cmp"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
+
+// plainCore sets only a version and a host name. Like the next two, it ends in its spec, so that cases can append.
+const plainCore = good
 
 const plainSiphon = `
 apiVersion: apps.gitlab.com/v2alpha1
@@ -39,83 +42,178 @@ spec:
   jwtSecretRef: {name: jwt, key: key}
 `
 
-func TestTheDefaultsOfANewResource(t *testing.T) {
-	const (
-		edition = "edition=ee "
-		report  = "onSecretChange=Report "
-		issuer  = "networking/gatewayClass/certManager/issuerRef/"
-		class   = "  networking: {gatewayClass: {name: envoy, certManager: {issuerRef: {name: acme}}}}\n"
-		queue   = "  queue: {url: 'nats://nats:4222'}\n"
-		servers = "sink/port=9000 source/advisoryLockID=1 source/database=gitlabhq_production source/port=5432 source/sslMode=require source/user=siphon "
-	)
-	cases := map[string]struct{ manifest, want string }{
-		"a GitLabCore":         {good, edition + report},
-		"a generated name":     {strings.Replace(good, "name: gitlab,", "generateName: gitlab-,", 1), edition + report},
-		"written fields":       {good + "  edition: ce\n  onSecretChange: Restart\n", ""},
-		"other global values":  {good + "  chart: {values: {global: {time_zone: UTC}}}\n", edition + report},
-		"global.edition":       {good + "  chart: {values: {global: {edition: ce}}}\n", report},
-		"a null in the values": {good + "  chart: {values: {global: {edition: null}}}\n", report},
-		"a valuesFrom":         {good + class + "  chart: {valuesFrom: [{kind: ConfigMap, name: more}]}\n", report},
-		"no window":            {good + "  upgrade: {skipPreflight: true}\n", edition + report},
-		"a window":             {good + "  upgrade: {window: {schedule: '0 2 * * SAT', duration: 4h}}\n", edition + report + "upgrade/window/timeZone=UTC "},
-		"an issuer":            {good + class, edition + issuer + "group=cert-manager.io " + issuer + "kind=Issuer " + report},
-		"an issuer in the values": {
-			good + class + "  chart: {values: {gatewayApiResources: {gateway: {annotations: {cert-manager.io/cluster-issuer: other}}}}}\n",
-			edition + issuer + "group=cert-manager.io " + report,
-		},
-		"a Gateway, whose namespace depends on another field": {good + "  networking: {gateway: {name: edge}}\n", edition + report},
-
-		"a Siphon": {plainSiphon + queue, report + servers},
-		"a Siphon with TLS and tables": {
-			plainSiphon + "  queue: {url: 'nats://nats:4222', tls: {secretName: nats, caCertKey: root.pem}}\n  tables: {pullSecretRef: {name: pull}}\n",
-			report + "queue/tls/clientCertKey=tls.crt queue/tls/clientKeyKey=tls.key " + servers + "tables/source=Auto ",
-		},
-		"an Orbit":                      {plainOrbit, "graph/port=8123 "},
-		"an Orbit's port in the values": {plainOrbit + "  chart: {values: {clickhouse: {graph: {httpPort: 8443}}}}\n", ""},
+func TestCreateIsPatchedWithTheDefaultsThatNothingElseSets(t *testing.T) {
+	const withIssuer = "  networking: {gatewayClass: {name: envoy, certManager: {issuerRef: {name: acme}}}}\n"
+	siphonServerDefaults := []string{
+		"sink/port=9000",
+		"source/advisoryLockID=1",
+		"source/database=gitlabhq_production",
+		"source/port=5432",
+		"source/sslMode=require",
+		"source/user=siphon",
 	}
+	handler := handlerOf(t, nothing)
 
-	h := handlerOf(t, nothing)
-	for name, c := range cases {
-		t.Run(name, func(t *testing.T) {
-			sent := object(t, c.manifest)
-			response := h.Handle(t.Context(), request(t, sent, nil))
+	tests := []struct {
+		name     string
+		manifest string
+		want     []string // "path=value" for each field that is added below /spec.
+	}{
+		{
+			name:     "a GitLabCore",
+			manifest: plainCore,
+			want:     []string{"edition=ee", "onSecretChange=Report"},
+		},
+		{
+			name:     "a generated name",
+			manifest: strings.Replace(plainCore, "name: gitlab,", "generateName: gitlab-,", 1),
+			want:     []string{"edition=ee", "onSecretChange=Report"},
+		},
+		{
+			name:     "written fields are kept",
+			manifest: plainCore + "  edition: ce\n  onSecretChange: Restart\n",
+		},
+		{
+			name:     "unrelated global values",
+			manifest: plainCore + "  chart: {values: {global: {time_zone: UTC}}}\n",
+			want:     []string{"edition=ee", "onSecretChange=Report"},
+		},
+		{
+			name:     "no edition beside global.edition",
+			manifest: plainCore + "  chart: {values: {global: {edition: ce}}}\n",
+			want:     []string{"onSecretChange=Report"},
+		},
+		{
+			name:     "no edition beside a null global.edition",
+			manifest: plainCore + "  chart: {values: {global: {edition: null}}}\n",
+			want:     []string{"onSecretChange=Report"},
+		},
+		{
+			name:     "nothing that valuesFrom may set",
+			manifest: plainCore + withIssuer + "  chart: {valuesFrom: [{kind: ConfigMap, name: more}]}\n",
+			want:     []string{"onSecretChange=Report"},
+		},
+		{
+			name:     "no time zone without a window",
+			manifest: plainCore + "  upgrade: {skipPreflight: true}\n",
+			want:     []string{"edition=ee", "onSecretChange=Report"},
+		},
+		{
+			name:     "the time zone of a window",
+			manifest: plainCore + "  upgrade: {window: {schedule: '0 2 * * SAT', duration: 4h}}\n",
+			want:     []string{"edition=ee", "onSecretChange=Report", "upgrade/window/timeZone=UTC"},
+		},
+		{
+			name:     "the group and kind of an issuer",
+			manifest: plainCore + withIssuer,
+			want: []string{
+				"edition=ee",
+				"networking/gatewayClass/certManager/issuerRef/group=cert-manager.io",
+				"networking/gatewayClass/certManager/issuerRef/kind=Issuer",
+				"onSecretChange=Report",
+			},
+		},
+		{
+			name: "no kind of issuer beside an issuer in the values",
+			manifest: plainCore + withIssuer + `
+  chart: {values: {gatewayApiResources: {gateway: {annotations: {cert-manager.io/cluster-issuer: other}}}}}`,
+			want: []string{
+				"edition=ee",
+				"networking/gatewayClass/certManager/issuerRef/group=cert-manager.io",
+				"onSecretChange=Report",
+			},
+		},
+		{
+			name:     "no namespace of a Gateway, because it depends on another field",
+			manifest: plainCore + "  networking: {gateway: {name: edge}}\n",
+			want:     []string{"edition=ee", "onSecretChange=Report"},
+		},
+		{
+			name:     "a Siphon",
+			manifest: plainSiphon + "  queue: {url: 'nats://nats:4222'}\n",
+			want:     slices.Concat([]string{"onSecretChange=Report"}, siphonServerDefaults),
+		},
+		{
+			name: "a Siphon with TLS and tables",
+			manifest: plainSiphon + `
+  queue: {url: 'nats://nats:4222', tls: {secretName: nats, caCertKey: root.pem}}
+  tables: {pullSecretRef: {name: pull}}`,
+			want: slices.Concat(
+				[]string{"onSecretChange=Report", "queue/tls/clientCertKey=tls.crt", "queue/tls/clientKeyKey=tls.key"},
+				siphonServerDefaults,
+				[]string{"tables/source=Auto"},
+			),
+		},
+		{
+			name:     "an Orbit",
+			manifest: plainOrbit,
+			want:     []string{"graph/port=8123"},
+		},
+		{
+			name:     "no port of an Orbit beside a port in the values",
+			manifest: plainOrbit + "  chart: {values: {clickhouse: {graph: {httpPort: 8443}}}}\n",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			response := handler.Handle(t.Context(), request(t, object(t, tt.manifest), nil))
 			if !response.Allowed {
-				t.Fatal(response.Result.Message)
+				t.Fatalf("refused with %q, want it allowed", response.Result.Message)
 			}
 
-			var got strings.Builder
+			var got []string
 			for _, patch := range response.Patches {
 				if patch.Operation != "add" {
-					t.Errorf("the patch does more than add: %+v", patch)
+					t.Errorf("operation at %s = %q, want add", patch.Path, patch.Operation)
 				}
-				fmt.Fprintf(&got, "%s=%v ", strings.TrimPrefix(patch.Path, "/spec/"), patch.Value)
+				got = append(got, fmt.Sprintf("%s=%v", strings.TrimPrefix(patch.Path, "/spec/"), patch.Value))
 			}
-			if diff := cmp.Diff(c.want, got.String()); diff != "" {
+			if diff := cmp.Diff(tt.want, got); diff != "" {
 				t.Errorf("defaults (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-func TestOnlyAnAdmittedCreationIsPatched(t *testing.T) {
+func TestOnlyACreateThatTheMutatingWebhookAdmitsIsPatched(t *testing.T) {
 	mutating := handlerOf(t, nothing)
 	validating := &Handler{Reviewer: mutating.Reviewer, Verdicts: mutating.Verdicts}
-	stored := object(t, good)
 
-	cases := map[string]struct {
-		entry        *Handler
-		next, stored *unstructured.Unstructured
-		allowed      bool
+	tests := []struct {
+		name        string
+		webhook     *Handler
+		request     admission.Request
+		wantAllowed bool
 	}{
-		"an update":            {mutating, changed(t, map[string]any{"hostname": "git.example.com"}), stored, true},
-		"the validating entry": {validating, stored, nil, true},
-		"a refusal":            {mutating, changed(t, map[string]any{"hostname": int64(5)}), nil, false},
+		{
+			name:        "an update",
+			webhook:     mutating,
+			request:     request(t, changed(t, map[string]any{"hostname": "git.example.com"}), object(t, plainCore)),
+			wantAllowed: true,
+		},
+		{
+			name:        "a create at the validating webhook",
+			webhook:     validating,
+			request:     request(t, object(t, plainCore), nil),
+			wantAllowed: true,
+		},
+		{
+			name:    "a refused create",
+			webhook: mutating,
+			request: request(t, changed(t, map[string]any{"hostname": int64(5)}), nil),
+		},
 	}
-	for name, c := range cases {
-		got := c.entry.Handle(t.Context(), request(t, c.next, c.stored))
-		if got.Allowed != c.allowed || len(got.Patches) > 0 {
-			t.Errorf("%s: answered with %+v", name, got)
-		}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := tt.webhook.Handle(t.Context(), tt.request)
+
+			if got.Allowed != tt.wantAllowed {
+				t.Errorf("allowed = %t, want %t; result: %v", got.Allowed, tt.wantAllowed, got.Result)
+			}
+			if len(got.Patches) > 0 {
+				t.Errorf("patches = %v, want none", got.Patches)
+			}
+		})
 	}
 }
 
@@ -127,15 +225,18 @@ func TestADefaultedResourceIsRenderedOnceAndKeepsItsWarnings(t *testing.T) {
 	})
 	validating := &Handler{Reviewer: mutating.Reviewer, Verdicts: mutating.Verdicts}
 
-	req := request(t, object(t, good+"  chart: {values: {installCertmanager: true}}\n"), nil)
+	req := request(t, object(t, plainCore+"  chart: {values: {installCertmanager: true}}\n"), nil)
 	first := mutating.Handle(t.Context(), req)
-	if len(first.Patches) == 0 || !strings.Contains(strings.Join(first.Warnings, "\n"), "OverriddenValue") {
-		t.Fatalf("want defaults and a warning, got %+v", first)
+	if len(first.Patches) == 0 {
+		t.Fatalf("response = %+v, want a patch with defaults", first)
+	}
+	if !strings.Contains(strings.Join(first.Warnings, "\n"), "OverriddenValue") {
+		t.Errorf("warnings = %q, want OverriddenValue", first.Warnings)
 	}
 
 	req.Object.Raw = patchedBy(t, first, req.Object.Raw)
 	if second := validating.Handle(t.Context(), req); !second.Allowed {
-		t.Errorf("the validating entry refuses: %+v", second.Result)
+		t.Errorf("the validating webhook refuses with %+v, want it allowed", second.Result)
 	}
 	if renders != 1 {
 		t.Errorf("rendered %d times, want 1", renders)
