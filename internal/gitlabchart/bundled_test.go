@@ -8,13 +8,32 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-func TestABundledServerIsReportedOnlyBesideAnExternalOne(t *testing.T) {
-	defaults := map[string]any{"postgresql": map[string]any{"install": true}}
-	for key, want := range map[string]int{"host": 1, "port": 0} {
-		e := values.Merge(values.Tree(values.FreeForm, "spec.chart.values", map[string]any{"global": map[string]any{"psql": map[string]any{key: "x"}}}))
-		in := gitlabchart.Input{Current: gitlabchart.Revision{Effective: e, Settings: settings.New(e, defaults)}}
-		if got := gitlabchart.Check(in, gitlabchart.OfValues); len(got) != want {
-			t.Errorf("with global.psql.%s: %v, want %d findings", key, got, want)
-		}
+// The chart installs its own PostgreSQL by default, even if GitLab is pointed to another one.
+func TestBundledPostgreSQLIsReportedOnlyBesideAnExternalHost(t *testing.T) {
+	chartDefaults := map[string]any{"postgresql": map[string]any{"install": true}}
+
+	tests := []struct {
+		name         string
+		values       string
+		wantFindings int
+	}{
+		{name: "an external host", values: "global: {psql: {host: x}}", wantFindings: 1},
+		{name: "only a port", values: "global: {psql: {port: x}}"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree, err := values.Decode([]byte(tt.values))
+			if err != nil {
+				t.Fatalf("parsing the values: %v", err)
+			}
+			effective := values.Merge(values.Tree(values.FreeForm, "spec.chart.values", tree))
+			revision := gitlabchart.Revision{Effective: effective, Settings: settings.New(effective, chartDefaults)}
+
+			got := gitlabchart.Check(gitlabchart.Input{Current: revision}, gitlabchart.OfValues)
+
+			if len(got) != tt.wantFindings {
+				t.Errorf("Check() = %v, want %d findings", got, tt.wantFindings)
+			}
+		})
 	}
 }

@@ -13,27 +13,51 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// Many charts read global.imageRegistry and global.imagePullSecrets. GitLab's own components do not.
 func TestAGlobalForImagesThatWebserviceIgnoresGetsAWarning(t *testing.T) {
 	const (
 		defaultPod = "{containers: [{name: webservice, image: registry.gitlab.com/webservice}]}"
 		bothSet    = "global: {imagePullSecrets: [{name: login}], imageRegistry: mirror}"
 	)
 	tests := []struct {
-		name, values, pod string
-		unknown           values.UnknownSources
-		want              []string
+		name    string
+		values  string
+		pod     string // The rendered pod spec, if it is not defaultPod.
+		unknown values.UnknownSources
+		want    []string
 	}{
-		{name: "warns of each value", values: bothSet, want: []string{"v.global.imagePullSecrets", "v.global.imageRegistry"}},
-		{name: "warns of mailroom's registry", values: "global: {image: {registry: mirror}}", want: []string{"v.global.image.registry"}},
+		{
+			name:   "warns of each value",
+			values: bothSet,
+			want:   []string{"values.global.imagePullSecrets", "values.global.imageRegistry"},
+		},
+		{
+			name:   "warns of mailroom's registry",
+			values: "global: {image: {registry: mirror}}",
+			want:   []string{"values.global.image.registry"},
+		},
 		{
 			name:   "warns if only the other edition has a repository",
 			values: "global: {edition: ce, imageRegistry: mirror, enterpriseImages: {webservice: {repository: a}}}",
-			want:   []string{"v.global.imageRegistry"},
+			want:   []string{"values.global.imageRegistry"},
 		},
-		{name: "accepts empty values", values: "global: {imagePullSecrets: [], imageRegistry: ''}"},
-		{name: "accepts a written empty list", values: "global: {imagePullSecrets: [{name: login}], image: {pullSecrets: []}}"},
-		{name: "accepts a chosen repository", values: "global: {imageRegistry: mirror, enterpriseImages: {webservice: {repository: a}}}"},
-		{name: "accepts an unknown values file", values: bothSet, unknown: values.UnknownSources{{Name: "Secret more"}}},
+		{
+			name:   "accepts empty values",
+			values: "global: {imagePullSecrets: [], imageRegistry: ''}",
+		},
+		{
+			name:   "accepts a written empty list",
+			values: "global: {imagePullSecrets: [{name: login}], image: {pullSecrets: []}}",
+		},
+		{
+			name:   "accepts a chosen repository",
+			values: "global: {imageRegistry: mirror, enterpriseImages: {webservice: {repository: a}}}",
+		},
+		{
+			name:    "accepts an unknown values file",
+			values:  bothSet,
+			unknown: values.UnknownSources{{Name: "Secret more"}},
+		},
 		{
 			name:   "accepts a chart that passes the values on",
 			values: bothSet,
@@ -77,6 +101,7 @@ func TestOnlyARepeatedWarningAboutAnImageGlobalIsDropped(t *testing.T) {
 	}
 }
 
+// revisionWithWebservice returns a release with the user's values that renders a webservice with the pod spec.
 func revisionWithWebservice(t *testing.T, userValues, podSpec string) Revision {
 	t.Helper()
 	tree, err := values.Decode([]byte(userValues))
@@ -95,7 +120,7 @@ spec:
 		t.Fatal(err)
 	}
 
-	effective := values.Merge(values.Tree(values.FreeForm, "v", tree))
+	effective := values.Merge(values.Tree(values.FreeForm, "values", tree))
 	return Revision{
 		Effective: effective,
 		Settings:  settings.New(effective, nil),

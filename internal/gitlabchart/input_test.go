@@ -10,56 +10,74 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-func TestAStageRunsWithoutCallbacks(t *testing.T) {
-	service := &unstructured.Unstructured{}
-	service.SetKind("Service")
-	service.SetName("gitlab-webservice-default")
-	service.SetLabels(map[string]string{"app": "webservice"})
+// The callbacks of an Input, which look up the cluster and the previous render, are all nil here.
+func TestCheckRunsEachStageWithoutCallbacks(t *testing.T) {
+	service := testfile.Object(t, `
+kind: Service
+metadata: {name: gitlab-webservice-default, labels: {app: webservice}}`)
 	rendered := &render.Result{Objects: []*unstructured.Unstructured{service}}
+	current := gitlabchart.Step{Version: "10.2.0", AppVersion: "v19.2.0"}
 
-	cases := map[string]struct {
+	tests := []struct {
+		name     string
 		stage    gitlabchart.Stage
 		rendered *render.Result
 		previous gitlabchart.Previous
 		want     []finding.Code
 	}{
-		"an install changes nothing": {stage: gitlabchart.OfChange, rendered: rendered},
-		"an install loses no route":  {stage: gitlabchart.OfUpgrade, rendered: rendered},
-		"unknown surroundings provide no route": {
+		{
+			name:     "an install changes nothing",
+			stage:    gitlabchart.OfChange,
+			rendered: rendered,
+		},
+		{
+			name:     "an install loses no route",
+			stage:    gitlabchart.OfUpgrade,
+			rendered: rendered,
+		},
+		{
+			name:     "unknown surroundings provide no route",
 			stage:    gitlabchart.OfSurroundings,
 			rendered: rendered,
 			want:     []finding.Code{finding.NoRoute},
 		},
-		"the versions alone show a downgrade of the chart": {
+		{
+			name:     "the versions alone show a downgrade of the chart",
 			stage:    gitlabchart.OfVersions,
 			previous: gitlabchart.Previous{Version: "10.3.0"},
 			want:     []finding.Code{finding.VersionDowngrade},
 		},
-		"the versions alone show a downgrade of GitLab": {
+		{
+			name:     "the versions alone show a downgrade of GitLab",
 			stage:    gitlabchart.OfVersions,
 			previous: gitlabchart.Previous{Version: "10.2.0", Migrated: semver.MustParse("19.3.0")},
 			want:     []finding.Code{finding.VersionDowngrade},
 		},
-		"a change of unknown objects does not pass silently": {
+		{
+			name:     "a change of unknown objects does not pass silently",
 			stage:    gitlabchart.OfChange,
 			rendered: rendered,
 			previous: gitlabchart.Previous{Version: "10.2.0"},
 			want:     []finding.Code{finding.NotCompared},
 		},
 	}
-	for name, c := range cases {
-		t.Run(name, func(t *testing.T) {
-			step := gitlabchart.Step{Version: "10.2.0", AppVersion: "v19.2.0"}
-			input := gitlabchart.Input{Current: gitlabchart.Revision{Step: step, Rendered: c.rendered}, Previous: c.previous}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			input := gitlabchart.Input{
+				Current:  gitlabchart.Revision{Step: current, Rendered: tt.rendered},
+				Previous: tt.previous,
+			}
 
 			var got []finding.Code
-			for _, fault := range gitlabchart.Check(input, c.stage) {
+			for _, fault := range gitlabchart.Check(input, tt.stage) {
 				got = append(got, fault.Code)
 			}
-			if !slices.Equal(got, c.want) {
-				t.Errorf("got %v, want %v", got, c.want)
+
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("findings = %v, want %v", got, tt.want)
 			}
 		})
 	}

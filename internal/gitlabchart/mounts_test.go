@@ -7,21 +7,45 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/values"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-func TestTheBundledEnvoyGatewayCreatesItsOwnSecret(t *testing.T) {
-	for secret, want := range map[string]int{"envoy-gateway": 0, "gitlab-redis-secret": 1} {
-		deployment, err := values.Decode([]byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: a}, spec: {template: {spec: {
-  containers: [{name: a, volumeMounts: [{name: a, mountPath: /a}]}], volumes: [{name: a, secret: {secretName: ` + secret + `}}]}}}}`))
-		if err != nil {
-			t.Fatal(err)
-		}
-		objects := []*unstructured.Unstructured{{Object: deployment}, {Object: map[string]any{"kind": "GitLabSecrets"}}}
-		in := gitlabchart.Input{Current: gitlabchart.Revision{Rendered: &render.Result{Objects: objects}}}
-		in.Surroundings.Secret = func(_, _ string) gitlabchart.Presence { return gitlabchart.Unknown }
-		if got := gitlabchart.Check(in, gitlabchart.OfSurroundings); len(got) != want {
-			t.Errorf("with Secret %s: %v, want %d findings", secret, got, want)
-		}
+func TestMountedSecretThatNothingCreatesIsReportedUnlessItIsEnvoyGateways(t *testing.T) {
+	tests := []struct {
+		name         string
+		secret       string
+		wantFindings int
+	}{
+		{name: "the bundled Envoy Gateway creates its own Secret", secret: "envoy-gateway"},
+		{name: "nothing creates the Secret of Redis", secret: "gitlab-redis-secret", wantFindings: 1},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			input := gitlabchart.Input{Current: gitlabchart.Revision{Rendered: releaseThatMounts(t, tt.secret)}}
+			input.Surroundings.Secret = func(_, _ string) gitlabchart.Presence { return gitlabchart.Unknown }
+
+			got := gitlabchart.Check(input, gitlabchart.OfSurroundings)
+
+			if len(got) != tt.wantFindings {
+				t.Errorf("Check() = %v, want %d findings", got, tt.wantFindings)
+			}
+		})
+	}
+}
+
+// releaseThatMounts returns a Deployment that mounts the Secret, and a GitLabSecrets that generates nothing.
+func releaseThatMounts(t *testing.T, secret string) *render.Result {
+	t.Helper()
+
+	deployment := testfile.Object(t, `
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: a}
+spec:
+  template:
+    spec:
+      containers: [{name: a, volumeMounts: [{name: a, mountPath: /a}]}]
+      volumes: [{name: a, secret: {secretName: `+secret+`}}]`)
+
+	return &render.Result{Objects: []*unstructured.Unstructured{deployment, testfile.Object(t, "kind: GitLabSecrets")}}
 }

@@ -8,91 +8,170 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// releaseWithFile returns a Service "db", and a webservice whose pod has one file.
+// The release is in the namespace "prod", and renders one Service, "db".
+func TestAddressesFindsTheServicesOfTheNamespaceInAConfigurationFile(t *testing.T) {
+	type address struct {
+		service  string
+		provided bool // The release renders the Service.
+	}
+
+	tests := []struct {
+		name    string
+		file    string
+		content string
+		want    []address
+	}{
+		{
+			name:    "a host",
+			file:    "database.yml.erb",
+			content: "main: {host: db}",
+			want:    []address{{service: "db", provided: true}},
+		},
+		{
+			name:    "a list of qualified hosts",
+			file:    "database.yml.erb",
+			content: "main: {load_balancing: {hosts: [db.prod, replica.prod.svc.cluster.local]}}",
+			want:    []address{{service: "db", provided: true}, {service: "replica"}},
+		},
+		{
+			name:    "a URL with an ERB password",
+			file:    "resque.yml.erb",
+			content: `url: redis://:<%= File.read("/etc/password") %>@cache.prod.svc:6379/0`,
+			want:    []address{{service: "cache"}},
+		},
+		{
+			name:    "a host with a port",
+			file:    "config.yaml",
+			content: "redis: {server: {address: 'cache:6379'}}",
+			want:    []address{{service: "cache"}},
+		},
+		{
+			name:    "a pod of a headless Service",
+			file:    "gitlab.yml.erb",
+			content: "gitaly_address: tcp://gitaly-0.gitaly.prod.svc:8075",
+			want:    []address{{service: "gitaly"}},
+		},
+		{
+			name:    "TOML with a comment",
+			file:    "config.toml.tpl",
+			content: "# host = 'old'\nhost = 'db'\nURL = \"redis://cache:6379\"",
+			want:    []address{{service: "cache"}, {service: "db", provided: true}},
+		},
+		{
+			name:    "a section that is turned off",
+			file:    "gitlab.yml.erb",
+			content: "registry: {enabled: false, api_url: 'http://registry.prod.svc:5000'}",
+		},
+		{
+			name: "values that name no Service of the namespace",
+			file: "gitlab.yml.erb",
+			content: `
+host: db.example.com
+a: 'http://db.other.svc'
+b: 'http://localhost:80'
+c: 'file:///srv/key'
+address: 10.0.0.1
+user: db`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var got []address
+			for _, found := range binding.Addresses(releaseWithFile(t, tt.file, tt.content), "prod") {
+				got = append(got, address{service: found.Service, provided: found.Provided})
+			}
+
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("Addresses() = %+v, want %+v", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestStillUsedFindsARemovedServiceByEachOfItsDNSNames(t *testing.T) {
+	removed := []removal.Server{{Service: testfile.Object(t, "metadata: {name: cache}")}}
+
+	tests := []struct {
+		host     string
+		wantUses int
+	}{
+		{host: "cache", wantUses: 1},
+		{host: "cache.prod", wantUses: 1},
+		{host: "cache.prod.svc.cluster.local", wantUses: 1},
+		{host: "node-0.cache", wantUses: 1},
+		{host: "node-0.cache.prod", wantUses: 1},
+		{host: "node-0.cache.prod.svc", wantUses: 1},
+		{host: "cache.other"},
+		{host: "www.cache"},
+		{host: "node-0.cache.other.svc"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.host, func(t *testing.T) {
+			release := releaseWithFile(t, "resque.yml.erb", "url: redis://"+tt.host+":6379")
+
+			if got := binding.StillUsed(removed, release, "prod"); len(got) != tt.wantUses {
+				t.Errorf("StillUsed() = %v, want %d uses", got, tt.wantUses)
+			}
+		})
+	}
+}
+
+// Files caches parsed files. Mounts leaves out a section that is turned off, while Of needs to see its switch.
+func TestMountsDoesNotChangeTheCachedFilesThatOfReads(t *testing.T) {
+	const sectionsOff = "production: {ldap: {enabled: false, servers: {main: {host: ldap}}}, pages: {enabled: false}}"
+	release := releaseWithFile(t, "gitlab.yml.erb", sectionsOff)
+	var cache binding.Files
+
+	cache.Mounts(release, "prod")
+	got := cache.Of(release, "prod")
+
+	if want := binding.Of(release, "prod"); !reflect.DeepEqual(got, want) {
+		t.Errorf("Of() after Mounts() = %v, want %v as without a cache", got, want)
+	}
+}
+
+func TestCacheOfFilesIsKeptBetweenRequestsUntilItIsTooLarge(t *testing.T) {
+	const smallFile = "host: db"
+	largeFile := "hosts: [" + strings.Repeat("a,", 15_000) + "]\n# " + strings.Repeat("x", 3<<20)
+	var recent binding.Recent
+	cacheUsedFor := func(content string) *binding.Files {
+		cache, done := recent.Borrow()
+		defer done()
+		cache.Mounts(releaseWithFile(t, "a.yml", content), "prod")
+		return cache
+	}
+
+	first := cacheUsedFor(smallFile)
+	second := cacheUsedFor(largeFile)
+	third := cacheUsedFor(smallFile)
+
+	if second != first {
+		t.Error("the request after a small file got a new cache, want the same")
+	}
+	if third == first {
+		t.Error("the request after a large file got the same cache, want a new one")
+	}
+}
+
+// releaseWithFile returns a Service "db", and a webservice whose pod mounts one file.
 func releaseWithFile(t *testing.T, name, content string) []*unstructured.Unstructured {
 	t.Helper()
-	var out []*unstructured.Unstructured
-	for _, text := range []string{
-		`{apiVersion: v1, kind: Service, metadata: {name: db}}`,
-		fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {%s: %q}}`, name, content),
-		`{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, labels: {app: webservice}}, spec: {template: {spec: {volumes: [{configMap: {name: web}}]}}}}`,
-	} {
-		u := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(text), &u.Object); err != nil {
-			t.Fatal(err)
-		}
-		out = append(out, u)
-	}
-	return out
-}
 
-func TestAddresses(t *testing.T) {
-	for _, c := range []struct {
-		file, content string
-		want          []string
-	}{
-		{"database.yml.erb", "main: {host: db}", []string{"db true"}},
-		{"database.yml.erb", "main: {load_balancing: {hosts: [db.prod, replica.prod.svc.cluster.local]}}", []string{"db true", "replica false"}},
-		{"resque.yml.erb", `url: redis://:<%= File.read("/etc/password") %>@cache.prod.svc:6379/0`, []string{"cache false"}},
-		{"config.yaml", "redis: {server: {address: 'cache:6379'}}", []string{"cache false"}},
-		{"gitlab.yml.erb", "gitaly_address: tcp://gitaly-0.gitaly.prod.svc:8075", []string{"gitaly false"}},
-		{"config.toml.tpl", "# host = 'old'\nhost = 'db'\nURL = \"redis://cache:6379\"", []string{"cache false", "db true"}},
-		{"gitlab.yml.erb", "registry: {enabled: false, api_url: 'http://registry.prod.svc:5000'}", nil},
-		{"gitlab.yml.erb", "{host: db.example.com, a: 'http://db.other.svc', b: 'http://localhost:80', c: 'file:///srv/key', address: 10.0.0.1, user: db}", nil},
-	} {
-		var got []string
-		for _, a := range binding.Addresses(releaseWithFile(t, c.file, c.content), "prod") {
-			got = append(got, fmt.Sprint(a.Service, " ", a.Provided))
-		}
-		if !slices.Equal(got, c.want) {
-			t.Errorf("%s: got %q, want %q", c.content, got, c.want)
-		}
-	}
-}
+	const configMap = `{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {%s: %q}}`
 
-func TestARemovedServerIsFoundByEachOfItsNames(t *testing.T) {
-	service := &unstructured.Unstructured{}
-	service.SetName("cache")
-	for host, want := range map[string]bool{
-		"cache": true, "cache.prod": true, "cache.prod.svc.cluster.local": true, "cache.other": false, "www.cache": false,
-		"node-0.cache": true, "node-0.cache.prod": true, "node-0.cache.prod.svc": true, "node-0.cache.other.svc": false,
-	} {
-		after := releaseWithFile(t, "resque.yml.erb", "url: redis://"+host+":6379")
-		if got := binding.StillUsed([]removal.Server{{Service: service}}, after, "prod"); (len(got) == 1) != want {
-			t.Errorf("%s: got %v", host, got)
-		}
-	}
-}
-
-// The addresses leave out a section that is turned off, while the places need to see its switch.
-func TestSharedFilesGiveEachCheckWhatItReadsAlone(t *testing.T) {
-	objects := releaseWithFile(t, "gitlab.yml.erb", "production: {ldap: {enabled: false, servers: {main: {host: ldap}}}, pages: {enabled: false}}")
-	var files binding.Files
-	files.Mounts(objects, "prod")
-	if got, want := files.Of(objects, "prod"), binding.Of(objects, "prod"); !reflect.DeepEqual(got, want) {
-		t.Errorf("got %v, want %v", got, want)
-	}
-}
-
-func TestFilesAreKeptBetweenRequestsUntilTheyAreTooLarge(t *testing.T) {
-	var recent binding.Recent
-	request := func(content string) *binding.Files {
-		files, done := recent.Borrow()
-		defer done()
-		files.Mounts(releaseWithFile(t, "a.yml", content), "prod")
-		return files
-	}
-	first := request("host: db")
-	if large := request("hosts: [" + strings.Repeat("a,", 15_000) + "]\n# " + strings.Repeat("x", 3<<20)); large != first {
-		t.Error("the files of a small request were forgotten")
-	}
-	if request("host: db") == first {
-		t.Error("the files of a large request were kept")
+	return []*unstructured.Unstructured{
+		testfile.Object(t, `{apiVersion: v1, kind: Service, metadata: {name: db}}`),
+		testfile.Object(t, fmt.Sprintf(configMap, name, content)),
+		testfile.Object(t, `
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, labels: {app: webservice}}
+spec: {template: {spec: {volumes: [{configMap: {name: web}}]}}}`),
 	}
 }

@@ -2,6 +2,7 @@ package binding
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,68 +12,188 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-func TestCompare(t *testing.T) {
-	type places = map[string]string
-	const key1, key2, afterKey = `static key "1"`, `static key "2"`, ", rotated from "
-	const podDisk, ownClaims = "the pod's own disk", `the claims "data"`
-	const inDatabase, inStorage, preferred = "the database", "the storage", "the database if the storage has none"
-	for name, c := range map[string]struct {
-		before, after places
-		want          verdict
+// places says where each kind of data is kept, as a version record does: "kind/name" maps to a description.
+// released_test.go lists all descriptions. Here "x" and "y" stand for any two different places.
+type places = map[string]string
+
+func TestCompareRefusesAChangeThatLosesDataAndWarnsOfAMove(t *testing.T) {
+	const accepted, warned, refused = "accepted", "warned", "refused"
+
+	tests := []struct {
+		name   string
+		before places
+		after  places
+		want   string
 	}{
-		"something is added":            {places{}, places{"gitaly-storage/a": "x"}, harmless},
-		"a component is switched off":   {places{"rails-keys": "x", "gitaly-storage/a": "x"}, places{}, harmless},
-		"a storage is dropped":          {places{"gitaly-storage/a": "x", "gitaly-storage/b": "y"}, places{"gitaly-storage/a": "x"}, lost},
-		"images leave the pod":          {places{"registry-storage": podDisk}, places{"registry-storage": "x"}, harmless},
-		"images go into the pod":        {places{"registry-storage": "x"}, places{"registry-storage": podDisk}, lost},
-		"MinIO gets another claim":      {places{"volume/gitlab-minio": "x"}, places{"volume/gitlab-minio": "y"}, moved},
-		"Gitaly gets another folder":    {places{"volume/gitlab-gitaly": ownClaims}, places{"volume/gitlab-gitaly": "y"}, lost},
-		"metadata leaves the database":  {places{"registry-metadata": inDatabase}, places{"registry-metadata": inStorage}, lost},
-		"metadata enters the database":  {places{"registry-metadata": inStorage}, places{"registry-metadata": inDatabase}, moved},
-		"the database is preferred":     {places{"registry-metadata": inStorage}, places{"registry-metadata": preferred}, harmless},
-		"another unseal key":            {places{"unseal-key": "x"}, places{"unseal-key": "y"}, lost},
-		"the seal is rotated":           {places{"seal": key1}, places{"seal": key2 + afterKey + key1}, harmless},
-		"the rotation is finished":      {places{"seal": key2 + afterKey + key1}, places{"seal": key2}, harmless},
-		"the seal is replaced":          {places{"seal": key1}, places{"seal": key2}, lost},
-		"a later operator knows a kind": {places{"new/a": "x"}, places{"new/a": "y"}, harmless},
-	} {
-		got := harmless
-		for _, change := range Compare(parseDescriptions(c.before), parseDescriptions(c.after)) {
-			if got = moved; change.Refused {
-				got = lost
+		{
+			name:   "something is added",
+			before: places{},
+			after:  places{"gitaly-storage/a": "x"},
+			want:   accepted,
+		},
+		{
+			name:   "a component is switched off",
+			before: places{"rails-keys": "x", "gitaly-storage/a": "x"},
+			after:  places{},
+			want:   accepted,
+		},
+		{
+			name:   "a storage is dropped",
+			before: places{"gitaly-storage/a": "x", "gitaly-storage/b": "y"},
+			after:  places{"gitaly-storage/a": "x"},
+			want:   refused,
+		},
+		{
+			name:   "images leave the pod",
+			before: places{"registry-storage": "the pod's own disk"},
+			after:  places{"registry-storage": "x"},
+			want:   accepted,
+		},
+		{
+			name:   "images go into the pod",
+			before: places{"registry-storage": "x"},
+			after:  places{"registry-storage": "the pod's own disk"},
+			want:   refused,
+		},
+		{
+			name:   "MinIO gets another claim",
+			before: places{"volume/gitlab-minio": "x"},
+			after:  places{"volume/gitlab-minio": "y"},
+			want:   warned,
+		},
+		{
+			name:   "Gitaly gets another folder",
+			before: places{"volume/gitlab-gitaly": `the claims "data"`},
+			after:  places{"volume/gitlab-gitaly": "y"},
+			want:   refused,
+		},
+		{
+			name:   "metadata leaves the database",
+			before: places{"registry-metadata": "the database"},
+			after:  places{"registry-metadata": "the storage"},
+			want:   refused,
+		},
+		{
+			name:   "metadata enters the database",
+			before: places{"registry-metadata": "the storage"},
+			after:  places{"registry-metadata": "the database"},
+			want:   warned,
+		},
+		{
+			name:   "the database is preferred",
+			before: places{"registry-metadata": "the storage"},
+			after:  places{"registry-metadata": "the database if the storage has none"},
+			want:   accepted,
+		},
+		{
+			name:   "another unseal key",
+			before: places{"unseal-key": "x"},
+			after:  places{"unseal-key": "y"},
+			want:   refused,
+		},
+		{
+			name:   "the seal is rotated",
+			before: places{"seal": `static key "1"`},
+			after:  places{"seal": `static key "2", rotated from static key "1"`},
+			want:   accepted,
+		},
+		{
+			name:   "the rotation is finished",
+			before: places{"seal": `static key "2", rotated from static key "1"`},
+			after:  places{"seal": `static key "2"`},
+			want:   accepted,
+		},
+		{
+			name:   "the seal is replaced",
+			before: places{"seal": `static key "1"`},
+			after:  places{"seal": `static key "2"`},
+			want:   refused,
+		},
+		{
+			name:   "a kind that only a later operator knows",
+			before: places{"new/a": "x"},
+			after:  places{"new/a": "y"},
+			want:   accepted,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			changes := Compare(parseDescriptions(tt.before), parseDescriptions(tt.after))
+
+			got := accepted
+			if slices.ContainsFunc(changes, func(change Change) bool { return !change.Refused }) {
+				got = warned
+			} else if len(changes) > 0 {
+				got = refused
 			}
-		}
-		if got != c.want {
-			t.Errorf("%s: verdict %d, want %d", name, got, c.want)
-		}
+			if len(changes) > 1 {
+				t.Errorf("changes = %v, want at most one", changes)
+			}
+			if got != tt.want {
+				t.Errorf("the change is %s, want %s; changes: %v", got, tt.want, changes)
+			}
+		})
 	}
 }
 
-func TestAComponentThatIsSwitchedOffStaysOnRecord(t *testing.T) {
-	got := parseDescriptions(map[string]string{"gitaly-storage/a": "x"}).MergeOver(parseDescriptions(map[string]string{"gitaly-storage/b": "y", "registry-storage": "z"}))
-	if diff := cmp.Diff(parseDescriptions(map[string]string{"gitaly-storage/a": "x", "registry-storage": "z"}).Places, got.Places); diff != "" {
-		t.Errorf("-want +got:\n%s", diff)
+func TestMergeOverKeepsTheRecordOfAComponentThatIsSwitchedOff(t *testing.T) {
+	recorded := parseDescriptions(places{"gitaly-storage/b": "y", "registry-storage": "z"})
+	withoutRegistry := parseDescriptions(places{"gitaly-storage/a": "x"})
+
+	got := withoutRegistry.MergeOver(recorded)
+
+	want := parseDescriptions(places{"gitaly-storage/a": "x", "registry-storage": "z"})
+	if diff := cmp.Diff(want.Places, got.Places); diff != "" {
+		t.Errorf("MergeOver() (-want +got):\n%s", diff)
 	}
 }
 
-func settings(file, text string) []*unstructured.Unstructured {
+func TestOfReadsTheAddressOfRedisWithoutItsPassword(t *testing.T) {
+	tests := []struct {
+		name     string
+		password string
+	}{
+		{name: "a literal password", password: "hunter2"},
+		{name: "an ERB expression", password: `<%= ERB::Util::url_encode(File.read("/etc/redis").strip) %>`},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			text := "production:\n  url: redis://:" + tt.password + "@Redis.prod.svc:6379/2\n"
+
+			set := Of(webserviceConfig("resque.yml.erb", text), "prod")
+
+			if got, want := set.Places[ID{Kind: Redis, Name: "queues"}].String(), "redis:6379/2"; got != want {
+				t.Errorf("Redis for queues = %q, want %q", got, want)
+			}
+			if got := fmt.Sprintf("%#v", set); strings.Contains(got, "hunter2") {
+				t.Errorf("Of() = %s, want it without the password", got)
+			}
+		})
+	}
+}
+
+func TestFileThatDoesNotParseIsReportedAsNotCompared(t *testing.T) {
+	const file = "gitlab.yml.erb"
+	broken := Of(webserviceConfig(file, "production: [\n"), "prod")
+
+	faults := UnparsedFileFaults(Set{}, broken, "spec")
+
+	if len(faults) != 1 {
+		t.Fatalf("findings = %v, want one", faults)
+	}
+	if faults[0].Code != finding.NotCompared {
+		t.Errorf("code = %s, want NotCompared", faults[0].Code)
+	}
+	if !strings.Contains(faults[0].Message, file) {
+		t.Errorf("message = %q, want it to contain %q", faults[0].Message, file)
+	}
+}
+
+// webserviceConfig returns a release that has only the webservice's ConfigMap, with one file.
+func webserviceConfig(file, text string) []*unstructured.Unstructured {
 	return []*unstructured.Unstructured{{Object: map[string]any{
-		"kind": "ConfigMap", "metadata": map[string]any{"labels": map[string]any{"app": "webservice"}}, "data": map[string]any{file: text},
+		"kind":     "ConfigMap",
+		"metadata": map[string]any{"labels": map[string]any{"app": "webservice"}},
+		"data":     map[string]any{file: text},
 	}}}
-}
-
-func TestPlacesHoldNoCredential(t *testing.T) {
-	for _, password := range []string{"hunter2", `<%= ERB::Util::url_encode(File.read("/etc/redis").strip) %>`} {
-		got := Of(settings("resque.yml.erb", "production:\n  url: redis://:"+password+"@Redis.prod.svc:6379/2\n"), "prod")
-		if text := fmt.Sprintf("%#v", got); got.Places[ID{Kind: Redis, Name: "queues"}].String() != "redis:6379/2" || strings.Contains(text, "hunter2") {
-			t.Errorf("got %s", text)
-		}
-	}
-}
-
-func TestAFileThatDoesNotParseIsNamed(t *testing.T) {
-	found := UnparsedFileFaults(Set{}, Of(settings("gitlab.yml.erb", "production: [\n"), "prod"), "spec")
-	if len(found) != 1 || found[0].Code != finding.NotCompared || !strings.Contains(found[0].Message, "gitlab.yml.erb") {
-		t.Errorf("got %v", found)
-	}
 }

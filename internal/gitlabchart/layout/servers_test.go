@@ -6,58 +6,144 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 )
 
-func TestWithServerAddressesNeedsNoFurtherMount(t *testing.T) {
+// Old pods must reach a PostgreSQL or Redis that has moved, but can read only the Secrets that they already mount.
+func TestWithServerAddressesTakesNewAddressesThatNeedNoFurtherMount(t *testing.T) {
 	tests := []struct {
-		name, file, text, newer, want string
+		name, file, older, newer, want string
 	}{
 		{
-			name:  "keeps a file whose server has not moved",
+			name: "keeps a file whose server has not moved",
+			file: "database.yml.erb",
+			older: `
+main:
+  username: a
+  host: db
+`,
+			newer: `
+main:
+  username: b
+  host: db
+`,
+			want: `
+main:
+  username: a
+  host: db
+`,
+		},
+		{
+			name: "takes the sentinels together with the name of their master",
+			file: "resque.yml.erb",
+			older: `
+url: redis://:<%= File.read('/etc/a') %>@old
+`,
+			newer: `
+url: redis://:<%= File.read('/etc/a') %>@main
+sentinels:
+  - host: a
+`,
+			want: `
+url: redis://:<%= File.read('/etc/a') %>@main
+sentinels:
+  - host: a
+`,
+		},
+		{
+			name: "takes neither if the sentinels need another mount",
+			file: "resque.yml.erb",
+			older: `
+url: redis://old
+`,
+			newer: `
+url: redis://main
+sentinels:
+  - host: a
+sentinel_password: <%= File.read('/etc/b') %>
+`,
+			want: `
+url: redis://old
+`,
+		},
+		{
+			name: "takes only the address of each database if the password has another path",
+			file: "database.yml.erb",
+			older: `
+main:
+  password: <%= File.read('/etc/a') %>
+  host: old
+sec:
+  host: old
+`,
+			newer: `
+main:
+  password: <%= File.read('/etc/b') %>
+  host: one
+ci:
+  host: two
+sec:
+  host: six
+`,
+			want: `
+main:
+  password: <%= File.read('/etc/a') %>
+  host: one
+sec:
+  host: six
+`,
+		},
+		{
+			name: "keeps the password's path in the URL of Redis",
+			file: "resque.yml.erb",
+			older: `
+production:
+  url: redis://:<%= File.read('/etc/a') %>@old:6379/0
+`,
+			newer: `
+production:
+  url: redis://:<%= File.read('/etc/b') %>@new:6380/0
+`,
+			want: `
+production:
+  url: redis://:<%= File.read('/etc/a') %>@new:6380/0
+`,
+		},
+		{
+			name: "follows the Redis of Workhorse",
+			file: "workhorse-config.toml.tpl",
+			older: `
+[redis]
+DB = 0
+URL = "redis://old:6379"
+`,
+			newer: `
+[redis]
+DB = 1
+URL = "redis://new:6379"
+[tls]
+key = "/etc/b"
+`,
+			want: `
+[redis]
+DB = 1
+URL = "redis://new:6379"
+`,
+		},
+		{
+			name:  "keeps other hosts",
+			file:  "gitlab.yml.erb",
+			older: "host: old",
+			newer: "host: new",
+			want:  "host: old",
+		},
+		{
+			name:  "keeps a file that is gone",
 			file:  "database.yml.erb",
-			text:  "main:\n  username: a\n  host: db\n",
-			newer: "main:\n  username: b\n  host: db\n",
-			want:  "main:\n  username: a\n  host: db\n",
+			older: "host: old",
+			want:  "host: old",
 		},
-		{
-			name:  "takes the sentinels together with the name of their master",
-			file:  "resque.yml.erb",
-			text:  "url: redis://:<%= File.read('/etc/a') %>@old\n",
-			newer: "url: redis://:<%= File.read('/etc/a') %>@main\nsentinels:\n  - host: a\n",
-			want:  "url: redis://:<%= File.read('/etc/a') %>@main\nsentinels:\n  - host: a\n",
-		},
-		{
-			name:  "takes neither if the sentinels need another mount",
-			file:  "resque.yml.erb",
-			text:  "url: redis://old\n",
-			newer: "url: redis://main\nsentinels:\n  - host: a\nsentinel_password: <%= File.read('/etc/b') %>\n",
-			want:  "url: redis://old\n",
-		},
-		{
-			name:  "takes only the address of each database if the password has another path",
-			file:  "database.yml.erb",
-			text:  "main:\n  password: <%= File.read('/etc/a') %>\n  host: old\nsec:\n  host: old\n",
-			newer: "main:\n  password: <%= File.read('/etc/b') %>\n  host: one\nci:\n  host: two\nsec:\n  host: six\n",
-			want:  "main:\n  password: <%= File.read('/etc/a') %>\n  host: one\nsec:\n  host: six\n",
-		},
-		{
-			name:  "keeps the password's path in the URL of Redis",
-			file:  "resque.yml.erb",
-			text:  "production:\n  url: redis://:<%= File.read('/etc/a') %>@old:6379/0\n",
-			newer: "production:\n  url: redis://:<%= File.read('/etc/b') %>@new:6380/0\n",
-			want:  "production:\n  url: redis://:<%= File.read('/etc/a') %>@new:6380/0\n",
-		},
-		{
-			name:  "follows the Redis of Workhorse",
-			file:  "workhorse-config.toml.tpl",
-			text:  "[redis]\nDB = 0\nURL = \"redis://old:6379\"\n",
-			newer: "[redis]\nDB = 1\nURL = \"redis://new:6379\"\n[tls]\nkey = \"/etc/b\"\n",
-			want:  "[redis]\nDB = 1\nURL = \"redis://new:6379\"\n",
-		},
-		{name: "keeps other hosts", file: "gitlab.yml.erb", text: "host: old", newer: "host: new", want: "host: old"},
-		{name: "keeps a file that is gone", file: "database.yml.erb", text: "host: old", want: "host: old"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := layout.WithServerAddresses(tt.file, tt.text, tt.newer); got != tt.want {
+			if got := layout.WithServerAddresses(tt.file, tt.older, tt.newer); got != tt.want {
 				t.Errorf("WithServerAddresses() = %q, want %q", got, tt.want)
 			}
 		})
