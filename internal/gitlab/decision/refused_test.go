@@ -11,34 +11,76 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-func TestValuesWaitForTheRefusedVersionThatTheyCameWith(t *testing.T) {
-	static := v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: "10.4.9"}
-	for name, c := range map[string]struct {
-		spec v2alpha1.VersionSpec
-		// refusedBefore is the version that the old status refuses.
-		refusedBefore    string
-		sameValues, held bool
+// Values that arrive in one edit with a new version may be meant for its chart, so the running chart must not get them.
+func TestChooseHoldsValuesThatCameWithARefusedVersion(t *testing.T) {
+	const running = "10.3.0"
+	withoutChart := v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: "10.4.9"}
+
+	tests := []struct {
+		name          string
+		version       v2alpha1.VersionSpec
+		refusedBefore string // The version that the old status refuses.
+		valuesChanged bool
+		wantHeld      bool
 	}{
-		"a version without a chart":           {spec: static, held: true},
-		"the version alone":                   {spec: static, sameValues: true},
-		"values that are written later":       {spec: static, refusedBefore: "10.4.9"},
-		"after another refused version":       {spec: static, refusedBefore: "10.4.8", held: true},
-		"a major without a release":           {spec: v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 11}, held: true},
-		"the running major without its index": {spec: v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}},
-	} {
-		state := soundState()
-		state.Core.Spec.Version = c.spec
-		state.Core.Status.Version = "10.3.0"
-		state.Core.Status.HooksVersion = "10.3.0"
-		if c.refusedBefore != "" {
-			state.Core.Status.Conditions = []metav1.Condition{*condition.False(v2alpha1.ConditionUpgradeable, v2alpha1.ReasonChartUnavailable, "no chart "+c.refusedBefore)}
-		}
-		state.RequestedVersion = c.spec.Version
-		state.Upgradeable = outcome.Refuse{Reason: v2alpha1.ReasonChartUnavailable, Message: "no chart " + state.RequestedVersion}
-		state.ValuesChanged = !c.sameValues
-		got := decision.Choose(state)
-		if (got.HeldValues != nil) != c.held || (got.Task == decision.Stop) != c.held {
-			t.Errorf("%s: got %+v", name, got)
-		}
+		{
+			name:          "holds values beside a version without a chart",
+			version:       withoutChart,
+			valuesChanged: true,
+			wantHeld:      true,
+		},
+		{
+			name:    "holds nothing if only the version changes",
+			version: withoutChart,
+		},
+		{
+			name:          "applies values that are written after the refusal",
+			version:       withoutChart,
+			refusedBefore: "10.4.9",
+			valuesChanged: true,
+		},
+		{
+			name:          "holds values if the earlier refusal was of another version",
+			version:       withoutChart,
+			refusedBefore: "10.4.8",
+			valuesChanged: true,
+			wantHeld:      true,
+		},
+		{
+			name:          "holds values beside a major without a release",
+			version:       v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 11},
+			valuesChanged: true,
+			wantHeld:      true,
+		},
+		{
+			name:          "applies values if only the index of the running major is missing",
+			version:       v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10},
+			valuesChanged: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			const reason = v2alpha1.ReasonChartUnavailable
+			state := healthyState()
+			state.Core.Spec.Version = tt.version
+			state.Core.Status.Version = running
+			state.Core.Status.HooksVersion = running
+			state.RequestedVersion = tt.version.Version
+			state.Upgradeable = outcome.Refuse{Reason: reason, Message: "no chart " + tt.version.Version}
+			state.ValuesChanged = tt.valuesChanged
+			if tt.refusedBefore != "" {
+				refusal := condition.False(v2alpha1.ConditionUpgradeable, reason, "no chart "+tt.refusedBefore)
+				state.Core.Status.Conditions = []metav1.Condition{*refusal}
+			}
+
+			choice := decision.Choose(state)
+
+			if got := choice.HeldValues != nil; got != tt.wantHeld {
+				t.Errorf("values held = %t, want %t; choice: %+v", got, tt.wantHeld, choice)
+			}
+			if got := choice.Task == decision.Stop; got != tt.wantHeld {
+				t.Errorf("reconcile stops = %t, want %t; choice: %+v", got, tt.wantHeld, choice)
+			}
+		})
 	}
 }

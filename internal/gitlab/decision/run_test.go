@@ -2,7 +2,7 @@ package decision_test
 
 import (
 	"errors"
-	"strings"
+	"slices"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,18 +13,80 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-func soundState() decision.State {
-	core := &v2alpha1.GitLabCore{Spec: v2alpha1.GitLabCoreSpec{OnSecretChange: v2alpha1.SecretChangeRestart}}
-	return decision.State{Core: core, Upgradeable: outcome.Continue{}, Data: decision.Data{Keys: outcome.Continue{}, Claims: outcome.Continue{}}}
+func TestRunTakesTheActionsThatTheStateAllowsInOrder(t *testing.T) {
+	tests := []struct {
+		name   string
+		change func(*decision.State)
+		want   []string
+	}{
+		{
+			name:   "applies a healthy instance",
+			change: func(*decision.State) {},
+			want:   []string{"apply", "inspect", "restart"},
+		},
+		{
+			name:   "upgrades to a newer chart",
+			change: func(s *decision.State) { s.Path = []string{"10.4.1"} },
+			want:   []string{"upgrade", "inspect", "restart"},
+		},
+		{
+			name:   "touches no pod while keys are lost",
+			change: func(s *decision.State) { s.Data.Keys = outcome.Wait{} },
+			want:   []string{"repair without pods", "inspect"},
+		},
+		{
+			name:   "repairs instead of applying while a claim is at risk",
+			change: func(s *decision.State) { s.Data.Claims = outcome.Refuse{} },
+			want:   []string{"repair", "inspect", "restart"},
+		},
+		{
+			name:   "only reports if the claims cannot be read",
+			change: func(s *decision.State) { s.Data.ClaimsErr = errors.New("timeout") },
+			want:   []string{"report drift", "inspect"},
+		},
+		{
+			name:   "restarts nothing while a Secret is being renamed",
+			change: func(s *decision.State) { s.Data.AwaitsCopy = &metav1.Condition{} },
+			want:   []string{"apply", "delete hooks", "inspect"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			state := healthyState()
+			tt.change(&state)
+
+			_, got := runReconcile(state, decision.CheckingWorkloads.End(outcome.Continue{}))
+
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("actions = %q, want %q", got, tt.want)
+			}
+		})
+	}
 }
 
-// run returns the actions of a reconcile whose apply has the given ending.
-func run(s decision.State, applied decision.Ending) (decision.Summary, string) {
-	var taken []string
-	note := func(action string) decision.Ending {
-		taken = append(taken, action)
-		return applied
+// healthyState returns an instance that has its keys and claims, and restarts its pods when a Secret changes.
+func healthyState() decision.State {
+	core := &v2alpha1.GitLabCore{Spec: v2alpha1.GitLabCoreSpec{OnSecretChange: v2alpha1.SecretChangeRestart}}
+	return decision.State{
+		Core:        core,
+		Upgradeable: outcome.Continue{},
+		Data:        decision.Data{Keys: outcome.Continue{}, Claims: outcome.Continue{}},
 	}
+}
+
+// runReconcile calls Run with actions that only record their names. An apply or an upgrade has the given ending.
+func runReconcile(s decision.State, ending decision.Ending) (decision.Summary, []string) {
+	upkeepNames := map[decision.Upkeep]string{
+		decision.Repair:            "repair",
+		decision.RepairWithoutPods: "repair without pods",
+		decision.ReportMissing:     "report drift",
+	}
+	var taken []string
+	record := func(action string) decision.Ending {
+		taken = append(taken, action)
+		return ending
+	}
+
 	summary := decision.Run(s, decision.Actions{
 		ProtectKeys: func() (*metav1.Condition, outcome.Outcome) {
 			if s.Data.Keys.Stops() {
@@ -34,41 +96,22 @@ func run(s decision.State, applied decision.Ending) (decision.Summary, string) {
 		},
 		PatchJobs:    func() {},
 		RecordClaims: func() error { return nil },
-		ApplyVersion: func() decision.Ending { return note("apply") },
-		Upgrade:      func() decision.Ending { return note("upgrade") },
+		ApplyVersion: func() decision.Ending { return record("apply") },
+		Upgrade:      func() decision.Ending { return record("upgrade") },
 		DeleteOtherHooks: func() error {
-			note("delete hooks")
+			record("delete hooks")
 			return nil
 		},
-		CorrectDrift: func(u decision.Upkeep, _ decision.Ending) {
-			note(map[decision.Upkeep]string{decision.Repair: "correct", decision.RepairWithoutPods: "correct without pods", decision.ReportMissing: "report drift"}[u])
+		CorrectDrift: func(upkeep decision.Upkeep, _ decision.Ending) {
+			record(upkeepNames[upkeep])
 		},
-		Inspect: func(decision.Ending) { note("inspect") },
+		Inspect: func(decision.Ending) { record("inspect") },
 		Restart: func(r decision.Restart) {
 			if r == decision.RestartPods {
-				note("restart")
+				record("restart")
 			}
 		},
 	})
-	return summary, strings.Join(taken, ", ")
-}
 
-func TestTheActionsOfAReconcile(t *testing.T) {
-	for name, c := range map[string]struct {
-		change func(*decision.State)
-		want   string
-	}{
-		"at rest":          {func(*decision.State) {}, "apply, inspect, restart"},
-		"a newer chart":    {func(s *decision.State) { s.Path = []string{"10.4.1"} }, "upgrade, inspect, restart"},
-		"lost keys":        {func(s *decision.State) { s.Data.Keys = outcome.Wait{} }, "correct without pods, inspect"},
-		"a claim at risk":  {func(s *decision.State) { s.Data.Claims = outcome.Refuse{} }, "correct, inspect, restart"},
-		"unread claims":    {func(s *decision.State) { s.Data.ClaimsErr = errors.New("timeout") }, "report drift, inspect"},
-		"a renamed Secret": {func(s *decision.State) { s.Data.AwaitsCopy = &metav1.Condition{} }, "apply, delete hooks, inspect"},
-	} {
-		state := soundState()
-		c.change(&state)
-		if _, got := run(state, decision.CheckingWorkloads.End(outcome.Continue{})); got != c.want {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
-	}
+	return summary, taken
 }

@@ -9,50 +9,116 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 )
 
-func TestOnlyWrittenValuesCountAsChanged(t *testing.T) {
-	sources := &v2alpha1.Chart{ValuesFrom: []v2alpha1.ValuesReference{{Name: "more"}}}
-	held := &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeWindow, ValuesHeld: true}
-	for name, c := range map[string]struct {
-		// recorded is the written digest in the status, which an earlier operator does not have.
-		recorded, effective, written string
-		change                       func(*v2alpha1.GitLabCore)
-		want                         bool
+// The status has two digests: of the values that the user wrote, and of the effective ones, with the defaults.
+func TestValuesChangedOnlyIfBothTheWrittenAndTheEffectiveValuesDiffer(t *testing.T) {
+	tests := []struct {
+		name      string
+		written   string
+		effective string
+		want      bool
 	}{
-		"a new default":                 {recorded: "w", effective: "other", written: "w"},
-		"an edit":                       {recorded: "w", effective: "other", written: "other", want: true},
-		"another spelling":              {recorded: "w", effective: "e", written: "other"},
-		"an earlier operator's status":  {effective: "other", written: "w"},
-		"which held its own default":    {effective: "other", written: "w", change: func(c *v2alpha1.GitLabCore) { c.Status.Upgrade = held }},
-		"which has not applied an edit": {effective: "other", written: "w", change: func(c *v2alpha1.GitLabCore) { c.Generation++ }, want: true},
-		"which ran only the hooks of the next chart": {
-			effective: "other", written: "w", change: func(c *v2alpha1.GitLabCore) { c.Status.HooksVersion = "10.4.1" }, want: true,
+		{
+			name:      "the operator has a new default",
+			written:   "written",
+			effective: "other",
 		},
-		"which may hold an edit of valuesFrom": {
-			effective: "other", written: "w", change: func(c *v2alpha1.GitLabCore) { c.Spec.Chart, c.Status.Upgrade = sources, held }, want: true,
+		{
+			name:      "the user edits a value",
+			written:   "other",
+			effective: "other",
+			want:      true,
 		},
-	} {
-		core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
-		core.Spec.Version.Type = v2alpha1.VersionPatch
-		core.Status.ReleaseStatus = v2alpha1.ReleaseStatus{
-			Version: "10.4.0", HooksVersion: "10.4.0", HooksGeneration: 1, EffectiveValuesDigest: "e", WrittenValuesDigest: c.recorded,
-		}
-		if c.change != nil {
-			c.change(core)
-		}
-		if got := decision.ValuesChanged(core, c.effective, c.written); got != c.want {
-			t.Errorf("%s: changed is %t", name, got)
+		{
+			name:      "the user spells the same values differently",
+			written:   "other",
+			effective: "effective",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			core := appliedCore()
+			core.Status.WrittenValuesDigest = "written"
+
+			if got := decision.ValuesChanged(core, tt.effective, tt.written); got != tt.want {
+				t.Errorf("ValuesChanged() = %t, want %t", got, tt.want)
+			}
+		})
+	}
+}
+
+// An earlier operator recorded only the effective digest, which differs here. The rest of the status has to decide.
+func TestValuesChangedWithoutAWrittenDigestNeedsASignOfAnEdit(t *testing.T) {
+	valuesHeld := &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeWindow, ValuesHeld: true}
+
+	tests := []struct {
+		name   string
+		change func(*v2alpha1.GitLabCore)
+		want   bool
+	}{
+		{
+			name:   "everything was applied",
+			change: func(*v2alpha1.GitLabCore) {},
+		},
+		{
+			name:   "the earlier operator held its own default",
+			change: func(core *v2alpha1.GitLabCore) { core.Status.Upgrade = valuesHeld },
+		},
+		{
+			name:   "a generation was not applied",
+			change: func(core *v2alpha1.GitLabCore) { core.Generation++ },
+			want:   true,
+		},
+		{
+			name:   "only the hooks of the next chart ran",
+			change: func(core *v2alpha1.GitLabCore) { core.Status.HooksVersion = "10.4.1" },
+			want:   true,
+		},
+		{
+			name: "the held values may be an edit in valuesFrom",
+			change: func(core *v2alpha1.GitLabCore) {
+				core.Spec.Chart = &v2alpha1.Chart{ValuesFrom: []v2alpha1.ValuesReference{{Name: "more"}}}
+				core.Status.Upgrade = valuesHeld
+			},
+			want: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			core := appliedCore()
+			tt.change(core)
+
+			if got := decision.ValuesChanged(core, "other", "written"); got != tt.want {
+				t.Errorf("ValuesChanged() = %t, want %t", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestHooksOfAnEarlierOperatorAreDoneOnlyForTheValuesThatItApplied(t *testing.T) {
+	status := v2alpha1.ReleaseStatus{HooksVersion: "10.4.0", HooksGeneration: 1, EffectiveValuesDigest: "applied"}
+
+	decision.AdoptHookRun(&status)
+	status.EffectiveValuesDigest = "new" // The hooks of these values have only started.
+	decision.AdoptHookRun(&status)
+
+	for digest, want := range map[string]bool{"applied": true, "new": false} {
+		run := decision.HookRun{Generation: 1, Version: "10.4.0", Values: digest}
+		if got := run.Done(&status); got != want {
+			t.Errorf("Done() for the %s values = %t, want %t", digest, got, want)
 		}
 	}
 }
 
-func TestTheHooksOfAnEarlierOperatorCountOnlyForItsValues(t *testing.T) {
-	status := v2alpha1.ReleaseStatus{HooksVersion: "10.4.0", HooksGeneration: 1, EffectiveValuesDigest: "applied"}
-	decision.AdoptHookRun(&status)
-	status.EffectiveValuesDigest = "new" // The hooks of these have started.
-	decision.AdoptHookRun(&status)
-	for values, want := range map[string]bool{"applied": true, "new": false} {
-		if got := (decision.HookRun{Generation: 1, Version: "10.4.0", Values: values}).Done(&status); got != want {
-			t.Errorf("%s values: done is %t", values, got)
-		}
+// appliedCore returns an instance whose first generation was applied with the effective digest "effective".
+func appliedCore() *v2alpha1.GitLabCore {
+	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
+	core.Spec.Version.Type = v2alpha1.VersionPatch
+	core.Status.ReleaseStatus = v2alpha1.ReleaseStatus{
+		Version:               "10.4.0",
+		HooksVersion:          "10.4.0",
+		HooksGeneration:       1,
+		EffectiveValuesDigest: "effective",
 	}
+
+	return core
 }

@@ -68,6 +68,8 @@ var switchEffects = map[string]string{
 	"Orbit.graph.ssl": "https://clickhouse-graph",
 }
 
+// Each field in turn gets a unique value, its mark, which must then show in the rendered configuration. A new field of
+// the API fails this test until it is listed in fieldConsumers or operatorFields.
 func TestEachFieldOfASiphonAndAnOrbitReachesTheDeploymentsThatNeedIt(t *testing.T) {
 	unmarked := completeAddOns().configurations(t)
 
@@ -80,7 +82,7 @@ func TestEachFieldOfASiphonAndAnOrbitReachesTheDeploymentsThatNeedIt(t *testing.
 
 			for _, deployment := range deploymentsThatNeed(t, field) {
 				if strings.Contains(unmarked[deployment], want) {
-					t.Errorf("%s has %q without the mark", deployment, want)
+					t.Errorf("%s has %q before the field is set, so the mark proves nothing", deployment, want)
 				}
 				if !strings.Contains(marked[deployment], want) {
 					t.Errorf("configuration of %s = %s, want it to have %q", deployment, marked[deployment], want)
@@ -90,6 +92,7 @@ func TestEachFieldOfASiphonAndAnOrbitReachesTheDeploymentsThatNeedIt(t *testing.
 	}
 }
 
+// addOnPair is a Siphon and the Orbit that reads from it.
 type addOnPair struct {
 	siphon *v2alpha1.Siphon
 	orbit  *v2alpha1.Orbit
@@ -119,6 +122,7 @@ func (a addOnPair) fields(t *testing.T) map[string]reflect.Value {
 	return fields
 }
 
+// collectAddOnFields adds the scalars below a value to a map, by their JSON path.
 func collectAddOnFields(t *testing.T, into map[string]reflect.Value, path string, value reflect.Value) {
 	t.Helper()
 	value = reflect.Indirect(value)
@@ -152,6 +156,7 @@ func markAddOnField(t *testing.T, field string, value reflect.Value) string {
 	}
 }
 
+// deploymentsThatNeed returns the entry of fieldConsumers for a field, or for its nearest parent.
 func deploymentsThatNeed(t *testing.T, field string) []string {
 	t.Helper()
 	for path := strings.Split(field, "."); len(path) > 0; path = path[:len(path)-1] {
@@ -191,6 +196,7 @@ func (a addOnPair) configurations(t *testing.T) map[string]string {
 	return configurations
 }
 
+// podWithConfigMaps returns the pod spec of a Deployment as text, followed by the ConfigMaps that it names.
 func podWithConfigMaps(
 	t *testing.T,
 	deployment *unstructured.Unstructured,

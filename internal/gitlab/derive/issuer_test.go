@@ -1,6 +1,7 @@
 package derive_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -8,33 +9,74 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-func TestTheIssuerIsOffUnlessItHasAnEmail(t *testing.T) {
-	const email = `{"certmanager-issuer": {"email": "admin@example.com"}}`
-	for name, c := range map[string]struct{ version, written, off string }{
-		"chart 9":                {"9.10.0", `{}`, "ingress"},
-		"chart 10":               {"10.4.1", `{}`, "gatewayApi"},
-		"an empty email":         {"9.10.0", `{"certmanager-issuer": {"email": ""}}`, "ingress"},
-		"chart 9 with an email":  {"9.10.0", email, ""},
-		"chart 10 with an email": {"10.4.1", email, ""},
-		"turned on in values":    {"9.10.0", `{"global": {"ingress": {"configureCertmanager": true}}}`, ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			tree, err := values.DecodeJSON([]byte(c.written))
+// The chart's ACME issuer needs an email. It is on by default for Ingress in chart 9, and for Gateway API in chart 10.
+func TestIssuerIsTurnedOffUnlessItHasAnEmail(t *testing.T) {
+	const withEmail = `{"certmanager-issuer": {"email": "admin@example.com"}}`
+
+	tests := []struct {
+		name         string
+		chartVersion string
+		values       string
+		wantOff      []string // The keys below global whose configureCertmanager is false.
+	}{
+		{
+			name:         "chart 9 without an email",
+			chartVersion: "9.10.0",
+			values:       `{}`,
+			wantOff:      []string{"ingress"},
+		},
+		{
+			name:         "chart 10 without an email",
+			chartVersion: "10.4.1",
+			values:       `{}`,
+			wantOff:      []string{"gatewayApi"},
+		},
+		{
+			name:         "an empty email",
+			chartVersion: "9.10.0",
+			values:       `{"certmanager-issuer": {"email": ""}}`,
+			wantOff:      []string{"ingress"},
+		},
+		{
+			name:         "chart 9 with an email",
+			chartVersion: "9.10.0",
+			values:       withEmail,
+		},
+		{
+			name:         "chart 10 with an email",
+			chartVersion: "10.4.1",
+			values:       withEmail,
+		},
+		{
+			name:         "the user turns the issuer on",
+			chartVersion: "9.10.0",
+			values:       `{"global": {"ingress": {"configureCertmanager": true}}}`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree, err := values.DecodeJSON([]byte(tt.values))
 			if err != nil {
-				t.Fatal(err)
+				t.Fatalf("parsing the values: %v", err)
 			}
+
 			layers, err := derive.GitLabCore(&v2alpha1.GitLabCore{}, derive.GitLabCoreFacts{
-				ChartVersion: c.version,
+				ChartVersion: tt.chartVersion,
 				References:   []derive.Reference{{Kind: "Secret", Name: "values", Sensitive: true, Tree: tree}},
 			})
 			if err != nil {
-				t.Fatal(err)
+				t.Fatalf("GitLabCore() error = %v", err)
 			}
+
+			var off []string
 			for _, routing := range []string{"ingress", "gatewayApi"} {
-				got, _ := values.Merge(layers...).Lookup(values.Path{"global", routing, "configureCertmanager"})
-				if on, set := got.(bool); (set && !on) != (routing == c.off) {
-					t.Errorf("global.%s.configureCertmanager is %v", routing, got)
+				value, _ := values.Merge(layers...).Lookup(values.Path{"global", routing, "configureCertmanager"})
+				if on, isSet := value.(bool); isSet && !on {
+					off = append(off, routing)
 				}
+			}
+			if !slices.Equal(off, tt.wantOff) {
+				t.Errorf("configureCertmanager is false for %q, want %q", off, tt.wantOff)
 			}
 		})
 	}

@@ -8,16 +8,29 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
-func TestTheDatalakeURLBesideAGraphWithTLS(t *testing.T) {
+// An Orbit has two ClickHouse databases. Here the datalake is on the host "lake", and the graph has TLS on port 8443.
+func TestDatalakeTakesTheTLSSettingsOfAGraphOnTheSameHost(t *testing.T) {
 	tests := []struct {
 		name      string
 		graphHost string
-		values    string
+		values    string // JSON members of the chart value "clickhouse".
 		want      string
 	}{
-		{name: "follows a graph on the same host", graphHost: "lake", want: "https://lake:8443"},
-		{name: "ignores the case of the host", graphHost: "Lake", want: "https://lake:8443"},
-		{name: "keeps the default if the graph is on another host", graphHost: "graph", want: "http://lake:8123"},
+		{
+			name:      "follows a graph on the same host",
+			graphHost: "lake",
+			want:      "https://lake:8443",
+		},
+		{
+			name:      "ignores the case of the host",
+			graphHost: "Lake",
+			want:      "https://lake:8443",
+		},
+		{
+			name:      "keeps the default if the graph is on another host",
+			graphHost: "graph",
+			want:      "http://lake:8123",
+		},
 		{
 			name:      "follows the graph's port in the chart values",
 			graphHost: "lake",
@@ -48,7 +61,9 @@ func TestTheDatalakeURLBesideAGraphWithTLS(t *testing.T) {
 			resources := completeAddOns()
 			resources.siphon.Spec.Sink.Host = "lake"
 			spec := &resources.orbit.Spec
-			spec.Graph.Host, spec.Graph.Port, spec.Graph.SSL = tt.graphHost, 8443, true
+			spec.Graph.Host = tt.graphHost
+			spec.Graph.Port = 8443
+			spec.Graph.SSL = true
 			spec.Chart = &v2alpha1.ChartValues{Values: build.Values(`{"clickhouse":{` + tt.values + `}}`)}
 
 			configurations := resources.configurations(t)

@@ -10,34 +10,104 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-func TestRailsFollowsTheRegistry(t *testing.T) {
-	// Nil leaves the switch to the chart, where it is on.
-	for written, want := range map[string]any{
-		`{}`:                                    false,
-		`{registry: {enabled: false}}`:          false,
-		`{registry: {enabled: true}}`:           nil,
-		`{global: {registry: {enabled: true}}}`: true,
-		`{registry: {enabled: true}, global: {registry: {enabled: false}}}`: false,
-		`{global: {registry: {host: images.example.com}}}`:                  nil,
-		`{global: {registry: {api: {host: images.example.com}}}}`:           nil,
-		`{global: {registry: {api: {serviceName: images}}}}`:                nil,
-		`{global: {hosts: {registry: {serviceName: images}}}}`:              nil,
-		`{gitlab: {sidekiq: {registry: {api: {host: images.example}}}}}`:    nil,
-		`{global: {registry: {host: null, api: {serviceName: registry}}}}`:  false,
-	} {
-		var inline v2alpha1.GitLabCore
-		var tree map[string]any
-		if err := yaml.Unmarshal([]byte("spec: {chart: {values: "+written+"}}"), &inline); err != nil {
-			t.Fatal(err)
-		}
-		if err := yaml.Unmarshal([]byte(written), &tree); err != nil {
-			t.Fatal(err)
-		}
-		for core, references := range map[*v2alpha1.GitLabCore][]derive.Reference{&inline: nil, {}: {{Kind: "ConfigMap", Name: "values", Tree: tree}}} {
-			e, err := derive.InstanceValues(core, references...)
-			if got := values.At(e.Values(), "global", "registry", "enabled"); err != nil || got != want {
-				t.Errorf("%s with %d references: got %v (%v), want %v", written, len(references), got, err, want)
-			}
-		}
+// The operator installs no registry by default. global.registry.enabled tells Rails whether there is one.
+func TestRegistryIsTurnedOffInRailsUnlessOneIsInstalledOrNamed(t *testing.T) {
+	var unset any // Leaves the chart's default, which is true.
+
+	tests := []struct {
+		name   string
+		values string
+		want   any
+	}{
+		{
+			name:   "no values",
+			values: `{}`,
+			want:   false,
+		},
+		{
+			name:   "the bundled registry is off",
+			values: `{registry: {enabled: false}}`,
+			want:   false,
+		},
+		{
+			name:   "the bundled registry is on",
+			values: `{registry: {enabled: true}}`,
+			want:   unset,
+		},
+		{
+			name:   "the user turns it on in Rails",
+			values: `{global: {registry: {enabled: true}}}`,
+			want:   true,
+		},
+		{
+			name:   "the user turns it off in Rails",
+			values: `{registry: {enabled: true}, global: {registry: {enabled: false}}}`,
+			want:   false,
+		},
+		{
+			name:   "an external host",
+			values: `{global: {registry: {host: images.example.com}}}`,
+			want:   unset,
+		},
+		{
+			name:   "an external API host",
+			values: `{global: {registry: {api: {host: images.example.com}}}}`,
+			want:   unset,
+		},
+		{
+			name:   "another API Service",
+			values: `{global: {registry: {api: {serviceName: images}}}}`,
+			want:   unset,
+		},
+		{
+			name:   "another Service in global.hosts",
+			values: `{global: {hosts: {registry: {serviceName: images}}}}`,
+			want:   unset,
+		},
+		{
+			name:   "an external API host for one component",
+			values: `{gitlab: {sidekiq: {registry: {api: {host: images.example}}}}}`,
+			want:   unset,
+		},
+		{
+			name:   "copies of the chart's defaults",
+			values: `{global: {registry: {host: null, api: {serviceName: registry}}}}`,
+			want:   false,
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name+"/inline", func(t *testing.T) {
+			core := &v2alpha1.GitLabCore{}
+			if err := yaml.Unmarshal([]byte("spec: {chart: {values: "+tt.values+"}}"), core); err != nil {
+				t.Fatalf("parsing the values: %v", err)
+			}
+
+			if got := registryEnabledInRails(t, core); got != tt.want {
+				t.Errorf("global.registry.enabled = %v, want %v", got, tt.want)
+			}
+		})
+
+		t.Run(tt.name+"/valuesFrom", func(t *testing.T) {
+			configMap := derive.Reference{Kind: "ConfigMap", Name: "values"}
+			if err := yaml.Unmarshal([]byte(tt.values), &configMap.Tree); err != nil {
+				t.Fatalf("parsing the values: %v", err)
+			}
+
+			if got := registryEnabledInRails(t, &v2alpha1.GitLabCore{}, configMap); got != tt.want {
+				t.Errorf("global.registry.enabled = %v, want %v", got, tt.want)
+			}
+		})
+	}
+}
+
+// registryEnabledInRails returns the effective value of global.registry.enabled.
+func registryEnabledInRails(t *testing.T, core *v2alpha1.GitLabCore, references ...derive.Reference) any {
+	t.Helper()
+
+	effective, err := derive.InstanceValues(core, references...)
+	if err != nil {
+		t.Fatalf("InstanceValues() error = %v", err)
+	}
+
+	return values.At(effective.Values(), "global", "registry", "enabled")
 }

@@ -11,6 +11,42 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 )
 
+func TestSecretProblemReadsEachVersionOfASecretOnce(t *testing.T) {
+	server := &oneSecret{}
+	facts := WithSecrets{Cluster: &Cluster{}, Secrets: server, Seen: &Seen{SecretVersions: server}}
+	use := settings.SecretUse{Name: "storage", Key: "connection"}
+
+	// The user corrects the provider in the second version.
+	versions := []struct{ resourceVersion, content, wantProblem string }{
+		{resourceVersion: "1", content: "provider: aws", wantProblem: "has an unknown provider"},
+		{resourceVersion: "2", content: "provider: AWS"},
+	}
+	for _, version := range versions {
+		server.reads = 0
+		server.secret = corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{UID: "uid", ResourceVersion: version.resourceVersion},
+			Data:       map[string][]byte{use.Key: []byte(version.content)},
+		}
+
+		for call := 1; call <= 3; call++ {
+			got := facts.SecretProblem(t.Context(), "prod", use)
+
+			if got != version.wantProblem {
+				t.Errorf(
+					"call %d for %q: SecretProblem() = %q, want %q",
+					call,
+					version.content,
+					got,
+					version.wantProblem,
+				)
+			}
+			if server.reads != 1 {
+				t.Errorf("call %d for %q: reads so far = %d, want 1", call, version.content, server.reads)
+			}
+		}
+	}
+}
+
 // oneSecret serves a Secret and its metadata, and counts how often the content is read.
 type oneSecret struct {
 	client.Reader
@@ -27,17 +63,4 @@ func (s *oneSecret) Get(_ context.Context, _ client.ObjectKey, into client.Objec
 		into.ObjectMeta = s.secret.ObjectMeta
 	}
 	return nil
-}
-
-func TestASecretIsReadOnceForEachVersion(t *testing.T) {
-	server := &oneSecret{}
-	facts := WithSecrets{Cluster: &Cluster{}, Secrets: server, Seen: &Seen{SecretVersions: server}}
-	for i, step := range []struct{ content, want string }{{"provider: aws", "has an unknown provider"}, {"provider: AWS", ""}} {
-		server.secret = corev1.Secret{ObjectMeta: metav1.ObjectMeta{UID: "u", ResourceVersion: step.content}, Data: map[string][]byte{"k": []byte(step.content)}}
-		for range 3 {
-			if got := facts.SecretProblem(t.Context(), "n", settings.SecretUse{Name: "s", Key: "k"}); got != step.want || server.reads != i+1 {
-				t.Errorf("%s: %q after %d reads", step.content, got, server.reads)
-			}
-		}
-	}
 }

@@ -11,62 +11,144 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-func TestOnlyWhatUsersNeedStopsTheReleaseFromServing(t *testing.T) {
-	for labels, c := range map[string]struct {
-		available int
-		serves    bool
+func TestUnhealthyWorkloadStopsTheReleaseFromServingOnlyIfUsersNeedIt(t *testing.T) {
+	tests := []struct {
+		name       string
+		labels     string
+		available  int // Of 3 replicas.
+		wantServes bool
 	}{
-		"app: toolbox":                       {serves: true},
-		"app: gitlab-exporter":               {serves: true},
-		"app.kubernetes.io/name: prometheus": {serves: true},
-		"app: registry":                      {},
-		"app: unknown":                       {},
-		"app: praefect":                      {available: 2, serves: true},
-		"app: gitaly":                        {available: 2},
-		"app: gitaly, storage: replicated":   {available: 2, serves: true},
-		"app: gitaly, storage: down":         {},
-	} {
-		live := decode(t, `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: a, labels: {%s}},
-  spec: {replicas: 3, selector: {matchLabels: {%[1]s}}}, status: {availableReplicas: %d}}`, labels, c.available)
+		{
+			name:       "the toolbox is down",
+			labels:     "app: toolbox",
+			wantServes: true,
+		},
+		{
+			name:       "the exporter is down",
+			labels:     "app: gitlab-exporter",
+			wantServes: true,
+		},
+		{
+			name:       "Prometheus is down",
+			labels:     "app.kubernetes.io/name: prometheus",
+			wantServes: true,
+		},
+		{
+			name:   "the registry is down",
+			labels: "app: registry",
+		},
+		{
+			name:   "an unknown component is down",
+			labels: "app: unknown",
+		},
+		{
+			name:       "one Praefect is down",
+			labels:     "app: praefect",
+			available:  2,
+			wantServes: true,
+		},
+		{
+			name:      "one Gitaly with its own repositories is down",
+			labels:    "app: gitaly",
+			available: 2,
+		},
+		{
+			name:       "one Gitaly of a replicated storage is down",
+			labels:     "app: gitaly, storage: replicated",
+			available:  2,
+			wantServes: true,
+		},
+		{
+			name:   "a whole replicated storage is down",
+			labels: "app: gitaly, storage: down",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			live := parseObjectf(t, `
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: a, labels: {%s}}
+spec: {replicas: 3, selector: {matchLabels: {%s}}}
+status: {availableReplicas: %d}`, tt.labels, tt.labels, tt.available)
 
-		report := health.Judge(health.Facts{Objects: []health.Object{{Ref: object.RefOf(live), Live: live}}})
-		if report.Serves() != c.serves || len(report.Unhealthy()) != 1 {
-			t.Errorf("%s: serves is %t with %+v", labels, report.Serves(), report[0].Finding)
-		}
+			report := health.Judge(health.Facts{Objects: []health.Object{{Ref: object.RefOf(live), Live: live}}})
+
+			if got := report.Serves(); got != tt.wantServes {
+				t.Errorf("Serves() = %t, want %t; finding: %+v", got, tt.wantServes, report[0].Finding)
+			}
+			if got := report.Unhealthy(); len(got) != 1 {
+				t.Errorf("Unhealthy() = %+v, want the one StatefulSet", got)
+			}
+		})
 	}
 }
 
-func TestExitCode137IsToldApartByItsCause(t *testing.T) {
-	job := decode(t, `{apiVersion: batch/v1, kind: Job, metadata: {name: a, labels: {app: migrations}},
-  spec: {template: {spec: {activeDeadlineSeconds: 60, containers: [{name: migrations}]}}},
-  status: {conditions: [{type: Failed, status: "True", reason: PodFailurePolicy}]}}`)
+func TestWhyJobFailedTellsTheCausesOfExitCode137Apart(t *testing.T) {
+	const deadlineSetting = "gitlab.migrations.activeDeadlineSeconds"
+	job := parseObjectf(t, `
+apiVersion: batch/v1
+kind: Job
+metadata: {name: a, labels: {app: migrations}}
+spec: {template: {spec: {activeDeadlineSeconds: 60, containers: [{name: migrations}]}}}
+status: {conditions: [{type: Failed, status: "True", reason: PodFailurePolicy}]}`)
+	started := metav1.Unix(100, 0)
 
-	for _, c := range []struct {
-		podReason, containerReason, start string
-		namesSetting, offersLog           bool
+	tests := []struct {
+		name        string
+		podReason   string
+		exit        corev1.ContainerStateTerminated
+		wantPrefix  string
+		wantSetting bool
+		wantLogs    bool
 	}{
-		{podReason: "DeadlineExceeded", containerReason: "Error", start: "DeadlineExceeded: ", namesSetting: true},
-		{podReason: "DeadlineExceeded", containerReason: "ContainerStatusUnknown", start: "Job a failed"},
-		{containerReason: "OOMKilled", start: "OOMKilled: ", offersLog: true},
-		{podReason: "Evicted", containerReason: "Error", start: "Evicted: "},
-	} {
-		exit := &corev1.ContainerStateTerminated{ExitCode: 137, Reason: c.containerReason}
-		if c.containerReason != "ContainerStatusUnknown" {
-			exit.StartedAt = metav1.Unix(100, 0)
-		}
-		pod := corev1.Pod{
-			Spec: corev1.PodSpec{RestartPolicy: corev1.RestartPolicyNever},
-			Status: corev1.PodStatus{
-				Phase: corev1.PodFailed, Reason: c.podReason,
-				ContainerStatuses: []corev1.ContainerStatus{{Name: "migrations", State: corev1.ContainerState{Terminated: exit}}},
-			},
-		}
+		{
+			name:        "the deadline ends a running container",
+			podReason:   "DeadlineExceeded",
+			exit:        corev1.ContainerStateTerminated{ExitCode: 137, Reason: "Error", StartedAt: started},
+			wantPrefix:  "DeadlineExceeded: ",
+			wantSetting: true,
+		},
+		{
+			name:       "the deadline passes before the container starts",
+			podReason:  "DeadlineExceeded",
+			exit:       corev1.ContainerStateTerminated{ExitCode: 137, Reason: "ContainerStatusUnknown"},
+			wantPrefix: "Job a failed",
+		},
+		{
+			name:       "the container runs out of memory",
+			exit:       corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled", StartedAt: started},
+			wantPrefix: "OOMKilled: ",
+			wantLogs:   true,
+		},
+		{
+			name:       "the pod is evicted",
+			podReason:  "Evicted",
+			exit:       corev1.ContainerStateTerminated{ExitCode: 137, Reason: "Error", StartedAt: started},
+			wantPrefix: "Evicted: ",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var pod corev1.Pod
+			pod.Spec.RestartPolicy = corev1.RestartPolicyNever
+			pod.Status.Phase = corev1.PodFailed
+			pod.Status.Reason = tt.podReason
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{
+				{Name: "migrations", State: corev1.ContainerState{Terminated: &tt.exit}},
+			}
 
-		got := health.WhyJobFailed(health.Object{Live: job, Pods: []corev1.Pod{pod}})
-		namesSetting := strings.Contains(got, "gitlab.migrations.activeDeadlineSeconds")
-		offersLog := strings.Contains(got, "kubectl logs")
-		if !strings.HasPrefix(got, c.start) || namesSetting != c.namesSetting || offersLog != c.offersLog {
-			t.Errorf("%+v: got %q", c, got)
-		}
+			cause := health.WhyJobFailed(health.Object{Live: job, Pods: []corev1.Pod{pod}})
+
+			if !strings.HasPrefix(cause, tt.wantPrefix) {
+				t.Errorf("cause = %q, want it to start with %q", cause, tt.wantPrefix)
+			}
+			if got := strings.Contains(cause, deadlineSetting); got != tt.wantSetting {
+				t.Errorf("names %s = %t, want %t; cause: %q", deadlineSetting, got, tt.wantSetting, cause)
+			}
+			if got := strings.Contains(cause, "kubectl logs"); got != tt.wantLogs {
+				t.Errorf("suggests kubectl logs = %t, want %t; cause: %q", got, tt.wantLogs, cause)
+			}
+		})
 	}
 }

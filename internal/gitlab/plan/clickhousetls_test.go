@@ -16,7 +16,7 @@ type addOnEdit struct{ siphon, orbit string }
 
 const sinkWithTLS = "sink: {ssl: true, port: 9440}"
 
-func TestTheAdviceAboutTLSToClickHouseEndsTheWarning(t *testing.T) {
+func TestTLSMismatchWithClickHouseGetsAWarningThatItsAdviceResolves(t *testing.T) {
 	tests := []struct {
 		name       string
 		mistake    addOnEdit
@@ -95,8 +95,11 @@ func TestTheAdviceAboutTLSToClickHouseEndsTheWarning(t *testing.T) {
 
 func TestDeliberateConnectionsToClickHouseGetNoWarning(t *testing.T) {
 	for name, edit := range map[string]addOnEdit{
-		"no TLS anywhere":    {},
-		"a provider's ports": {siphon: "sink: {ssl: true, port: 21001}", orbit: "graph: {host: clickhouse, ssl: true, port: 21002}"},
+		"no TLS anywhere": {},
+		"a provider's ports": {
+			siphon: "sink: {ssl: true, port: 21001}",
+			orbit:  "graph: {host: clickhouse, ssl: true, port: 21002}",
+		},
 		"TLS turned off for the datalake": {
 			siphon: sinkWithTLS,
 			orbit:  "chart: {values: {clickhouse: {datalake: {ssl: false}}}}",

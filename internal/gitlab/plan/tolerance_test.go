@@ -9,25 +9,60 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-func TestOnlyAnErrorThatIsNotOnRecordIsNew(t *testing.T) {
-	at := func(field, value string) finding.Fault {
-		return finding.Fault{Code: finding.SettingInvalid, Field: field, Value: finding.Digest(value)}
-	}
-	type faults = []finding.Fault
-	recorded := finding.Identities(faults{at("servers[0].filter", "(")})
-	for name, c := range map[string]struct {
-		unchanged  bool
-		next, want faults
+// A running instance may keep the errors that it has on record. Only new ones block a change.
+func TestNewErrorsLeavesOutTheErrorsOnRecord(t *testing.T) {
+	recorded := invalidSetting("servers[0].filter", "(")
+	atOtherIndex := invalidSetting("servers[1].filter", "(")
+	withOtherValue := invalidSetting("servers[0].filter", ")")
+
+	tests := []struct {
+		name            string
+		inputsUnchanged bool
+		found           []finding.Fault
+		wantNew         []finding.Fault
 	}{
-		"the same error":           {next: faults{at("servers[0].filter", "(")}},
-		"it moves in its list":     {next: faults{at("servers[1].filter", "(")}},
-		"another wrong value":      {next: faults{at("servers[0].filter", ")")}, want: faults{at("servers[0].filter", ")")}},
-		"a second one like it":     {next: faults{at("servers[0].filter", "("), at("servers[1].filter", "(")}, want: faults{at("servers[1].filter", "(")}},
-		"a new rule and no change": {unchanged: true, next: faults{at("time_zone", "Mars")}},
-	} {
-		got := plan.Tolerance{Known: true, Unchanged: c.unchanged, Errors: recorded}.NewErrors(c.next)
-		if diff := cmp.Diff(c.want, got); diff != "" {
-			t.Errorf("%s: -want +got:\n%s", name, diff)
-		}
+		{
+			name:  "tolerates the recorded error",
+			found: []finding.Fault{recorded},
+		},
+		{
+			name:  "tolerates the error after it moves in its list",
+			found: []finding.Fault{atOtherIndex},
+		},
+		{
+			name:    "reports another wrong value in the same field",
+			found:   []finding.Fault{withOtherValue},
+			wantNew: []finding.Fault{withOtherValue},
+		},
+		{
+			name:    "reports a second copy of the error",
+			found:   []finding.Fault{recorded, atOtherIndex},
+			wantNew: []finding.Fault{atOtherIndex},
+		},
+		{
+			name:            "tolerates what a new rule finds in unchanged inputs",
+			inputsUnchanged: true,
+			found:           []finding.Fault{invalidSetting("time_zone", "Mars")},
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tolerance := plan.Tolerance{
+				Known:     true,
+				Unchanged: tt.inputsUnchanged,
+				Errors:    finding.Identities([]finding.Fault{recorded}),
+			}
+
+			got := tolerance.NewErrors(tt.found)
+
+			if diff := cmp.Diff(tt.wantNew, got); diff != "" {
+				t.Errorf("NewErrors() (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+// invalidSetting returns the error for a wrong value in a field.
+func invalidSetting(field, value string) finding.Fault {
+	return finding.Fault{Code: finding.SettingInvalid, Field: field, Value: finding.Digest(value)}
 }

@@ -5,18 +5,82 @@ import (
 	"compress/gzip"
 	"context"
 	"encoding/json"
-	"os"
-	"reflect"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// oneSecret is a cluster that has nothing else.
+// The file has the status and the Secret that the manager of release bbbcee83 left on a test cluster.
+func TestLastAppliedReadsEveryObjectThatAnEarlierReleaseStored(t *testing.T) {
+	var recorded struct {
+		Status v2alpha1.GitLabCoreStatus `json:"status"`
+		Secret corev1.Secret             `json:"secret"`
+	}
+	text := testfile.Text(t, "testdata/bbbcee83-last-applied.json")
+	if err := json.Unmarshal([]byte(text), &recorded); err != nil {
+		t.Fatalf("parsing the recording: %v", err)
+	}
+	instance := Instance{
+		Object:    &v2alpha1.GitLabCore{Status: recorded.Status},
+		OldStatus: recorded.Status.ReleaseStatus,
+	}
+	instance.Owner.Release = object.ReleaseKey{Namespace: recorded.Secret.Namespace, Name: "gitlab", Kind: "gitlabcore"}
+	engine := &Engine{Client: oneSecret{secret: &recorded.Secret}}
+
+	objects, err := engine.Reader().LastApplied(t.Context(), instance)
+	if err != nil {
+		t.Fatalf("LastApplied() error = %v", err)
+	}
+
+	if diff := cmp.Diff(unzipObjects(t, &recorded.Secret), asJSONList(t, objects)); diff != "" {
+		t.Errorf("LastApplied() (-want +got):\n%s", diff)
+	}
+}
+
+// unzipObjects reads the objects in the Secret without the code under test.
+func unzipObjects(t *testing.T, secret *corev1.Secret) []any {
+	t.Helper()
+
+	unzipped, err := gzip.NewReader(bytes.NewReader(secret.Data["objects.json.gz"]))
+	if err != nil {
+		t.Fatalf("unzipping the recorded objects: %v", err)
+	}
+	var content struct {
+		Objects []any `json:"objects"`
+	}
+	if err := json.NewDecoder(unzipped).Decode(&content); err != nil {
+		t.Fatalf("parsing the recorded objects: %v", err)
+	}
+	if len(content.Objects) == 0 {
+		t.Fatal("the recording has no objects")
+	}
+
+	return content.Objects
+}
+
+// asJSONList converts a slice to plain JSON values.
+func asJSONList(t *testing.T, objects any) []any {
+	t.Helper()
+
+	text, err := json.Marshal(objects)
+	if err != nil {
+		t.Fatalf("encoding the objects: %v", err)
+	}
+	var list []any
+	if err := json.Unmarshal(text, &list); err != nil {
+		t.Fatalf("decoding the objects: %v", err)
+	}
+
+	return list
+}
+
+// oneSecret is a cluster that has only this Secret.
 type oneSecret struct {
 	client.Client
 	secret *corev1.Secret
@@ -27,41 +91,4 @@ func (c oneSecret) Get(_ context.Context, key client.ObjectKey, into client.Obje
 		c.secret.DeepCopyInto(secret)
 	}
 	return nil
-}
-
-// The file has the status and the Secret that the released manager left on the test cluster, for the stand-in chart.
-func TestWhatTheReleaseBbbcee83LastAppliedOpensWhole(t *testing.T) {
-	var recorded struct {
-		Status v2alpha1.GitLabCoreStatus `json:"status"`
-		Secret corev1.Secret             `json:"secret"`
-	}
-	text, err := os.ReadFile("testdata/bbbcee83-last-applied.json")
-	if err == nil {
-		err = json.Unmarshal(text, &recorded)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	var written struct {
-		Objects []any `json:"objects"`
-	}
-	zip, err := gzip.NewReader(bytes.NewReader(recorded.Secret.Data["objects.json.gz"]))
-	if err == nil {
-		err = json.NewDecoder(zip).Decode(&written)
-	}
-	if err != nil || len(written.Objects) == 0 {
-		t.Fatalf("the recording has %d objects: %v", len(written.Objects), err)
-	}
-
-	inst := Instance{Object: &v2alpha1.GitLabCore{Status: recorded.Status}, OldStatus: recorded.Status.ReleaseStatus}
-	inst.Owner.Release = object.ReleaseKey{Namespace: recorded.Secret.Namespace, Name: "gitlab", Kind: "gitlabcore"}
-	engine := &Engine{Client: oneSecret{secret: &recorded.Secret}}
-	objects, err := engine.Reader().LastApplied(t.Context(), inst)
-	if err == nil {
-		text, err = json.Marshal(objects)
-	}
-	var opened []any
-	if err != nil || json.Unmarshal(text, &opened) != nil || !reflect.DeepEqual(opened, written.Objects) {
-		t.Errorf("%d of %d objects are opened, or not as they were written: %v", len(opened), len(written.Objects), err)
-	}
 }

@@ -1,17 +1,17 @@
 package release
 
 import (
+	"slices"
 	"testing"
 
-	. "github.com/onsi/gomega"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
+// During an upgrade, paused Deployments keep their old ConfigMaps. The migrations need the new content of theirs.
 func TestAConfigMapThatTheMigrationsReadIsNotKeptForPausedPods(t *testing.T) {
-	g := NewWithT(t)
-	var webservice, migrations unstructured.Unstructured
-	g.Expect(yaml.Unmarshal([]byte(`
+	webservice := testfile.Object(t, `
 apiVersion: apps/v1
 kind: Deployment
 spec:
@@ -20,8 +20,8 @@ spec:
     spec:
       volumes:
         - configMap: {name: gitlab-webservice}
-        - configMap: {name: shared}`), &webservice)).To(Succeed())
-	g.Expect(yaml.Unmarshal([]byte(`
+        - configMap: {name: shared}`)
+	migrations := testfile.Object(t, `
 apiVersion: batch/v1
 kind: Job
 spec:
@@ -29,12 +29,14 @@ spec:
     spec:
       volumes:
         - configMap: {name: gitlab-migrations}
-        - configMap: {name: shared}`), &migrations)).To(Succeed())
+        - configMap: {name: shared}`)
 
 	kept := configMapHistory{}.namesForPausedPods(mountFacts{
-		updates:  []workloadUpdate{{live: &webservice, rendered: &webservice}},
-		unpaused: []*unstructured.Unstructured{&migrations},
+		updates:  []workloadUpdate{{live: webservice, rendered: webservice}},
+		unpaused: []*unstructured.Unstructured{migrations},
 	})
 
-	g.Expect(kept).To(ConsistOf("gitlab-webservice"))
+	if want := []string{"gitlab-webservice"}; !slices.Equal(kept, want) {
+		t.Errorf("kept ConfigMaps = %q, want %q", kept, want)
+	}
 }

@@ -15,23 +15,39 @@ func TestStatusWarnsUnlessOneOpenBaoPodIsActive(t *testing.T) {
 		name string
 		// labels has the value of openbao-active for each ready pod.
 		labels      []string
-		forbidden   string
+		forbidden   string // A resource that the user may not list.
 		wantWarning string
 	}{
-		{name: "a leader and a standby", labels: []string{"true", "false"}},
-		{name: "no Role", labels: []string{"", ""}, wantWarning: "--role=gitlab-openbao-leader --serviceaccount=prod:bao"},
-		{name: "no leader", labels: []string{"false", "false"}, wantWarning: "0 ready OpenBao pods"},
-		{name: "two leaders", labels: []string{"true", "true"}, wantWarning: "2 ready OpenBao pods"},
-		{name: "pods that may not be listed", labels: []string{"", ""}, forbidden: "pods"},
+		{
+			name:   "a leader and a standby",
+			labels: []string{"true", "false"},
+		},
+		{
+			name:        "pods that lack the Role to label themselves",
+			labels:      []string{"", ""},
+			wantWarning: "--role=gitlab-openbao-leader --serviceaccount=prod:bao",
+		},
+		{
+			name:        "no leader",
+			labels:      []string{"false", "false"},
+			wantWarning: "0 ready OpenBao pods",
+		},
+		{
+			name:        "two leaders",
+			labels:      []string{"true", "true"},
+			wantWarning: "2 ready OpenBao pods",
+		},
+		{
+			name:      "pods that may not be listed",
+			labels:    []string{"", ""},
+			forbidden: "pods",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			objects := append(testfile.Objects(t, "testdata/healthy.yaml"), openBaoWithPods(t, tt.labels)...)
 
-			report, err := status.Read(t.Context(), cluster{objects: objects, forbidden: tt.forbidden}, status.Query{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			report := readReport(t, fakeCluster{objects: objects, forbidden: tt.forbidden}, status.Query{})
 
 			instance := report.Instances[0]
 			if !instance.Ready {

@@ -2,83 +2,130 @@ package status_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
-
 	"github.com/portcullis-operator/portcullis/internal/gitlab/status"
-	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-func TestTheProblemsFollowTheCluster(t *testing.T) {
-	const (
-		ready        = `{type: Ready, status: "True"}, {type: Available, status: "True"}`
-		upgrading    = `{type: Ready, status: Unknown, reason: Upgrading}`
-		failed       = `{type: Ready, status: "False", reason: MigrationsFailed}`
-		unmaintained = `, {type: PatchesStopped, status: "True", reason: MinorUnmaintained}`
+// Conditions in the stored status of the GitLabCore.
+const (
+	ready            = `{type: Ready, status: "True"}`
+	available        = `{type: Available, status: "True"}`
+	upgrading        = `{type: Ready, status: Unknown, reason: Upgrading}`
+	migrationsFailed = `{type: Ready, status: "False", reason: MigrationsFailed}`
+	unmaintained     = `{type: PatchesStopped, status: "True", reason: MinorUnmaintained}`
+)
 
-		inventory = `{apiVersion: v1, kind: ConfigMap, metadata: {name: gitlab-gitlabcore-inventory},
-  data: {objects: "apps/v1/Deployment sidekiq"}}`
-		unavailableSidekiq = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: sidekiq},
-  spec: {selector: {matchLabels: {app: sidekiq}}}}`
-		healthySidekiq = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: sidekiq},
-  status: {replicas: 1, availableReplicas: 1, updatedReplicas: 1}}`
-		pausedSidekiq = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: sidekiq, managedFields: [
-  {manager: gitlabcore-controller, operation: Apply, fieldsV1: {"f:spec": {"f:paused": {}},
-   "f:metadata": {"f:labels": {"f:operator.gitlab.com/release-name": {}}}}}]},
-  spec: {paused: true, selector: {matchLabels: {app: sidekiq}}}}`
-		crashingPod = `{apiVersion: v1, kind: Pod, metadata: {name: sidekiq},
-  status: {initContainerStatuses: [{name: dependencies, state: {waiting: {reason: CrashLoopBackOff}}}]}}`
+// Objects of the release.
+const (
+	inventoryWithSidekiq = `
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: gitlab-gitlabcore-inventory}
+data: {objects: "apps/v1/Deployment sidekiq"}`
 
-		migrations = `{apiVersion: batch/v1, kind: Job, metadata: {name: migrations},
-  spec: {selector: {matchLabels: {app: migrations}}}}`
-		attempt        = `{apiVersion: v1, kind: Pod, metadata: {name: migrations}, spec: {restartPolicy: Never}, `
-		runningAttempt = attempt + `status: {phase: Running}}`
-	)
-	endedAttempt := func(reason string) string {
-		return attempt + `status: {phase: Failed,
-  containerStatuses: [{name: migrations, state: {terminated: {exitCode: 255, reason: ` + reason + `}}}]}}`
-	}
+	healthySidekiq = `
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: sidekiq}
+status: {replicas: 1, availableReplicas: 1, updatedReplicas: 1}`
 
+	unavailableSidekiq = `
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: sidekiq}
+spec: {selector: {matchLabels: {app: sidekiq}}}`
+
+	sidekiqPausedByOperator = `
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: sidekiq
+  managedFields:
+    - manager: gitlabcore-controller
+      operation: Apply
+      fieldsV1:
+        "f:spec": {"f:paused": {}}
+        "f:metadata": {"f:labels": {"f:operator.gitlab.com/release-name": {}}}
+spec: {paused: true, selector: {matchLabels: {app: sidekiq}}}`
+
+	crashingSidekiqPod = `
+apiVersion: v1
+kind: Pod
+metadata: {name: sidekiq}
+status: {initContainerStatuses: [{name: dependencies, state: {waiting: {reason: CrashLoopBackOff}}}]}`
+
+	migrationsJob = `
+apiVersion: batch/v1
+kind: Job
+metadata: {name: migrations}
+spec: {selector: {matchLabels: {app: migrations}}}`
+
+	migrationsPod = `
+apiVersion: v1
+kind: Pod
+metadata: {name: migrations}
+spec: {restartPolicy: Never}`
+
+	runningMigrationsPod = migrationsPod + `
+status: {phase: Running}`
+)
+
+func TestReadReportsTheProblemsOfLiveObjectsWhateverTheStoredStatusSays(t *testing.T) {
 	tests := []struct {
 		name         string
-		conditions   string
+		conditions   []string
 		objects      []string
 		wantReady    bool
 		wantProblems []string
 	}{
-		{name: "a true Ready", conditions: ready, objects: []string{inventory, healthySidekiq}, wantReady: true},
 		{
-			name: "a stored Ready and a deleted workload", conditions: ready, objects: []string{inventory},
+			name:       "Ready is stored and the workload is healthy",
+			conditions: []string{ready, available},
+			objects:    []string{inventoryWithSidekiq, healthySidekiq},
+			wantReady:  true,
+		},
+		{
+			name:         "Ready is stored but the workload was deleted",
+			conditions:   []string{ready, available},
+			objects:      []string{inventoryWithSidekiq},
 			wantProblems: []string{"error NotReconciled", "error Missing"},
 		},
 		{
-			name: "a stored Ready and a crash", conditions: ready, objects: []string{unavailableSidekiq, crashingPod},
+			name:         "Ready is stored but a pod crashes",
+			conditions:   []string{ready, available},
+			objects:      []string{unavailableSidekiq, crashingSidekiqPod},
 			wantProblems: []string{"error NotReconciled", "error Stuck"},
 		},
 		{
-			name: "old pods crash during a migration", conditions: upgrading + unmaintained,
-			objects:      []string{pausedSidekiq, crashingPod, migrations},
+			name:         "old pods crash during a migration",
+			conditions:   []string{upgrading, unmaintained},
+			objects:      []string{sidekiqPausedByOperator, crashingSidekiqPod, migrationsJob},
 			wantProblems: []string{"error Stuck", "warning MinorUnmaintained"},
 		},
 		{
-			name: "old pods crash after a failed migration", conditions: failed,
-			objects:      []string{pausedSidekiq, crashingPod},
+			name:         "old pods crash after a failed migration",
+			conditions:   []string{migrationsFailed},
+			objects:      []string{sidekiqPausedByOperator, crashingSidekiqPod},
 			wantProblems: []string{"error Stuck", "error MigrationsFailed"},
 		},
 		{
-			name: "new pods wait for the schema", conditions: upgrading + unmaintained,
-			objects:      []string{unavailableSidekiq, crashingPod, migrations},
+			name:         "new pods wait for the schema",
+			conditions:   []string{upgrading, unmaintained},
+			objects:      []string{unavailableSidekiq, crashingSidekiqPod, migrationsJob},
 			wantProblems: []string{"warning Unavailable", "warning MinorUnmaintained"},
 		},
 		{
-			name: "a migration runs again after a reboot", conditions: upgrading,
-			objects: []string{migrations, endedAttempt("Unknown"), runningAttempt},
+			name:       "a migration runs again after a reboot",
+			conditions: []string{upgrading},
+			objects:    []string{migrationsJob, failedMigrationsPod("Unknown"), runningMigrationsPod},
 		},
 		{
-			name: "a migration runs again after an error", conditions: upgrading,
-			objects:      []string{migrations, endedAttempt("Error"), runningAttempt},
+			name:         "a migration runs again after an error",
+			conditions:   []string{upgrading},
+			objects:      []string{migrationsJob, failedMigrationsPod("Error"), runningMigrationsPod},
 			wantProblems: []string{"error Stuck"},
 		},
 	}
@@ -100,29 +147,29 @@ func TestTheProblemsFollowTheCluster(t *testing.T) {
 	}
 }
 
+// failedMigrationsPod returns a pod whose container has ended for a reason.
+func failedMigrationsPod(reason string) string {
+	return migrationsPod + `
+status:
+  phase: Failed
+  containerStatuses: [{name: migrations, state: {terminated: {exitCode: 255, reason: ` + reason + `}}}]`
+}
+
 // readInstance reports on an installed GitLabCore. Each object gets its name as the label "app".
-func readInstance(t *testing.T, conditions string, manifests []string) status.Instance {
+func readInstance(t *testing.T, conditions, manifests []string) status.Instance {
 	t.Helper()
-	core := `{apiVersion: apps.gitlab.com/v2alpha1, kind: GitLabCore, metadata: {name: gitlab},
-  status: {version: 10.3.0, conditions: [` + conditions + `]}}`
 
-	var objects []*unstructured.Unstructured
+	core := `
+apiVersion: apps.gitlab.com/v2alpha1
+kind: GitLabCore
+metadata: {name: gitlab}
+status: {version: 10.3.0, conditions: [` + strings.Join(conditions, ", ") + `]}`
+
+	var cluster fakeCluster
 	for _, manifest := range append([]string{core}, manifests...) {
-		obj := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(manifest), obj); err != nil {
-			t.Fatal(err)
-		}
-
-		labels := object.ReleaseKey{Namespace: "prod", Name: "gitlab", Kind: "gitlabcore"}.Labels()
-		labels["app"] = obj.GetName()
-		obj.SetLabels(labels)
-		obj.SetNamespace("prod")
-		objects = append(objects, obj)
+		obj := testfile.Object(t, manifest)
+		cluster.addToRelease(obj, obj.GetName())
 	}
 
-	report, err := status.Read(t.Context(), cluster{objects: objects}, status.Query{Now: now})
-	if err != nil {
-		t.Fatalf("Read() error = %v", err)
-	}
-	return report.Instances[0]
+	return readReport(t, cluster, status.Query{Now: now}).Instances[0]
 }

@@ -14,70 +14,122 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// backUp runs the script of the Job around a backup-utility that prints a text, and an s3cmd that finds every object.
-func backUp(t *testing.T, output string, args ...string) upgrade.Result {
-	t.Helper()
-	dir := t.TempDir()
-	for name, script := range map[string]string{"backup-utility": `printf '%s\n' "$OUTPUT"`, "s3cmd": `echo "$2"`} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
-			t.Fatal(err)
-		}
-	}
-	job := backupJob(t, upgrade.Backup{Args: args})
-	env := []string{"PATH=" + dir + ":" + os.Getenv("PATH"), "HOME=" + dir, "CONFIG_DIRECTORY=" + dir, "OUTPUT=" + output}
-	var script string
-	for _, variable := range typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[1].Env {
-		env = append(env, variable.Name+"="+variable.Value)
-		if variable.Name == "PORTCULLIS_BACKUP_SCRIPT" {
-			script = variable.Value
-		}
-	}
-	file := filepath.Join(dir, "report")
-	ruby := exec.CommandContext(t.Context(), "ruby", append([]string{"-e", script, "--", file, "0"}, args...)...)
-	ruby.Env = append(os.Environ(), env...)
-	log, _ := ruby.CombinedOutput() // The exit code is part of the result.
-	report, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatalf("%v\n%s", err, log)
-	}
-	state := exited(int32(ruby.ProcessState.ExitCode()), string(report))
-	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
-	return upgrade.ResultOf(job, []corev1.Pod{podOf(map[string]corev1.ContainerState{"toolbox": state, "proxy": running})})
-}
-
-func TestABackupThatIsNotUnderstoodIsNotVerified(t *testing.T) {
-	if _, err := exec.LookPath("ruby"); err != nil {
-		t.Skip("ruby is not installed")
-	}
+func TestBackupScriptVerifiesOnlyOptionsAndOutputThatItKnows(t *testing.T) {
+	skipWithoutRuby(t)
 	const done = "[DONE] Backup can be found at s3://backups/1_gitlab_backup.tar"
-	for name, tc := range map[string]struct {
-		output, args string
-		state        readiness.State
-		says         string
+
+	tests := []struct {
+		name        string
+		args        []string
+		output      string // Of backup-utility.
+		wantState   readiness.State
+		wantMessage string // A substring of the warning or the failures, or empty for neither.
 	}{
-		"known options and output": {done, "--rsyncable --skip lfs -t -1", readiness.Complete, ""},
-		"Gitaly's own log":         {`{"msg":"skipping empty repository"}` + "\n" + done, "", readiness.Complete, ""},
-		"an unknown option":        {done, "--s3tool-backup awscli", readiness.Complete, "not verified: backup-utility got an option"},
-		"other words for a gap":    {"No access to uploads, skipping it\n" + done, "", readiness.Complete, "not verified: the output"},
-		"other words for the end":  {"Uploaded the archive", "", readiness.Failed, "not verified: backup-utility succeeded"},
-	} {
-		got := backUp(t, tc.output, strings.Fields(tc.args)...)
-		said := got.Warning() + strings.Join(got.Failures, "")
-		if got.State != tc.state || !strings.Contains(said, tc.says) || tc.says == "" && said != "" {
-			t.Errorf("%s: got %+v", name, got)
-		}
+		{
+			name:      "known options and output",
+			args:      []string{"--rsyncable", "--skip", "lfs", "-t", "-1"},
+			output:    done,
+			wantState: readiness.Complete,
+		},
+		{
+			name:      "Gitaly logs that it skips an empty repository",
+			output:    `{"msg":"skipping empty repository"}` + "\n" + done,
+			wantState: readiness.Complete,
+		},
+		{
+			name:        "an unknown option",
+			args:        []string{"--s3tool-backup", "awscli"},
+			output:      done,
+			wantState:   readiness.Complete,
+			wantMessage: "not verified: backup-utility got an option",
+		},
+		{
+			name:        "an unknown message about skipped data",
+			output:      "No access to uploads, skipping it\n" + done,
+			wantState:   readiness.Complete,
+			wantMessage: "not verified: the output",
+		},
+		{
+			name:        "an unknown final message",
+			output:      "Uploaded the archive",
+			wantState:   readiness.Failed,
+			wantMessage: "not verified: backup-utility succeeded",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			result := runBackupScript(t, tt.args, tt.output)
+
+			if result.State != tt.wantState {
+				t.Errorf("state = %v, want %v", result.State, tt.wantState)
+			}
+			message := result.Warning() + strings.Join(result.Failures, "")
+			if tt.wantMessage == "" && message != "" {
+				t.Errorf("message = %q, want none", message)
+			}
+			if !strings.Contains(message, tt.wantMessage) {
+				t.Errorf("message = %q, want it to contain %q", message, tt.wantMessage)
+			}
+		})
 	}
 }
 
-func TestABackupWithoutAReportIsNotVerified(t *testing.T) {
+func TestCompleteBackupWithoutAReportIsNotVerified(t *testing.T) {
 	job := backupJob(t, upgrade.Backup{})
-	job.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Complete", "status": "True"}}}
-	for name, pods := range map[string][]corev1.Pod{
-		"the pod is gone":     nil,
-		"the report is empty": {podOf(map[string]corev1.ContainerState{"toolbox": exited(0, "")})},
-	} {
-		if got := upgrade.ResultOf(job, pods); got.State != readiness.Complete || !strings.Contains(got.Warning(), "not verified") {
-			t.Errorf("%s: got %+v", name, got)
-		}
+	markComplete(job)
+
+	tests := []struct {
+		name string
+		pods []corev1.Pod
+	}{
+		{
+			name: "the pod is gone",
+		},
+		{
+			name: "the report is empty",
+			pods: []corev1.Pod{podWith(map[string]corev1.ContainerState{"toolbox": exited(0, "")})},
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			result := upgrade.ResultOf(job, tt.pods)
+
+			if result.State != readiness.Complete {
+				t.Errorf("state = %v, want Complete", result.State)
+			}
+			if !strings.Contains(result.Warning(), "not verified") {
+				t.Errorf("warning = %q, want it to contain %q", result.Warning(), "not verified")
+			}
+		})
+	}
+}
+
+// runBackupScript runs the Job's script with a backup-utility that prints the output, and an s3cmd that finds anything.
+func runBackupScript(t *testing.T, args []string, output string) upgrade.Result {
+	t.Helper()
+
+	dir := t.TempDir()
+	writeFile(t, dir, "backup-utility", "#!/bin/sh\n"+`printf '%s\n' "$OUTPUT"`)
+	writeFile(t, dir, "s3cmd", "#!/bin/sh\n"+`echo "$2"`)
+	reportFile := filepath.Join(dir, "report")
+
+	job := backupJob(t, upgrade.Backup{Args: args})
+	toolbox := typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[1]
+	script := value(toolbox.Env, "PORTCULLIS_BACKUP_SCRIPT")
+	ruby := exec.CommandContext(t.Context(), "ruby", append([]string{"-e", script, "--", reportFile, "0"}, args...)...)
+	ruby.Env = append(
+		os.Environ(),
+		"PATH="+dir+":"+os.Getenv("PATH"),
+		"HOME="+dir,
+		"CONFIG_DIRECTORY="+dir,
+		"OUTPUT="+output,
+	)
+	for _, variable := range toolbox.Env {
+		ruby.Env = append(ruby.Env, variable.Name+"="+variable.Value)
+	}
+
+	exitCode, report := runScript(t, ruby, reportFile)
+
+	pod := podWith(map[string]corev1.ContainerState{"toolbox": exited(exitCode, report), "proxy": stillRunning()})
+	return upgrade.ResultOf(job, []corev1.Pod{pod})
 }

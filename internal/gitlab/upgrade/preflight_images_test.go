@@ -4,72 +4,128 @@ import (
 	"strings"
 	"testing"
 
+	. "github.com/onsi/gomega"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-func TestThePreflightPullsEveryNewImage(t *testing.T) {
-	const gitaly = `{apiVersion: apps/v1, kind: StatefulSet, spec: {template: {spec: {imagePullSecrets: [{name: mirror}],
-  initContainers: [{name: a, image: "toolbox:new"}], containers: [{name: b, image: "gitaly:new"}, {name: c, image: "exporter:1"}]}}}}`
-	job, err := upgrade.Preflight{Running: []*unstructured.Unstructured{manifest(t, strings.ReplaceAll(gitaly, ":new", ":old"))}}.Job([]*unstructured.Unstructured{
-		manifest(t, gitaly),
-		manifest(t, `{apiVersion: batch/v1, kind: Job, metadata: {labels: {app: migrations}}, spec: {template: {spec: {containers: [{name: migrations, image: "toolbox:new"}]}}}}`),
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	pod := typed[batchv1.Job](t, job).Spec.Template.Spec
-	if len(pod.Containers) != 2 || pod.Containers[1].Image != "gitaly:new" || len(pod.ImagePullSecrets) != 1 {
-		t.Fatalf("it pulls %v with %v", pod.Containers[1:], pod.ImagePullSecrets)
-	}
-	if limits := pod.Containers[1].Resources.Limits; limits.Cpu().MilliValue() != 100 || limits.Memory().String() != "32Mi" || limits.StorageEphemeral().String() != "32Mi" {
-		t.Errorf("a LimitRange would complete the limits %v", limits)
-	}
-	waits := func(reason string) corev1.ContainerState {
+func TestPreflightJobGetsASmallContainerForEachOtherNewImage(t *testing.T) {
+	g := NewWithT(t)
+
+	pod := typed[batchv1.Job](t, preflightWithNewImages(t)).Spec.Template.Spec
+
+	g.Expect(pod.Containers).To(HaveLen(2), "the preflight itself pulls toolbox:new, and exporter:1 is unchanged")
+	g.Expect(pod.ImagePullSecrets).To(ConsistOf(HaveField("Name", "mirror")))
+	puller := pod.Containers[1]
+	g.Expect(puller.Image).To(Equal("gitaly:new"))
+
+	// Every limit is set, so that a LimitRange adds none.
+	limits := puller.Resources.Limits
+	g.Expect(limits.Cpu().String()).To(Equal("100m"), "CPU limit")
+	g.Expect(limits.Memory().String()).To(Equal("32Mi"), "memory limit")
+	g.Expect(limits.StorageEphemeral().String()).To(Equal("32Mi"), "storage limit")
+}
+
+func TestPreflightFailsOnlyIfANewImageCannotBePulled(t *testing.T) {
+	job := preflightWithNewImages(t)
+	puller := typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[1].Name
+	waiting := func(reason string) corev1.ContainerState {
 		return corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}
 	}
-	for name, tc := range map[string]struct {
+	evicted := corev1.ContainerState{
+		Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "ContainerStatusUnknown"},
+	}
+
+	tests := []struct {
+		name  string
 		state corev1.ContainerState
 		want  readiness.State
 	}{
-		"pulled":                  {exited(0, ""), readiness.Complete},
-		"without the program":     {exited(128, ""), readiness.Complete},
-		"refused for its user":    {waits("CreateContainerConfigError"), readiness.Complete},
-		"being pulled":            {waits("PodInitializing"), readiness.Running},
-		"evicted before the pull": {corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "ContainerStatusUnknown"}}, readiness.Running},
-		"not in the registry":     {waits("ImagePullBackOff"), readiness.Failed},
-		"no name of an image":     {waits("InvalidImageName"), readiness.Failed},
-	} {
-		got := upgrade.ResultOf(job, []corev1.Pod{podOf(map[string]corev1.ContainerState{"migrations": exited(0, ""), pod.Containers[1].Name: tc.state})})
-		named := strings.Contains(strings.Join(got.Failures, ""), `"gitaly:new"`)
-		if got.State != tc.want || named != (tc.want == readiness.Failed) || got.Stop != nil && tc.want != readiness.Complete {
-			t.Errorf("%s: got %+v", name, got)
-		}
+		{
+			name:  "pulled",
+			state: exited(0, ""),
+			want:  readiness.Complete,
+		},
+		{
+			name:  "pulled, but lacks the program",
+			state: exited(128, ""),
+			want:  readiness.Complete,
+		},
+		{
+			name:  "pulled, but refused",
+			state: waiting("CreateContainerConfigError"),
+			want:  readiness.Complete,
+		},
+		{
+			name:  "being pulled",
+			state: waiting("PodInitializing"),
+			want:  readiness.Running,
+		},
+		{
+			name:  "evicted before the pull",
+			state: evicted,
+			want:  readiness.Running,
+		},
+		{
+			name:  "not in the registry",
+			state: waiting("ImagePullBackOff"),
+			want:  readiness.Failed,
+		},
+		{
+			name:  "an invalid name",
+			state: waiting("InvalidImageName"),
+			want:  readiness.Failed,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			pod := podWith(map[string]corev1.ContainerState{"migrations": exited(0, ""), puller: tt.state})
+
+			result := upgrade.ResultOf(job, []corev1.Pod{pod})
+
+			if result.State != tt.want {
+				t.Errorf("state = %v, want %v", result.State, tt.want)
+			}
+			namesImage := strings.Contains(strings.Join(result.Failures, ""), `"gitaly:new"`)
+			if want := tt.want == readiness.Failed; namesImage != want {
+				t.Errorf("failures = %q, want the image among them: %t", result.Failures, want)
+			}
+			if tt.want != readiness.Complete && result.Stop != nil {
+				t.Errorf("the Job is stopped with %s, want it to keep pulling", result.Stop)
+			}
+		})
 	}
 }
 
-func TestTheWaitForBatchedMigrationsKeepsTheUsersScript(t *testing.T) {
-	const wait = `gitlab-rails runner "$WAIT_FOR_BATCHED_MIGRATIONS"`
-	const plain = "set -e\n/scripts/wait-for-deps\nexec " + wait
-	for script, want := range map[string]string{
-		"trap stop-proxy EXIT\n/scripts/db-migrate;\n":  "trap stop-proxy EXIT\n" + wait + ";\n",
-		"start-proxy && timeout 1h /scripts/db-migrate": "start-proxy && timeout 1h " + wait,
-		"# not /scripts/db-migrate\nmy-migrations":      plain,
-		"/scripts/geo-db-migrate":                       plain,
-	} {
-		parts := upgrade.Parts{Migrations: manifest(t, `{apiVersion: batch/v1, kind: Job, metadata: {name: m}}`)}
-		container := map[string]any{"name": "migrations", "args": []any{"/bin/bash", "-c", script}}
-		if err := unstructured.SetNestedSlice(parts.Migrations.Object, []any{container}, "spec", "template", "spec", "containers"); err != nil {
-			t.Fatal(err)
-		}
-		job := typed[batchv1.Job](t, parts.Job(upgrade.Attempt{Step: v2alpha1.UpgradeBatchedMigrations}))
-		if got := job.Spec.Template.Spec.Containers[0].Args[2]; got != want {
-			t.Errorf("%q became %q", script, got)
-		}
+// preflightWithNewImages returns the preflight of an upgrade that changes the toolbox and Gitaly images.
+func preflightWithNewImages(t *testing.T) *unstructured.Unstructured {
+	t.Helper()
+
+	const gitaly = `
+apiVersion: apps/v1
+kind: StatefulSet
+spec:
+  template:
+    spec:
+      imagePullSecrets: [{name: mirror}]
+      initContainers: [{name: a, image: "toolbox:new"}]
+      containers: [{name: b, image: "gitaly:new"}, {name: c, image: "exporter:1"}]`
+	const migrations = `
+apiVersion: batch/v1
+kind: Job
+metadata: {labels: {app: migrations}}
+spec: {template: {spec: {containers: [{name: migrations, image: "toolbox:new"}]}}}`
+	running := []*unstructured.Unstructured{manifest(t, strings.ReplaceAll(gitaly, ":new", ":old"))}
+	next := []*unstructured.Unstructured{manifest(t, gitaly), manifest(t, migrations)}
+
+	job, err := upgrade.Preflight{Running: running}.Job(next)
+	if err != nil {
+		t.Fatalf("Job() error = %v", err)
 	}
+
+	return job
 }

@@ -1,7 +1,6 @@
 package upgrade_test
 
 import (
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,147 +15,257 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 )
 
-// withMinIO is a release before chart 10, with its toolbox first.
-func withMinIO(t *testing.T) []*unstructured.Unstructured {
-	t.Helper()
-	return []*unstructured.Unstructured{
-		manifest(t, toolboxYAML),
-		manifest(t, `{apiVersion: v1, kind: ConfigMap, data: {configure: "[default]\nhost_base = minio.example.com\n"}}`),
-		manifest(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gitlab-minio, namespace: git, labels: {app: minio}}}`),
-		manifest(t, `{apiVersion: v1, kind: Service, metadata: {name: gitlab-minio-svc, namespace: git}, spec: {selector: {app: minio}}}`),
-		manifest(t, `{apiVersion: v1, kind: Service, metadata: {name: garage, namespace: git}}`),
+// Chart 10 removes the bundled MinIO. Neither the backup nor an object store may point to a server that goes away.
+
+// endpoints are hosts of object stores, seen from the namespace "git" of releaseWithMinIO.
+var endpoints = []struct {
+	host        string
+	wantRemoved bool
+}{
+	{host: "gitlab-minio-svc:9000", wantRemoved: true},
+	{host: "gitlab-minio-svc.git.svc.cluster.local:9000", wantRemoved: true},
+	{host: "garage.git.svc:3900", wantRemoved: true},
+	{host: "MinIO.example.com.", wantRemoved: true},
+	{host: "gitlab-minio-svc.other:9000"},
+	{host: "minio.example.com.example.org"},
+}
+
+func TestBackupEndpointIsRefusedIfTheUpgradeRemovesItsServer(t *testing.T) {
+	with, without := releaseWithMinIO(t), releaseWithoutMinIO(t)
+	toolbox := manifest(t, toolboxYAML)
+
+	for _, tt := range endpoints {
+		t.Run(tt.host, func(t *testing.T) {
+			args := []string{"--s3tool", "awscli", "--aws-s3-endpoint-url", "https://" + tt.host}
+
+			server := upgrade.RemovedServer(with, without, upgrade.BackupSetupOf(with, args).Endpoint)
+			if (server != "") != tt.wantRemoved {
+				t.Errorf("RemovedServer() = %q, want a server: %t", server, tt.wantRemoved)
+			}
+
+			_, err := upgrade.Backup{Args: args, Running: with, Next: without}.Job(toolbox)
+			if (err != nil) != tt.wantRemoved {
+				t.Errorf("Job() error = %v, want an error: %t", err, tt.wantRemoved)
+			}
+
+			_, err = upgrade.Backup{Args: args, Running: with, Next: with}.Job(toolbox)
+			if err != nil {
+				t.Errorf("Job() error = %v, want none if MinIO stays", err)
+			}
+
+			_, err = upgrade.Backup{Args: args, Running: without, Next: without}.Job(toolbox)
+			if err != nil {
+				t.Errorf("Job() error = %v, want none if there never was a MinIO", err)
+			}
+		})
 	}
 }
 
-var bundledHosts = map[string]bool{
-	"gitlab-minio-svc:9000":                       true,
-	"gitlab-minio-svc.git.svc.cluster.local:9000": true,
-	"garage.git.svc:3900":                         true,
-	"MinIO.example.com.":                          true,
-	"gitlab-minio-svc.other:9000":                 false,
-	"minio.example.com.example.org":               false,
-}
-
-func TestAnEndpointMayNotNameAServerThatTheHopRemoves(t *testing.T) {
-	running := withMinIO(t)
-	for host, want := range bundledHosts {
-		args := []string{"--s3tool", "awscli", "--aws-s3-endpoint-url", "https://" + host}
-		_, err := upgrade.Backup{Args: args, Running: running, Next: running[:2]}.Job(running[0])
-		if server := upgrade.RemovedServer(running, running[:2], upgrade.BackupSetupOf(running, args).Endpoint); (server != "") != want || (err != nil) != want {
-			t.Errorf("%s: got %q and %v", host, server, err)
-		}
-		backupJob(t, upgrade.Backup{Args: args, Running: running, Next: running})
-		backupJob(t, upgrade.Backup{Args: args, Running: running[:2], Next: running[:2]})
-	}
-}
-
-func TestTheS3EndpointOverridesTheGeneralEndpoint(t *testing.T) {
-	const specific = `{name: AWS_ENDPOINT_URL_S3, value: "https://s3.example.com"}`
+func TestS3EndpointVariableOverridesTheGeneralOne(t *testing.T) {
+	const s3 = `{name: AWS_ENDPOINT_URL_S3, value: "https://s3.example.com"}`
 	const general = `{name: AWS_ENDPOINT_URL, value: "https://aws.example.com"}`
 
-	for env, want := range map[string]string{
-		specific + ", " + general: "s3.example.com",
-		general + ", " + specific: "s3.example.com",
-		general:                   "aws.example.com",
-	} {
-		toolbox := manifest(t, strings.Replace(toolboxYAML, "name: toolbox,", "name: toolbox, env: ["+env+"],", 1))
+	tests := []struct {
+		name string
+		env  string
+		want string
+	}{
+		{name: "S3 first", env: s3 + ", " + general, want: "s3.example.com"},
+		{name: "S3 last", env: general + ", " + s3, want: "s3.example.com"},
+		{name: "only the general one", env: general, want: "aws.example.com"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			withEnv := strings.Replace(toolboxYAML, "name: toolbox,", "name: toolbox, env: ["+tt.env+"],", 1)
+			toolbox := manifest(t, withEnv)
 
-		setup := upgrade.BackupSetupOf([]*unstructured.Unstructured{toolbox}, []string{"--s3tool", "awscli"})
-		if setup.Endpoint != want {
-			t.Errorf("%s: got %q, want %q", env, setup.Endpoint, want)
-		}
+			setup := upgrade.BackupSetupOf([]*unstructured.Unstructured{toolbox}, []string{"--s3tool", "awscli"})
+
+			if setup.Endpoint != tt.want {
+				t.Errorf("endpoint = %q, want %q", setup.Endpoint, tt.want)
+			}
+		})
 	}
 }
 
-// runBackup runs the command of a backup with a backup-utility that does nothing, and returns what the status would say.
-func runBackup(t *testing.T, backup upgrade.Backup, s3cfg string, env ...string) string {
+// The endpoint may come from a Secret, which only the pod can read.
+func TestBackupScriptFailsIfItsSettingsNameARemovedServer(t *testing.T) {
+	skipWithoutRuby(t)
+	const minioConfig = "host_base=minio.example.com"
+
+	type testCase struct {
+		name        string
+		keepsMinIO  bool
+		s3cfg       string
+		env         []string
+		wantRemoved bool
+	}
+	tests := []testCase{
+		{
+			name:       "the upgrade keeps MinIO",
+			keepsMinIO: true,
+			s3cfg:      minioConfig,
+		},
+		{
+			name:  "another backend ignores .s3cfg",
+			s3cfg: minioConfig,
+			env:   []string{"BACKUP_BACKEND=gcs"},
+		},
+		{
+			name:  "awscli ignores .s3cfg",
+			s3cfg: minioConfig,
+			env:   []string{"S3_TOOL=awscli"},
+		},
+		{
+			name:        "awscli reads a variable",
+			env:         []string{"S3_TOOL=awscli", "AWS_ENDPOINT_URL=https://minio.example.com/"},
+			wantRemoved: true,
+		},
+	}
+	for _, endpoint := range endpoints {
+		s3cfg := "[default]\n# host_base = minio.example.com\nhost_base = " + endpoint.host + "\n"
+		tests = append(tests, testCase{name: endpoint.host, s3cfg: s3cfg, wantRemoved: endpoint.wantRemoved})
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			backup := upgrade.Backup{
+				CronJob: manifest(t, cronJobYAML),
+				Running: releaseWithMinIO(t),
+				Next:    releaseWithoutMinIO(t),
+			}
+			if tt.keepsMinIO {
+				backup.Next = backup.Running
+			}
+
+			failures := backupFailures(t, backupJob(t, backup), tt.s3cfg, tt.env)
+
+			if strings.Contains(failures, "bundled MinIO") != tt.wantRemoved {
+				t.Errorf("failures = %q, want the bundled MinIO among them: %t", failures, tt.wantRemoved)
+			}
+		})
+	}
+}
+
+func TestPreflightScriptFailsIfAnObjectStoreNamesARemovedServer(t *testing.T) {
+	skipWithoutRuby(t)
+	registry := manifest(t, `
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: gitlab-registry, labels: {app: registry}}
+spec:
+  template:
+    spec:
+      volumes:
+        - name: secrets
+          projected: {sources: [{secret: {name: images, items: [{key: s3, path: storage/config}]}}]}`)
+	job := preflightJob(t, upgrade.Preflight{Running: releaseWithMinIO(t)}, registry)
+
+	for _, tt := range endpoints {
+		t.Run(tt.host, func(t *testing.T) {
+			railsConnection := "{provider: AWS, endpoint: 'http://" + tt.host + "'}"
+			registryStorage := "s3_v2: {bucket: registry, regionendpoint: 'http://" + tt.host + "'}"
+
+			failures := preflightFailures(t, job, railsConnection, registryStorage)
+
+			for _, store := range []string{"object store", "object store (registry)"} {
+				if strings.Contains(failures, store+" names a server that the upgrade removes") != tt.wantRemoved {
+					t.Errorf("failures = %q, want the %s among them: %t", failures, store, tt.wantRemoved)
+				}
+			}
+		})
+	}
+
+	t.Run("stores without an endpoint", func(t *testing.T) {
+		if got := preflightFailures(t, job, "{provider: Google}", "gcs: {bucket: registry}"); got != "" {
+			t.Errorf("failures = %q, want none", got)
+		}
+	})
+}
+
+// releaseWithoutMinIO returns a toolbox whose generated .s3cfg names minio.example.com.
+func releaseWithoutMinIO(t *testing.T) []*unstructured.Unstructured {
 	t.Helper()
-	backup.CronJob = manifest(t, cronJobYAML)
-	job, home := backupJob(t, backup), t.TempDir()
-	main := typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[0]
-	main.Args[slices.Index(main.Args, corev1.TerminationMessagePathDefault)] = filepath.Join(home, "report")
-	err := errors.Join(os.WriteFile(filepath.Join(home, ".s3cfg"), []byte(s3cfg), 0o600), os.WriteFile(filepath.Join(home, "backup-utility"), []byte("#!/bin/sh\n"), 0o700))
-	if err != nil {
-		t.Fatal(err)
+
+	return []*unstructured.Unstructured{
+		manifest(t, toolboxYAML),
+		manifest(t, `
+apiVersion: v1
+kind: ConfigMap
+data: {configure: "[default]\nhost_base = minio.example.com\n"}`),
 	}
-	cmd := exec.CommandContext(t.Context(), main.Args[0], main.Args[1:]...)
-	cmd.Env = slices.Concat(env, []string{"HOME=" + home, "CONFIG_DIRECTORY=" + home, "PATH=" + home + ":" + os.Getenv("PATH")})
-	for _, e := range main.Env {
-		cmd.Env = append(cmd.Env, e.Name+"="+e.Value)
+}
+
+// releaseWithMinIO adds the bundled MinIO, and another Service of the release.
+func releaseWithMinIO(t *testing.T) []*unstructured.Unstructured {
+	t.Helper()
+
+	minio := manifest(t, `
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: gitlab-minio, namespace: git, labels: {app: minio}}`)
+	minioService := manifest(t, `
+apiVersion: v1
+kind: Service
+metadata: {name: gitlab-minio-svc, namespace: git}
+spec: {selector: {app: minio}}`)
+	garageService := manifest(t, `{apiVersion: v1, kind: Service, metadata: {name: garage, namespace: git}}`)
+
+	return append(releaseWithoutMinIO(t), minio, minioService, garageService)
+}
+
+// backupFailures runs a backup Job with a backup-utility that does nothing, so it always fails for some reason.
+func backupFailures(t *testing.T, job *unstructured.Unstructured, s3cfg string, env []string) string {
+	t.Helper()
+
+	home := t.TempDir()
+	writeFile(t, home, ".s3cfg", s3cfg)
+	writeFile(t, home, "backup-utility", "#!/bin/sh\n")
+	env = append([]string{"HOME=" + home, "CONFIG_DIRECTORY=" + home, "PATH=" + home + ":" + os.Getenv("PATH")}, env...)
+
+	exitCode, report := runContainer(t, typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[0], env)
+	if exitCode == 0 {
+		t.Fatalf("the backup succeeded without an archive; report: %q", report)
 	}
-	log, err := cmd.CombinedOutput()
-	report, unread := os.ReadFile(filepath.Join(home, "report"))
-	if err == nil || unread != nil {
-		t.Fatalf("it succeeds without an archive, or leaves no report: %v\n%s", unread, log)
-	}
-	pod := podOf(map[string]corev1.ContainerState{"toolbox": exited(10, string(report))})
+
+	pod := podWith(map[string]corev1.ContainerState{"toolbox": exited(exitCode, report)})
 	return strings.Join(upgrade.ResultOf(job, []corev1.Pod{pod}).Failures, "; ")
 }
 
-func TestThePodFindsTheBundledMinIOInWhatSecretsSay(t *testing.T) {
-	if _, err := exec.LookPath("ruby"); err != nil {
-		t.Skip("ruby is not on the PATH")
-	}
-	running := withMinIO(t)
-	removed := upgrade.Backup{Running: running, Next: running[:2]}
-	check := func(name, failures string, want bool) {
-		if strings.Contains(failures, "bundled MinIO") != want {
-			t.Errorf("%s: got %q", name, failures)
-		}
-	}
-	for host, want := range bundledHosts {
-		check(host, runBackup(t, removed, "[default]\n# host_base = minio.example.com\nhost_base = "+host+"\n"), want)
-	}
-	const bundled = "host_base=minio.example.com"
-	check("a hop that keeps MinIO", runBackup(t, upgrade.Backup{Running: running, Next: running}, bundled), false)
-	check("another backend", runBackup(t, removed, bundled, "BACKUP_BACKEND=gcs"), false)
-	check("awscli with another store", runBackup(t, removed, bundled, "S3_TOOL=awscli"), false)
-	check("awscli with a variable", runBackup(t, removed, "", "S3_TOOL=awscli", "AWS_ENDPOINT_URL=https://minio.example.com/"), true)
-}
-
-// runPreflight runs the script of a preflight Job without any server, and returns its failures. Secrets has what its variables read, by NAME/KEY.
-func runPreflight(t *testing.T, job *unstructured.Unstructured, connection string, secrets map[string]string) string {
+// preflightFailures runs a preflight Job without any server. The registry's storage is key "s3" of Secret "images".
+func preflightFailures(t *testing.T, job *unstructured.Unstructured, railsConnection, registryStorage string) string {
 	t.Helper()
-	main := typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[1]
-	home, stores := t.TempDir(), t.TempDir()
-	if err := os.WriteFile(filepath.Join(stores, "object_store"), []byte(connection), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	main.Args[slices.Index(main.Args, corev1.TerminationMessagePathDefault)] = filepath.Join(home, "report")
-	cmd := exec.CommandContext(t.Context(), main.Args[0], main.Args[1:]...)
-	cmd.Env = []string{"CONFIG_DIRECTORY=" + home, "PREFLIGHT_STORES=" + stores, "PATH=" + os.Getenv("PATH")}
-	for _, e := range main.Env {
-		if e.ValueFrom != nil {
-			e.Value = secrets[e.ValueFrom.SecretKeyRef.Name+"/"+e.ValueFrom.SecretKeyRef.Key]
+
+	stores := t.TempDir()
+	writeFile(t, stores, "object_store", railsConnection)
+	container := typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[1]
+	for i, variable := range container.Env {
+		from := variable.ValueFrom
+		if from != nil && from.SecretKeyRef.Name == "images" && from.SecretKeyRef.Key == "s3" {
+			container.Env[i].Value = registryStorage
 		}
-		cmd.Env = append(cmd.Env, e.Name+"="+e.Value)
 	}
-	log, failed := cmd.CombinedOutput()
-	report, err := os.ReadFile(filepath.Join(home, "report"))
-	failures, _ := upgrade.Findings(job, string(report))
-	if err != nil || (failed != nil) != (len(failures) > 0) {
-		t.Fatalf("it ends with %v and reports %q (%v)\n%s", failed, failures, err, log)
+	env := []string{"CONFIG_DIRECTORY=" + t.TempDir(), "PREFLIGHT_STORES=" + stores, "PATH=" + os.Getenv("PATH")}
+
+	exitCode, report := runContainer(t, container, env)
+
+	failures, _ := upgrade.Findings(job, report)
+	if (exitCode != 0) != (len(failures) > 0) {
+		t.Fatalf("exit code = %d with the failures %q, want 0 exactly if there are none", exitCode, failures)
 	}
 	return strings.Join(failures, "; ")
 }
 
-func TestThePreflightFindsARemovedServerInTheSecretOfAnObjectStore(t *testing.T) {
-	if _, err := exec.LookPath("ruby"); err != nil {
-		t.Skip("ruby is not on the PATH")
+// runContainer runs the command of a container on this machine, and returns its termination message.
+func runContainer(t *testing.T, container corev1.Container, env []string) (exitCode int32, report string) {
+	t.Helper()
+
+	reportFile := filepath.Join(t.TempDir(), "report")
+	container.Args[slices.Index(container.Args, corev1.TerminationMessagePathDefault)] = reportFile
+	cmd := exec.CommandContext(t.Context(), container.Args[0], container.Args[1:]...)
+	cmd.Env = env
+	for _, variable := range container.Env {
+		cmd.Env = append(cmd.Env, variable.Name+"="+variable.Value)
 	}
-	registry := manifest(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gitlab-registry, labels: {app: registry}},
-  spec: {template: {spec: {volumes: [{name: secrets, projected: {sources: [{secret: {name: images, items: [{key: s3, path: storage/config}]}}]}}]}}}}`)
-	job := preflightJob(t, upgrade.Preflight{Running: withMinIO(t)}, registry)
-	for host, want := range bundledHosts {
-		storage := map[string]string{"images/s3": "s3_v2: {bucket: registry, regionendpoint: 'http://" + host + "'}"}
-		got := runPreflight(t, job, "{provider: AWS, endpoint: 'http://"+host+"'}", storage)
-		for _, store := range []string{"object store", "object store (registry)"} {
-			if strings.Contains(got, store+" names a server that the upgrade removes") != want {
-				t.Errorf("%s as the %s: got %q", host, store, got)
-			}
-		}
-	}
-	if got := runPreflight(t, job, "{provider: Google}", map[string]string{"images/s3": "gcs: {bucket: registry}"}); got != "" {
-		t.Errorf("stores without an endpoint: got %q", got)
-	}
+
+	return runScript(t, cmd, reportFile)
 }
