@@ -1,24 +1,64 @@
 package main
 
-import "testing"
+import (
+	"testing"
+)
 
-func TestOnlyALongRunTradesMemoryForCollections(t *testing.T) {
-	const mib = 1 << 20
-	for _, c := range []struct {
-		live, total, peak float64
-		collections       int
+// All sizes are in MiB.
+func TestOnlyALongRunUsesMoreMemoryToSaveGarbageCollections(t *testing.T) {
+	tests := []struct {
+		name           string
+		liveHeap       float64
+		totalAllocated float64
+		maxPeak        float64
+		maxCollections int
 	}{
-		{live: 100, total: 1000, peak: 200, collections: 11},
-		{live: 100, total: 8000, peak: 300, collections: 54},
-		{live: 300, total: 8000, peak: 510, collections: 39},
-	} {
-		collections, peak := 0, 0.0
-		for allocated := 0.0; allocated < c.total; collections++ {
-			growth := c.live * float64(growthPercent(c.live*mib, repositoryHeadroom(allocated*mib))) / 100
-			allocated, peak = allocated+growth, max(peak, c.live+growth)
-		}
-		if collections > c.collections || peak > c.peak {
-			t.Errorf("%+v: %d collections, and a peak of %.0f MiB", c, collections, peak)
-		}
+		{
+			name:           "a short run at most doubles its heap",
+			liveHeap:       100,
+			totalAllocated: 1000,
+			maxPeak:        200,
+			maxCollections: 11,
+		},
+		{
+			name:           "a long run may triple a small heap",
+			liveHeap:       100,
+			totalAllocated: 8000,
+			maxPeak:        300,
+			maxCollections: 54,
+		},
+		{
+			name:           "a long run does not double a large heap",
+			liveHeap:       300,
+			totalAllocated: 8000,
+			maxPeak:        510,
+			maxCollections: 39,
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			peak, collections := simulateCollector(tt.liveHeap, tt.totalAllocated)
+
+			if peak > tt.maxPeak {
+				t.Errorf("peak = %.0f MiB, want at most %.0f", peak, tt.maxPeak)
+			}
+			if collections > tt.maxCollections {
+				t.Errorf("collections = %d, want at most %d", collections, tt.maxCollections)
+			}
+		})
+	}
+}
+
+// simulateCollector models the check of a repository with a constant live heap. GOGC is set anew after each collection.
+func simulateCollector(liveHeap, totalAllocated float64) (peak float64, collections int) {
+	const mib = 1 << 20
+
+	for allocated := 0.0; allocated < totalAllocated; collections++ {
+		gogc := growthPercent(liveHeap*mib, repositoryHeadroom(allocated*mib))
+		garbage := liveHeap * float64(gogc) / 100
+		allocated += garbage
+		peak = max(peak, liveHeap+garbage)
+	}
+
+	return peak, collections
 }

@@ -8,18 +8,32 @@ import (
 	"testing"
 )
 
-func TestAnInterruptEndsTheWaitForStandardInput(t *testing.T) {
-	if text, err := io.ReadAll(interruptible(t.Context(), strings.NewReader("kind: Pod"))); string(text) != "kind: Pod" || err != nil {
-		t.Errorf("read %q, %v", text, err)
+func TestInterruptibleReadsAllInputWithoutAnInterrupt(t *testing.T) {
+	const input = "kind: Pod"
+
+	got, err := io.ReadAll(interruptible(t.Context(), strings.NewReader(input)))
+	if err != nil {
+		t.Fatalf("ReadAll() error = %v", err)
 	}
+
+	if string(got) != input {
+		t.Errorf("ReadAll() = %q, want %q", got, input)
+	}
+}
+
+func TestInterruptEndsTheWaitForStandardInput(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
-	terminal, keyboard := io.Pipe()
+	stdin, keyboard := io.Pipe()
 	t.Cleanup(func() { _ = keyboard.Close() })
+
+	// The user types a word and presses Ctrl-C, while the input stays open.
 	go func() {
 		_, _ = keyboard.Write([]byte("kind"))
 		interrupt()
 	}()
-	if _, err := io.ReadAll(interruptible(ctx, terminal)); !errors.Is(err, context.Canceled) {
-		t.Errorf("the read ends with %v", err)
+	_, err := io.ReadAll(interruptible(ctx, stdin))
+
+	if !errors.Is(err, context.Canceled) {
+		t.Errorf("ReadAll() error = %v, want %v", err, context.Canceled)
 	}
 }

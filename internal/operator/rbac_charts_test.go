@@ -16,74 +16,123 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// appliedKinds are those that a switch of GitLab's charts can render, and that the operator applies.
-const appliedKinds = `ConfigMap PersistentVolumeClaim Secret Service ServiceAccount
-	DaemonSet.apps Deployment.apps StatefulSet.apps CronJob.batch Job.batch PodDisruptionBudget.policy
-	HorizontalPodAutoscaler.autoscaling ScaledObject.keda.sh VerticalPodAutoscaler.autoscaling.k8s.io
-	Ingress.networking.k8s.io NetworkPolicy.networking.k8s.io CiliumNetworkPolicy.cilium.io
-	IngressRouteTCP.traefik.io IngressRouteTCP.traefik.containo.us
-	Certificate.cert-manager.io Issuer.cert-manager.io Application.app.k8s.io GitLabSecrets.apps.gitlab.com
-	PodMonitor.monitoring.coreos.com PrometheusRule.monitoring.coreos.com ServiceMonitor.monitoring.coreos.com
-	Gateway.gateway.networking.k8s.io GatewayClass.gateway.networking.k8s.io BackendTLSPolicy.gateway.networking.k8s.io
-	GRPCRoute.gateway.networking.k8s.io HTTPRoute.gateway.networking.k8s.io TCPRoute.gateway.networking.k8s.io
-	BackendTrafficPolicy.gateway.envoyproxy.io ClientTrafficPolicy.gateway.envoyproxy.io EnvoyProxy.gateway.envoyproxy.io
-	EnvoyPatchPolicy.gateway.envoyproxy.io SecurityPolicy.gateway.envoyproxy.io`
+// appliedKinds has, by API group, the kinds that GitLab's charts can render and that the operator applies.
+var appliedKinds = map[string][]string{
+	"":                   {"ConfigMap", "PersistentVolumeClaim", "Secret", "Service", "ServiceAccount"},
+	"app.k8s.io":         {"Application"},
+	"apps":               {"DaemonSet", "Deployment", "StatefulSet"},
+	"apps.gitlab.com":    {"GitLabSecrets"},
+	"autoscaling":        {"HorizontalPodAutoscaler"},
+	"autoscaling.k8s.io": {"VerticalPodAutoscaler"},
+	"batch":              {"CronJob", "Job"},
+	"cert-manager.io":    {"Certificate", "Issuer"},
+	"cilium.io":          {"CiliumNetworkPolicy"},
+	"gateway.envoyproxy.io": {
+		"BackendTrafficPolicy",
+		"ClientTrafficPolicy",
+		"EnvoyProxy",
+		"EnvoyPatchPolicy",
+		"SecurityPolicy",
+	},
+	"gateway.networking.k8s.io": {"Gateway", "GatewayClass", "BackendTLSPolicy", "GRPCRoute", "HTTPRoute", "TCPRoute"},
+	"keda.sh":                   {"ScaledObject"},
+	"monitoring.coreos.com":     {"PodMonitor", "PrometheusRule", "ServiceMonitor"},
+	"networking.k8s.io":         {"Ingress", "NetworkPolicy"},
+	"policy":                    {"PodDisruptionBudget"},
+	"traefik.containo.us":       {"IngressRouteTCP"},
+	"traefik.io":                {"IngressRouteTCP"},
+}
 
-// The other kinds in the charts, by the reason why the role has no right to them.
-const (
-	neverApplied  = "Role RoleBinding ClusterRole ClusterRoleBinding CustomResourceDefinition List"
-	clusterScoped = `IngressClass Namespace PodSecurityPolicy MutatingWebhookConfiguration ValidatingWebhookConfiguration
-		ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding`
-	ofTestHooks      = "Pod"
-	ofBundledTraefik = "IngressRoute TLSOption"
-	// Only the exporters of the bundled Prometheus have these, and they can point at any address in the cluster.
-	beyondTheNamespace = "Endpoints ScrapeConfig"
-)
+// excludedKinds are the other kinds in the charts. The role has no right to them.
+var excludedKinds = []string{
+	// Never applied.
+	"Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition", "List",
+	// Cluster-scoped.
+	"IngressClass", "Namespace", "PodSecurityPolicy", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration",
+	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding",
+	// Only in test hooks.
+	"Pod",
+	// Only in the bundled Traefik.
+	"IngressRoute", "TLSOption",
+	// Only in the exporters of the bundled Prometheus. They can point at any address in the cluster.
+	"Endpoints", "ScrapeConfig",
+}
 
 func TestTheRoleCoversTheKindsThatAreApplied(t *testing.T) {
-	rights := granted(t, "manager.yaml")
-	maps.Copy(rights, granted(t, "gitlab.yaml"))
-	irregular := map[string]string{"Gateway": "gateways", "GitLabSecrets": "gitlabsecrets"}
-	for name := range strings.FieldsSeq(appliedKinds) {
-		kind := schema.ParseGroupKind(name)
-		plural, _ := apimeta.UnsafeGuessKindToResource(kind.WithVersion("v1"))
-		resource := path.Join(kind.Group, cmp.Or(irregular[kind.Kind], plural.Resource))
-		for verb := range strings.FieldsSeq(rendered) {
-			if !slices.Contains(strings.Fields(rights[resource]), verb) {
-				t.Errorf("the manager may not %s %s", verb, resource)
+	verbsByResource := granted(t, "manager.yaml")
+	maps.Copy(verbsByResource, granted(t, "gitlab.yaml"))
+	wantVerbs := strings.Fields(rendered) // What it takes to apply and prune a rendered object.
+
+	for group, kinds := range appliedKinds {
+		for _, kind := range kinds {
+			resource := path.Join(group, pluralOf(kind))
+			got := strings.Fields(verbsByResource[resource])
+
+			for _, want := range wantVerbs {
+				if !slices.Contains(got, want) {
+					t.Errorf("verbs on %s = %q, want %q among them", resource, got, want)
+				}
 			}
 		}
 	}
 }
 
-// The templates are searched and not rendered, so that no switch is forgotten.
 func TestThePublishedChartsHaveNoOtherKind(t *testing.T) {
 	folder := os.Getenv("PUBLISHED_CHARTS")
 	if folder == "" {
-		t.Skip("PUBLISHED_CHARTS names a folder with GitLab's charts")
+		t.Skip("set PUBLISHED_CHARTS to a folder with GitLab's charts")
 	}
-	known := map[string]bool{}
-	for _, list := range []string{appliedKinds, neverApplied, clusterScoped, ofTestHooks, ofBundledTraefik, beyondTheNamespace} {
-		for name := range strings.FieldsSeq(list) {
-			known[schema.ParseGroupKind(name).Kind] = true
-		}
+	archives, err := filepath.Glob(filepath.Join(folder, "gitlab-*.tgz"))
+	if err != nil || len(archives) == 0 {
+		t.Fatalf("found no chart in %s; error: %v", folder, err)
 	}
-	archives, _ := filepath.Glob(filepath.Join(folder, "gitlab-*.tgz"))
-	if len(archives) == 0 {
-		t.Fatalf("%s has no chart", folder)
+
+	known := slices.Clone(excludedKinds)
+	for _, kinds := range appliedKinds {
+		known = append(known, kinds...)
 	}
-	kindLine := regexp.MustCompile(`(?m)^kind: *"?(\w+)`)
+
 	for _, archive := range archives {
-		loaded, err := loader.Load(archive)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, file := range loaded.Raw {
-			for _, match := range kindLine.FindAllSubmatch(file.Data, -1) {
-				if strings.Contains(file.Name, "templates/") && !known[string(match[1])] {
-					t.Errorf("%s: %s can render a %s", filepath.Base(archive), file.Name, match[1])
+		t.Run(filepath.Base(archive), func(t *testing.T) {
+			for kind, template := range templatesByKind(t, archive) {
+				if !slices.Contains(known, kind) {
+					t.Errorf("%s can render a %s; add it to appliedKinds or excludedKinds", template, kind)
 				}
 			}
+		})
+	}
+}
+
+// templatesByKind returns one template for each kind in a chart. It searches the text, so that no switch hides a kind.
+func templatesByKind(t *testing.T, archive string) map[string]string {
+	t.Helper()
+
+	loaded, err := loader.Load(archive)
+	if err != nil {
+		t.Fatalf("loading the chart: %v", err)
+	}
+
+	kindLine := regexp.MustCompile(`(?m)^kind: *"?(\w+)`)
+	templates := map[string]string{}
+	for _, file := range loaded.Raw {
+		if !strings.Contains(file.Name, "templates/") {
+			continue
+		}
+		for _, match := range kindLine.FindAllSubmatch(file.Data, -1) {
+			templates[string(match[1])] = file.Name
 		}
 	}
+	if len(templates) == 0 {
+		t.Fatal("found no kind in the templates")
+	}
+
+	return templates
+}
+
+// pluralOf returns the name of a kind in an RBAC rule.
+func pluralOf(kind string) string {
+	irregular := map[string]string{"Gateway": "gateways", "GitLabSecrets": "gitlabsecrets"}
+	regular, _ := apimeta.UnsafeGuessKindToResource(schema.GroupVersionKind{Kind: kind})
+
+	return cmp.Or(irregular[kind], regular.Resource)
 }

@@ -15,12 +15,63 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
+// selectAtRest chooses the rendered objects to apply outside an upgrade. For that it reads the live migrations Jobs.
+func TestSelectAtRestReturnsTheErrorOfListingJobs(t *testing.T) {
+	cluster, inst := newSidecarCluster(t)
+	cluster.listErr = errors.New("connection reset")
+	reconciler := &Reconciler{Engine: &release.Engine{Client: cluster}}
+
+	_, _, err := reconciler.observer().selectAtRest(t.Context(), inst, []*unstructured.Unstructured{cluster.job})
+	if !errors.Is(err, cluster.listErr) {
+		t.Errorf("selectAtRest() error = %v, want %v", err, cluster.listErr)
+	}
+}
+
+func TestSelectAtRestLeavesPatchingToItsCaller(t *testing.T) {
+	cluster, inst := newSidecarCluster(t)
+	reconciler := &Reconciler{Engine: &release.Engine{Client: cluster}}
+
+	_, patches, err := reconciler.observer().selectAtRest(t.Context(), inst, []*unstructured.Unstructured{cluster.job})
+	if err != nil {
+		t.Fatalf("selectAtRest() error = %v", err)
+	}
+	if cluster.patches != 0 {
+		t.Fatalf("selectAtRest() sent %d patches, want none", cluster.patches)
+	}
+
+	reconciler.Engine.PatchJobs(t.Context(), patches)
+	if cluster.patches != 1 {
+		t.Errorf("PatchJobs() sent %d patches, want one that stops the sidecar", cluster.patches)
+	}
+}
+
 // sidecarCluster has a migrations Job whose main container has succeeded while its sidecar keeps running.
 type sidecarCluster struct {
 	client.Client
 	job     *unstructured.Unstructured
 	listErr error
 	patches int
+}
+
+// newSidecarCluster returns the cluster, and the running instance that owns its Job.
+func newSidecarCluster(t *testing.T) (*sidecarCluster, instance) {
+	t.Helper()
+	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "gitlab"}}
+	core.Status.Version = "10.4.1"
+	inst := instanceOf(core)
+
+	job := &unstructured.Unstructured{}
+	err := job.UnmarshalJSON([]byte(`{
+		"apiVersion": "batch/v1", "kind": "Job",
+		"metadata": {"namespace": "gitlab", "name": "gitlab-migrations", "uid": "1", "labels": {"app": "migrations"}},
+		"spec": {"selector": {}, "template": {"spec": {"containers": [{"name": "migrations"}]}}}
+	}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	object.StampRelease(job, inst.Owner.Release)
+
+	return &sidecarCluster{job: job}, inst
 }
 
 func (c *sidecarCluster) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
@@ -42,50 +93,4 @@ func (c *sidecarCluster) List(_ context.Context, list client.ObjectList, _ ...cl
 func (c *sidecarCluster) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
 	c.patches++
 	return nil
-}
-
-func newSidecarCluster(t *testing.T) (*sidecarCluster, instance) {
-	t.Helper()
-	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "gitlab"}}
-	core.Status.Version = "10.4.1"
-	inst := instanceOf(core)
-
-	job := &unstructured.Unstructured{}
-	err := job.UnmarshalJSON([]byte(`{
-		"apiVersion": "batch/v1", "kind": "Job",
-		"metadata": {"namespace": "gitlab", "name": "gitlab-migrations", "uid": "1", "labels": {"app": "migrations"}},
-		"spec": {"selector": {}, "template": {"spec": {"containers": [{"name": "migrations"}]}}}
-	}`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	object.StampRelease(job, inst.Owner.Release)
-
-	return &sidecarCluster{job: job}, inst
-}
-
-func TestSelectAtRestReturnsTheErrorOfListingJobs(t *testing.T) {
-	cluster, inst := newSidecarCluster(t)
-	cluster.listErr = errors.New("connection reset")
-	r := &Reconciler{Engine: &release.Engine{Client: cluster}}
-
-	_, _, err := r.observer().selectAtRest(t.Context(), inst, []*unstructured.Unstructured{cluster.job})
-	if !errors.Is(err, cluster.listErr) {
-		t.Errorf("got %v, want %v", err, cluster.listErr)
-	}
-}
-
-func TestSelectAtRestLeavesPatchingToItsCaller(t *testing.T) {
-	cluster, inst := newSidecarCluster(t)
-	r := &Reconciler{Engine: &release.Engine{Client: cluster}}
-
-	_, patches, err := r.observer().selectAtRest(t.Context(), inst, []*unstructured.Unstructured{cluster.job})
-	if err != nil || cluster.patches != 0 {
-		t.Fatalf("the selection sent %d patches and returned the error %v", cluster.patches, err)
-	}
-
-	r.Engine.PatchJobs(t.Context(), patches)
-	if cluster.patches != 1 {
-		t.Errorf("got %d patches, want one that stops the sidecar", cluster.patches)
-	}
 }

@@ -1,10 +1,10 @@
 package gitlabcore
 
 import (
-	"reflect"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -15,74 +15,178 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-func instanceOf(core *v2alpha1.GitLabCore) instance {
-	return instance{Instance: release.NewInstance(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore, time.Unix(100, 0)), Core: core}
-}
+// The spec asks for major 10 (type Latest) or minor 10.3 (type Patch).
+func TestInstanceStaysReadyWithoutANewerChartIfItsVersionMeetsTheSpec(t *testing.T) {
+	pullFailed := outcome.Wait{Reason: v2alpha1.ReasonChartPullFailed}
 
-func reportOf(core *v2alpha1.GitLabCore, to target, end decision.Ending, action decision.Action) report {
-	done := results{Summary: decision.Summary{Ending: end}, deployed: deployment{inst: instanceOf(core)}}
-	done.upgraded.Action = action
-	return newReport(observation{inst: instanceOf(core), target: to}, done)
-}
-
-func TestAnUnavailableReleaseBlocksOnlyAnInstanceThatNeedsIt(t *testing.T) {
-	failed := outcome.Wait{Reason: v2alpha1.ReasonChartPullFailed}
-	for name, c := range map[string]struct {
-		kind        v2alpha1.VersionType
-		ran         string
+	tests := []struct {
+		name        string
+		versionType v2alpha1.VersionType
+		running     string
 		upgradeable outcome.Outcome
-		blocked     bool
+		wantReady   bool
 	}{
-		"the pull of a newer release failed":  {v2alpha1.VersionLatest, "10.3.0", failed, false},
-		"a newer release is being pulled":     {v2alpha1.VersionPatch, "10.3.0", outcome.Wait{Reason: v2alpha1.ReasonChartPulling}, false},
-		"a newer release is not checked yet":  {v2alpha1.VersionLatest, "10.3.0", outcome.Wait{Reason: v2alpha1.ReasonUpgrading}, false},
-		"a minor on the way is not listed":    {v2alpha1.VersionLatest, "10.3.0", outcome.Refuse{Reason: v2alpha1.ReasonUpgradePathBroken}, false},
-		"the spec names an unknown major":     {v2alpha1.VersionLatest, "10.3.0", outcome.Refuse{Reason: v2alpha1.ReasonVersionUnresolved}, true},
-		"the spec names the version":          {v2alpha1.VersionStatic, "10.3.0", failed, true},
-		"the spec has moved to another minor": {v2alpha1.VersionPatch, "10.2.1", failed, true},
-		"the spec has moved to another major": {v2alpha1.VersionLatest, "9.11.4", failed, true},
-		"nothing runs yet":                    {v2alpha1.VersionLatest, "", failed, true},
-	} {
-		core := &v2alpha1.GitLabCore{}
-		core.Spec.Version = v2alpha1.VersionSpec{Type: c.kind, Major: 10, Minor: "10.3"}
-		core.Status.Version = c.ran
-		got := reportOf(core, target{upgradeable: c.upgradeable}, decision.CheckingWorkloads.End(outcome.Continue{}), decision.Action{}).after.Status.Conditions
-		if apimeta.IsStatusConditionTrue(got, v2alpha1.ConditionReady) == c.blocked || !apimeta.IsStatusConditionFalse(got, v2alpha1.ConditionUpgradeable) {
-			t.Errorf("%s: got %+v", name, got)
-		}
+		{
+			name:        "the pull of a newer release failed",
+			versionType: v2alpha1.VersionLatest,
+			running:     "10.3.0",
+			upgradeable: pullFailed,
+			wantReady:   true,
+		},
+		{
+			name:        "a newer release is being pulled",
+			versionType: v2alpha1.VersionPatch,
+			running:     "10.3.0",
+			upgradeable: outcome.Wait{Reason: v2alpha1.ReasonChartPulling},
+			wantReady:   true,
+		},
+		{
+			name:        "a newer release is not checked yet",
+			versionType: v2alpha1.VersionLatest,
+			running:     "10.3.0",
+			upgradeable: outcome.Wait{Reason: v2alpha1.ReasonUpgrading},
+			wantReady:   true,
+		},
+		{
+			name:        "an intermediate minor is not listed",
+			versionType: v2alpha1.VersionLatest,
+			running:     "10.3.0",
+			upgradeable: outcome.Refuse{Reason: v2alpha1.ReasonUpgradePathBroken},
+			wantReady:   true,
+		},
+		{
+			name:        "the spec names an unknown major",
+			versionType: v2alpha1.VersionLatest,
+			running:     "10.3.0",
+			upgradeable: outcome.Refuse{Reason: v2alpha1.ReasonVersionUnresolved},
+		},
+		{
+			name:        "the spec names the missing version",
+			versionType: v2alpha1.VersionStatic,
+			running:     "10.3.0",
+			upgradeable: pullFailed,
+		},
+		{
+			name:        "the spec has moved to another minor",
+			versionType: v2alpha1.VersionPatch,
+			running:     "10.2.1",
+			upgradeable: pullFailed,
+		},
+		{
+			name:        "the spec has moved to another major",
+			versionType: v2alpha1.VersionLatest,
+			running:     "9.11.4",
+			upgradeable: pullFailed,
+		},
+		{
+			name:        "nothing runs yet",
+			versionType: v2alpha1.VersionLatest,
+			upgradeable: pullFailed,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			core := &v2alpha1.GitLabCore{}
+			core.Spec.Version = v2alpha1.VersionSpec{Type: tt.versionType, Major: 10, Minor: "10.3"}
+			core.Status.Version = tt.running
+			applied := decision.CheckingWorkloads.End(outcome.Continue{})
+
+			conditions := statusAfter(core, target{upgradeable: tt.upgradeable}, applied, decision.Action{}).Conditions
+
+			if got := apimeta.IsStatusConditionTrue(conditions, v2alpha1.ConditionReady); got != tt.wantReady {
+				t.Errorf("ready = %t, want %t; conditions: %+v", got, tt.wantReady, conditions)
+			}
+			if !apimeta.IsStatusConditionFalse(conditions, v2alpha1.ConditionUpgradeable) {
+				t.Errorf("conditions = %+v, want Upgradeable to be False", conditions)
+			}
+		})
 	}
 }
 
-func TestAStepThatEndsInTheReconcileThatBeganItIsInTheHistoryOnce(t *testing.T) {
-	began := metav1.NewTime(time.Unix(100, 0))
-	for name, recorded := range map[string][]v2alpha1.UpgradeStepRecord{
-		"no status has it":  nil,
-		"the status has it": {{Step: v2alpha1.UpgradePreMigrations, StartedAt: began}},
-	} {
-		core := &v2alpha1.GitLabCore{}
-		core.Status.UpgradeHops = []v2alpha1.UpgradeHop{{Version: "10.3.0", Steps: recorded}}
-		core.Status.Upgrade = &v2alpha1.UpgradeStatus{Version: "10.3.0", Step: v2alpha1.UpgradePreMigrations, StepStartedAt: began}
-		before := core.DeepCopy()
-		next := v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeRollout, StepStartedAt: metav1.NewTime(time.Unix(105, 0))}
-		end := decision.Upgrading.End(outcome.Wait{Reason: v2alpha1.ReasonUpgrading})
-		got := reportOf(core, target{version: "10.3.0", path: []string{"10.3.0"}}, end, decision.Action{Kind: decision.NextStep, Upgrade: next})
-		steps := got.after.Status.UpgradeHops[0].Steps
-		if len(steps) != 2 || steps[0].Step != v2alpha1.UpgradePreMigrations || !steps[0].FinishedAt.Equal(&next.StepStartedAt) {
-			t.Errorf("%s: the history has %+v", name, steps)
-		}
-		if !reflect.DeepEqual(core, before) {
-			t.Errorf("%s: the report has changed the old status to %+v", name, core.Status)
-		}
+func TestFinishedUpgradeStepIsInTheHistoryOnce(t *testing.T) {
+	started, finished := metav1.Unix(100, 0), metav1.Unix(105, 0)
+	to := target{version: "10.3.0", path: []string{"10.3.0"}}
+	upgrading := decision.Upgrading.End(outcome.Wait{Reason: v2alpha1.ReasonUpgrading})
+	startRollout := decision.Action{
+		Kind:    decision.NextStep,
+		Upgrade: v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeRollout, StepStartedAt: finished},
+	}
+
+	tests := []struct {
+		name     string
+		oldSteps []v2alpha1.UpgradeStepRecord
+	}{
+		{
+			name: "the step began in the same reconcile",
+		},
+		{
+			name:     "the step is in the old history",
+			oldSteps: []v2alpha1.UpgradeStepRecord{{Step: v2alpha1.UpgradePreMigrations, StartedAt: started}},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			core := &v2alpha1.GitLabCore{}
+			core.Status.UpgradeHops = []v2alpha1.UpgradeHop{{Version: "10.3.0", Steps: tt.oldSteps}}
+			core.Status.Upgrade = &v2alpha1.UpgradeStatus{
+				Version:       "10.3.0",
+				Step:          v2alpha1.UpgradePreMigrations,
+				StepStartedAt: started,
+			}
+			original := core.DeepCopy()
+
+			status := statusAfter(core, to, upgrading, startRollout)
+
+			want := []v2alpha1.UpgradeStepRecord{
+				{Step: v2alpha1.UpgradePreMigrations, StartedAt: started, FinishedAt: &finished},
+				{Step: v2alpha1.UpgradeRollout, StartedAt: finished},
+			}
+			if diff := cmp.Diff(want, status.UpgradeHops[0].Steps); diff != "" {
+				t.Errorf("steps (-want +got):\n%s", diff)
+			}
+			if diff := cmp.Diff(original, core); diff != "" {
+				t.Errorf("the report changed its input (-before +after):\n%s", diff)
+			}
+		})
 	}
 }
 
-func TestAnotherVersionIsOnItsWayWhileItsHooksRun(t *testing.T) {
+func TestProgressingNamesTheNextChartWhileItsHooksRun(t *testing.T) {
 	core := &v2alpha1.GitLabCore{}
 	core.Status.Version = "10.4.0"
-	end := decision.Preparing.End(outcome.Wait{Reason: v2alpha1.ReasonHooksRunning})
-	got := reportOf(core, target{version: "10.4.1", path: []string{"10.4.1"}}, end, decision.Action{Kind: decision.ApplyStep}).after.Status
-	c := apimeta.FindStatusCondition(got.Conditions, v2alpha1.ConditionProgressing)
-	if c.Status != metav1.ConditionTrue || c.Message != "chart 10.4.0 is applied, upgrading to 10.4.1" || got.Upgrade != nil {
-		t.Errorf("got %+v and the upgrade %+v", c, got.Upgrade)
+	to := target{version: "10.4.1", path: []string{"10.4.1"}}
+	hooksRunning := decision.Preparing.End(outcome.Wait{Reason: v2alpha1.ReasonHooksRunning})
+
+	status := statusAfter(core, to, hooksRunning, decision.Action{Kind: decision.ApplyStep})
+
+	progressing := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionProgressing)
+	if progressing.Status != metav1.ConditionTrue {
+		t.Errorf("Progressing = %s, want True", progressing.Status)
+	}
+	if want := "chart 10.4.0 is applied, upgrading to 10.4.1"; progressing.Message != want {
+		t.Errorf("message = %q, want %q", progressing.Message, want)
+	}
+	if status.Upgrade != nil {
+		t.Errorf("status.upgrade = %+v, want none yet", status.Upgrade)
+	}
+}
+
+// statusAfter returns the new status after a reconcile with the given target, ending and upgrade action.
+func statusAfter(
+	core *v2alpha1.GitLabCore,
+	to target,
+	end decision.Ending,
+	action decision.Action,
+) v2alpha1.GitLabCoreStatus {
+	done := results{Summary: decision.Summary{Ending: end}, deployed: deployment{inst: instanceOf(core)}}
+	done.upgraded.Action = action
+	return newReport(observation{inst: instanceOf(core), target: to}, done).after.Status
+}
+
+// instanceOf returns the GitLabCore as a reconcile sees it, 100 seconds after the epoch.
+func instanceOf(core *v2alpha1.GitLabCore) instance {
+	return instance{
+		Instance: release.NewInstance(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore, time.Unix(100, 0)),
+		Core:     core,
 	}
 }
