@@ -10,41 +10,147 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 )
 
-// moreToolboxMemory also adds a hook, so that its apply takes several reconciles.
-const moreToolboxMemory = `{"gitlab":{"toolbox":{"resources":{"limits":{"memory":"7Gi"}}}},"extraResources":[{
-	"apiVersion":"batch/v1","kind":"Job","metadata":{"name":"hook","annotations":{"helm.sh/hook":"pre-install"}},
-	"spec":{"template":{"spec":{"restartPolicy":"Never","containers":[{"name":"hook","image":"hook:1"}]}}}}]}`
+// exitOutOfMemory is the exit code of a container that the kernel has killed.
+const exitOutOfMemory = 137
 
-func (i *instance) asksWithBackup(ctx context.Context) {
+// moreToolboxMemory also adds a hook, so that its apply takes several reconciles.
+const moreToolboxMemory = `
+gitlab: {toolbox: {resources: {limits: {memory: 7Gi}}}}
+extraResources:
+  - apiVersion: batch/v1
+    kind: Job
+    metadata: {name: hook, annotations: {helm.sh/hook: pre-install}}
+    spec:
+      template:
+        spec:
+          restartPolicy: Never
+          containers: [{name: hook, image: 'hook:1'}]
+`
+
+// In these specs, pass reconciles once, and restart restarts the operator.
+var _ = Describe("The retry of a failed backup", func() {
+	It("runs the old version with the memory limit from the corrected values", func(ctx context.Context) {
+		gitlab := runningWithPreflight(ctx)
+		gitlab.requestUpgradeWithBackup(ctx)
+		failed := gitlab.runUntilNextBackup(ctx, batchv1.Job{})
+		gitlab.exitJob(ctx, failed, exitOutOfMemory, "")
+		gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonBackupFailed)
+
+		gitlab.setValues(ctx, moreToolboxMemory)
+		retry := gitlab.runUntilNextBackup(ctx, failed)
+		Expect(memoryLimitOf(retry)).To(Equal("7Gi"))
+		Expect(retry.Spec.Template.Spec.Containers[0].Image).To(HaveSuffix("19.3.0"))
+	})
+
+	It("gets postponed values only after the user follows the advice", Label("slow"), func(ctx context.Context) {
+		gitlab := runningWithPreflight(ctx)
+		gitlab.requestUpgradeWithBackup(ctx)
+		gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}")
+		failed := gitlab.runUntilNextBackup(ctx, batchv1.Job{})
+		gitlab.exitJob(ctx, failed, exitOutOfMemory, "")
+
+		By("still starting for other arguments, which are never postponed")
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
+			core.Spec.Upgrade.Backup.ExtraArgs = []string{"--skip", "lfs"}
+		})
+		failed = gitlab.runUntilNextBackup(ctx, failed)
+		gitlab.exitJob(ctx, failed, exitOutOfMemory, "")
+
+		By("not starting for more memory, which is postponed with the other values")
+		gitlab.setValues(ctx, moreToolboxMemory)
+		gitlab.pass(ctx)
+		gitlab.completeJobs(ctx)
+		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonBackupFailed)
+		Expect(gitlab.preparationJob(ctx, v2alpha1.UpgradeBackup).UID).To(Equal(failed.UID))
+
+		By("following the advice to apply the values first")
+		advice := regexp.MustCompile(`set spec.version to (\S+), wait for Ready, and then request the upgrade again`)
+		Expect(message).To(MatchRegexp(advice.String()))
+		gitlab.setVersion(ctx, advice.FindStringSubmatch(message)[1])
+		for range 2 {
+			gitlab.reconcileAndStartPods(ctx)
+			gitlab.completeJobs(ctx)
+		}
+		core := gitlab.pass(ctx)
+		expectReady(core)
+		gitlab.requestUpgradeWithBackup(ctx)
+		retry := gitlab.runUntilNextBackup(ctx, failed)
+		Expect(memoryLimitOf(retry)).To(Equal("7Gi"))
+	})
+
+	It("waits for a person after one eviction for a full disk", func(ctx context.Context) {
+		gitlab := runningWithPreflight(ctx)
+		gitlab.requestUpgradeWithBackup(ctx)
+		evicted := gitlab.runUntilNextBackup(ctx, batchv1.Job{})
+
+		By("evicting the pod of the backup")
+		pod := gitlab.newPod("backup-", evicted.Spec.Template)
+		mustCreate(ctx, pod)
+		gone := &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "ContainerStatusUnknown"}
+		pod.Status = corev1.PodStatus{
+			Phase:      corev1.PodFailed,
+			Reason:     "Evicted",
+			Message:    "The node was low on resource: ephemeral-storage. ",
+			Conditions: []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}},
+			ContainerStatuses: []corev1.ContainerStatus{
+				{Name: "toolbox", State: corev1.ContainerState{Terminated: gone}},
+			},
+		}
+		mustUpdateStatus(ctx, pod)
+
+		By("suspending the Job, and advising a volume")
+		adviseVolume := And(ContainSubstring("gitlab.toolbox.persistence"), Not(ContainSubstring("kubectl logs")))
+		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonBackupFailed)
+		Expect(message).To(adviseVolume)
+		Expect(gitlab.preparationJob(ctx, v2alpha1.UpgradeBackup).Spec.Suspend).To(HaveValue(BeTrue()), "spec.suspend")
+
+		By("remembering that a day later, without the pod")
+		mustDelete(ctx, pod)
+		gitlab.now = gitlab.now.Add(24 * time.Hour)
+		gitlab.restart()
+		gitlab.pass(ctx)
+		gitlab.completeJob(ctx, gitlab.preparationJob(ctx, v2alpha1.UpgradePreflight).Name)
+		message = gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonBackupFailed)
+		Expect(message).To(adviseVolume)
+
+		By("starting again once the toolbox has a volume")
+		gitlab.setValues(ctx, "gitlab: {toolbox: {persistence: {enabled: true, storageClass: standard}}}")
+		gitlab.runUntilNextBackup(ctx, evicted)
+		var claims corev1.PersistentVolumeClaimList
+		gitlab.mustList(ctx, &claims)
+		Expect(claims.Items).To(ContainElement(HaveField("Name", ContainSubstring("toolbox"))))
+	})
+})
+
+// requestUpgradeWithBackup asks for chart 10.4.1, with a backup before it.
+func (i *instance) requestUpgradeWithBackup(ctx context.Context) {
 	i.edit(ctx, func(core *v2alpha1.GitLabCore) {
 		core.Spec.Version.Version = "10.4.1"
 		core.Spec.Upgrade.Backup = &v2alpha1.BackupBeforeUpgrade{Enabled: true}
 	})
 }
 
-// nextBackup plays the cluster until there is another backup Job. Each other Job takes two reconciles.
-func (i *instance) nextBackup(ctx context.Context, last batchv1.Job) batchv1.Job {
+// runUntilNextBackup plays the cluster until there is another backup Job. Each other Job takes two reconciles.
+func (i *instance) runUntilNextBackup(ctx context.Context, last batchv1.Job) batchv1.Job {
 	GinkgoHelper()
 
 	for round := range 16 {
-		Expect(apimeta.IsStatusConditionTrue(i.pass(ctx).Status.Conditions, v2alpha1.ConditionReady)).To(BeFalse())
+		core := i.pass(ctx)
+		isReady := apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady)
+		Expect(isReady).To(BeFalse(), "the instance should not be Ready before its backup")
 
-		var jobs batchv1.JobList
-		Expect(w.Live.List(ctx, &jobs, client.InNamespace(i.namespace))).To(Succeed())
-		for _, job := range jobs.Items {
+		for _, job := range i.allJobs(ctx) {
 			isBackup := job.Labels[upgrade.LabelPreparation] == string(v2alpha1.UpgradeBackup)
 			switch {
 			case isBackup && job.UID != last.UID:
 				return job
 			case !isBackup && round%2 == 1 && len(job.Status.Conditions) == 0:
-				i.ends(ctx, job.Name, batchv1.JobComplete)
+				i.completeJob(ctx, job.Name)
 			}
 		}
 		i.rolledOut(ctx)
@@ -55,90 +161,7 @@ func (i *instance) nextBackup(ctx context.Context, last batchv1.Job) batchv1.Job
 	return batchv1.Job{}
 }
 
+// memoryLimitOf returns the memory limit of a Job's main container.
 func memoryLimitOf(job batchv1.Job) string {
 	return job.Spec.Template.Spec.Containers[0].Resources.Limits.Memory().String()
 }
-
-var _ = Describe("The retry of a failed backup", func() {
-	It("has the fix from the values", func(ctx context.Context) {
-		i := prepared(ctx)
-		i.asksWithBackup(ctx)
-		failed := i.nextBackup(ctx, batchv1.Job{})
-		i.exits(ctx, failed, 137, "")
-		i.blocked(ctx, v2alpha1.ReasonBackupFailed)
-
-		i.setValues(ctx, moreToolboxMemory)
-		retry := i.nextBackup(ctx, failed)
-		Expect(memoryLimitOf(retry)).To(Equal("7Gi"))
-		Expect(retry.Spec.Template.Spec.Containers[0].Image).To(HaveSuffix("19.3.0"))
-	})
-
-	It("is not started by postponed values, and has them after the advice", Label("slow"), func(ctx context.Context) {
-		i := prepared(ctx)
-		i.asksWithBackup(ctx)
-		i.setValues(ctx, `{"global":{"extraEnv":{"NEW":"x"}}}`)
-		failed := i.nextBackup(ctx, batchv1.Job{})
-		i.exits(ctx, failed, 137, "")
-
-		By("still starting for other arguments, which are never postponed")
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.Backup.ExtraArgs = []string{"--skip", "lfs"} })
-		failed = i.nextBackup(ctx, failed)
-		i.exits(ctx, failed, 137, "")
-
-		i.setValues(ctx, moreToolboxMemory)
-		i.pass(ctx)
-		i.ended(ctx, nil)
-		message := i.blocked(ctx, v2alpha1.ReasonBackupFailed)
-		Expect(i.preparation(ctx, v2alpha1.UpgradeBackup).UID).To(Equal(failed.UID))
-
-		advice := regexp.MustCompile(`set spec.version to (\S+), wait for Ready, and then request the upgrade again`)
-		Expect(message).To(MatchRegexp(advice.String()))
-		i.asks(ctx, advice.FindStringSubmatch(message)[1])
-		for range 2 {
-			i.pass(ctx)
-			i.started(ctx)
-			i.ended(ctx, nil)
-		}
-		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
-		i.asksWithBackup(ctx)
-		Expect(memoryLimitOf(i.nextBackup(ctx, failed))).To(Equal("7Gi"))
-	})
-
-	It("waits for a person after one eviction for a full disk", func(ctx context.Context) {
-		i := prepared(ctx)
-		i.asksWithBackup(ctx)
-		evicted := i.nextBackup(ctx, batchv1.Job{})
-
-		template := evicted.Spec.Template
-		pod := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "backup", Labels: template.Labels},
-			Spec:       template.Spec,
-		}
-		Expect(w.Live.Create(ctx, pod)).To(Succeed())
-		gone := &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "ContainerStatusUnknown"}
-		pod.Status = corev1.PodStatus{
-			Phase: corev1.PodFailed, Reason: "Evicted", Message: "The node was low on resource: ephemeral-storage. ",
-			Conditions:        []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}},
-			ContainerStatuses: []corev1.ContainerStatus{{Name: "toolbox", State: corev1.ContainerState{Terminated: gone}}},
-		}
-		Expect(w.Live.Status().Update(ctx, pod)).To(Succeed())
-
-		advises := And(ContainSubstring("gitlab.toolbox.persistence"), Not(ContainSubstring("kubectl logs")))
-		Expect(i.blocked(ctx, v2alpha1.ReasonBackupFailed)).To(advises)
-		Expect(i.preparation(ctx, v2alpha1.UpgradeBackup).Spec.Suspend).To(HaveValue(BeTrue()))
-
-		By("remembering that a day later, without the pod")
-		Expect(w.Live.Delete(ctx, pod)).To(Succeed())
-		i.now = i.now.Add(24 * time.Hour)
-		i.restart()
-		i.pass(ctx)
-		i.ends(ctx, i.preparation(ctx, v2alpha1.UpgradePreflight).Name, batchv1.JobComplete)
-		Expect(i.blocked(ctx, v2alpha1.ReasonBackupFailed)).To(advises)
-
-		i.setValues(ctx, `{"gitlab":{"toolbox":{"persistence":{"enabled":true,"storageClass":"standard"}}}}`)
-		i.nextBackup(ctx, evicted)
-		var claims corev1.PersistentVolumeClaimList
-		Expect(w.Live.List(ctx, &claims, client.InNamespace(i.namespace))).To(Succeed())
-		Expect(claims.Items).To(ContainElement(HaveField("Name", ContainSubstring("toolbox"))))
-	})
-})

@@ -9,90 +9,127 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
+// Some values tie an instance to its data, such as the name of the Rails Secret. The version record lists them under
+// the key "bindings".
+//
+// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("Values that are bound to stored data", func() {
-	DescribeTable("are held when they change through valuesFrom, until that change is accepted", func(ctx context.Context, recorded bool) {
-		i := old(ctx)
-		source := i.configMap("more", map[string]string{"values.yaml": "{}"})
-		Expect(w.Live.Create(ctx, source)).To(Succeed())
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			core.Spec.Chart.ValuesFrom = []v2alpha1.ValuesReference{{Kind: v2alpha1.ValuesReferenceConfigMap, Name: "more"}}
-		})
-		i.pass(ctx)
-		if !recorded {
+	type recordCase struct{ hasBindings bool }
+
+	DescribeTable("are held in valuesFrom until their change is accepted", func(ctx context.Context, tt recordCase) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		source := gitlab.newConfigMap("more", map[string]string{"values.yaml": "{}"})
+		mustCreate(ctx, source)
+		gitlab.takeValuesFromConfigMap(ctx, "more")
+		gitlab.pass(ctx)
+		if !tt.hasBindings {
 			record := &corev1.ConfigMap{}
-			Expect(w.Live.Get(ctx, client.ObjectKey{Namespace: i.namespace, Name: version.RecordName("instance")}, record)).To(Succeed())
+			gitlab.mustGet(ctx, record, versionRecord)
 			Expect(record.Data).To(HaveKey("bindings"))
 			delete(record.Data, "bindings")
-			Expect(w.Live.Update(ctx, record)).To(Succeed())
-		}
-		set := func(values string) *v2alpha1.GitLabCore {
-			source.Data = map[string]string{"values.yaml": values}
-			Expect(w.Live.Update(ctx, source)).To(Succeed())
-			i.pass(ctx)
-			return i.pass(ctx)
-		}
-		mounts := func(secret string) OmegaMatcher {
-			return ContainElement(HaveField("Projected", And(Not(BeNil()), HaveField("Sources", ContainElement(HaveField("Secret.Name", secret))))))
+			mustUpdate(ctx, record)
 		}
 
-		message := says(set("global: {railsSecrets: {secret: other}}"), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonDataDetached)
-		Expect(message).To(And(ContainSubstring("spec.chart.valuesFrom[0]"), ContainSubstring("two-factor secrets")))
-		Expect(i.webservice(ctx).Spec.Template.Spec.Volumes).To(mounts("instance-rails-secret"))
+		By("holding a change of the Rails Secret")
+		core := gitlab.reconcileWithValuesIn(ctx, source, "global: {railsSecrets: {secret: other}}")
+		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonDataDetached)
+		Expect(message).To(ContainSubstring("spec.chart.valuesFrom[0]"))
+		Expect(message).To(ContainSubstring("two-factor secrets"))
+		Expect(gitlab.webservice(ctx).Spec.Template.Spec.Volumes).To(mountSecret("instance-rails-secret"))
 
 		By("repairing what runs meanwhile")
-		Expect(w.Live.Delete(ctx, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: webservice}})).To(Succeed())
-		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonDataDetached)
-		Expect(i.exists(ctx, &corev1.Service{}, webservice)).To(BeTrue())
-		Expect(i.webservice(ctx).Spec.Template.Spec.Volumes).To(mounts("instance-rails-secret"))
+		gitlab.deleteService(ctx, webservice)
+		core = gitlab.pass(ctx)
+		expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonDataDetached)
+		gitlab.expectPresent(ctx, &corev1.Service{}, webservice)
+		Expect(gitlab.webservice(ctx).Spec.Template.Spec.Volumes).To(mountSecret("instance-rails-secret"))
 
+		By("applying the change once the annotation from the message accepts it")
 		accepted := regexp.MustCompile(`rails-keys\.\w+`).FindString(message)
 		Expect(accepted).NotTo(BeEmpty(), message)
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			metav1.SetMetaDataAnnotation(&core.ObjectMeta, binding.AnnotationAccept, accepted)
-		})
-		i.pass(ctx)
-		Expect(i.webservice(ctx).Spec.Template.Spec.Volumes).To(mounts("other"))
+		gitlab.annotate(ctx, binding.AnnotationAccept, accepted)
+		gitlab.pass(ctx)
+		Expect(gitlab.webservice(ctx).Spec.Template.Spec.Volumes).To(mountSecret("other"))
 
 		By("holding the next change, which the annotation does not cover")
-		says(set("global: {railsSecrets: {secret: third}}"), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonDataDetached)
-		Expect(i.webservice(ctx).Spec.Template.Spec.Volumes).To(mounts("other"))
+		core = gitlab.reconcileWithValuesIn(ctx, source, "global: {railsSecrets: {secret: third}}")
+		expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonDataDetached)
+		Expect(gitlab.webservice(ctx).Spec.Template.Spec.Volumes).To(mountSecret("other"))
 
 		By("applying a move of the database, with an event")
-		set("global: {railsSecrets: {secret: other}, psql: {database: moved}}")
-		Expect(i.told(v2alpha1.ReasonDataDetached)).To(ContainElement(ContainSubstring("/moved; an empty database")))
-	}, Entry("by the version record", true), Entry("by the live objects, where an earlier operator wrote the record", false))
+		gitlab.reconcileWithValuesIn(ctx, source, "global: {railsSecrets: {secret: other}, psql: {database: moved}}")
+		Expect(gitlab.configMapData(ctx, webserviceConfig)["database.yml.erb"]).To(ContainSubstring("database: moved"))
+		gitlab.expectEvents(v2alpha1.ReasonDataDetached, ContainElement(ContainSubstring("/moved; an empty database")))
+	},
+		Entry("by the version record", recordCase{hasBindings: true}),
+		Entry("by the live objects, if an earlier operator wrote the record", recordCase{}),
+	)
 
-	DescribeTable("hold nothing and warn of nothing because an earlier operator wrote the record", func(ctx context.Context, release string) {
-		i := old(ctx)
-		before := i.workloadStates(ctx)
+	DescribeTable("cause no hold or warning with an older record", func(ctx context.Context, release string) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		before := gitlab.workloadStates(ctx)
 		record := &corev1.ConfigMap{}
-		Expect(i.exists(ctx, record, versionRecord)).To(BeTrue())
-		typed := record.Data["bindings"]
-		write := func(oldName, newName string) {
-			Expect(i.exists(ctx, record, versionRecord)).To(BeTrue())
-			text := testfile.Text(GinkgoTB(), "testdata/"+release+"-record.json")
-			Expect(json.Unmarshal([]byte(strings.ReplaceAll(text, oldName, newName)), &record.Data)).To(Succeed())
-			Expect(w.Live.Update(ctx, record)).To(Succeed())
-			i.restart()
-		}
-		write("instance-rails-secret", "other")
-		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonDataDetached)
-		i.told("")
+		gitlab.mustGet(ctx, record, versionRecord)
+		currentBindings := record.Data["bindings"]
+		warningsBefore := warningConditions(gitlab.read(ctx))
+		earlierRecord := testfile.Text(GinkgoTB(), "testdata/"+release+"-record.json")
 
-		write("", "")
-		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
-		Expect(i.told(v2alpha1.ReasonDataDetached)).To(BeEmpty())
-		Expect(i.workloadStates(ctx)).To(Equal(before))
-		Expect(i.exists(ctx, record, versionRecord)).To(BeTrue())
-		Expect(record.Data).To(HaveKeyWithValue("bindings", typed))
-	}, Entry("bbbcee83", "bbbcee83"), Entry("14ee4862", "14ee4862"))
+		By("holding the values if the record names another Rails Secret, which proves that the record is read")
+		gitlab.restartWithRecord(ctx, strings.ReplaceAll(earlierRecord, railsSecretName, "other"))
+		core := gitlab.pass(ctx)
+		expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonDataDetached)
+		gitlab.discardEvents()
+
+		By("leaving the instance alone if the record agrees with the values")
+		gitlab.restartWithRecord(ctx, earlierRecord)
+		core = gitlab.pass(ctx)
+		expectReady(core)
+		Expect(warningConditions(core)).To(ConsistOf(warningsBefore))
+		for len(gitlab.events.Events) > 0 {
+			event := <-gitlab.events.Events
+			Expect(event).NotTo(HavePrefix(corev1.EventTypeWarning))
+			Expect(event).NotTo(ContainSubstring(v2alpha1.ReasonDataDetached))
+		}
+		Expect(gitlab.workloadStates(ctx)).To(Equal(before))
+
+		By("rewriting the record in the current format")
+		gitlab.mustGet(ctx, record, versionRecord)
+		Expect(record.Data).To(HaveKeyWithValue("bindings", currentBindings))
+	},
+		Entry("of the release bbbcee83", "bbbcee83"),
+		Entry("of the release 14ee4862", "14ee4862"),
+	)
 })
+
+// mountSecret matches volumes of which one projects a Secret.
+func mountSecret(name string) OmegaMatcher {
+	hasSecret := HaveField("Sources", ContainElement(HaveField("Secret.Name", name)))
+	return ContainElement(HaveField("Projected", And(Not(BeNil()), hasSecret)))
+}
+
+// restartWithRecord writes JSON into the data of the version record, and restarts the operator.
+func (i *instance) restartWithRecord(ctx context.Context, data string) {
+	GinkgoHelper()
+	record := &corev1.ConfigMap{}
+	i.mustGet(ctx, record, versionRecord)
+	Expect(json.Unmarshal([]byte(data), &record.Data)).To(Succeed())
+	mustUpdate(ctx, record)
+	i.restart()
+}
+
+// warningConditions returns the type and the message of each condition that is a warning.
+func warningConditions(core *v2alpha1.GitLabCore) []string {
+	var warnings []string
+	for _, condition := range core.Status.Conditions {
+		if strings.HasSuffix(condition.Type, "Warning") {
+			warnings = append(warnings, condition.Type+": "+condition.Message)
+		}
+	}
+	return warnings
+}

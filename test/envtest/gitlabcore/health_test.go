@@ -15,161 +15,222 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/status"
 )
 
-func (h *history) webservice(ctx context.Context) *appsv1.Deployment {
-	web := &appsv1.Deployment{}
-	Expect(h.get(ctx, webserviceName, web)).To(BeTrue())
-	return web
-}
-
-// undo writes an earlier template as kubectl rollout undo does. It has a variable of an upgrade, and an older sidecar.
-func (h *history) undo(ctx context.Context) {
-	web := h.webservice(ctx)
-	containers := web.Spec.Template.Spec.Containers
-	containers[0].Env = append(containers[0].Env, corev1.EnvVar{Name: "BYPASS_SCHEMA_VERSION", Value: "true"})
-	containers[len(containers)-1].Image = "mesh:0"
-	metav1.SetMetaDataAnnotation(&web.Spec.Template.ObjectMeta, "kubectl.kubernetes.io/restartedAt", "2026-01-01T00:00:00Z")
-	Expect(h.client.Update(ctx, web, client.FieldOwner("kubectl"))).To(Succeed())
-}
-
-func (h *history) requestReconcile(ctx context.Context) {
-	h.patch(ctx, h.core(ctx), `{"metadata":{"annotations":{"reconcile.fluxcd.io/requestedAt":"now"}}}`)
-	h.run(ctx, untilRest)
-}
-
+// A history is an instance in a simulated cluster. Its methods do and doTo act, and then reconcile until nothing moves.
 var _ = Describe("The health of a release", Label("health"), func() {
-	It("misses the workloads of a suspended instance, also after a restart of the operator", func(ctx context.Context) {
-		h := newHistory(ctx, nil, "10.4.0", false)
-		h.do(ctx, "suspend")
-		for _, step := range []string{"delete: StatefulSet " + gitalySet, "restart the operator"} {
-			h.do(ctx, step)
-			h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonSuspended)
-			Expect(says(h.core(ctx), v2alpha1.ConditionAvailable, metav1.ConditionFalse, v2alpha1.ReasonWorkloadsNotReady)).
-				To(Equal("StatefulSet instance-gitaly does not exist"))
+	It("reports a deleted workload of a suspended instance, also after a restart", func(ctx context.Context) {
+		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+		gitlab.do(ctx, toggleSuspend)
+		expectGitalyMissing := func() {
+			GinkgoHelper()
+			gitlab.expectNotReady(ctx, v2alpha1.ReasonSuspended)
+			message := expectFalse(gitlab.core(ctx), v2alpha1.ConditionAvailable, v2alpha1.ReasonWorkloadsNotReady)
+			Expect(message).To(Equal("StatefulSet instance-gitaly does not exist"))
 		}
-		report, err := status.Read(ctx, liveLister{}, status.Query{Namespace: h.namespace})
+
+		gitlab.doTo(ctx, deleteObject, "StatefulSet "+gitalySet)
+		expectGitalyMissing()
+
+		gitlab.do(ctx, restartOperator)
+		expectGitalyMissing()
+
+		By("showing it in portcullis status")
+		report, err := status.Read(ctx, liveLister{}, status.Query{Namespace: gitlab.namespace})
 		Expect(err).NotTo(HaveOccurred())
-		Expect(report.Instances[0].Components).To(ContainElement(status.Component{Kind: "StatefulSet", Name: gitalySet, State: "Missing"}))
+		missing := status.Component{Kind: "StatefulSet", Name: gitalySet, State: "Missing"}
+		Expect(report.Instances[0].Components).To(ContainElement(missing))
 	})
 
 	It("waits for new migrations, and not for those that were cleaned up", func(ctx context.Context) {
-		h := newHistory(ctx, nil, "10.4.0", false)
-		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"gitlab":{"migrations":{"annotations":{"run":"2"}}}}}}}`)
-		h.round(ctx)
-		Expect(h.expect(ctx, metav1.ConditionUnknown, v2alpha1.ReasonWorkloadsNotReady)).To(MatchRegexp(`^Job instance-migrations-\w+ is not complete`))
-		says(h.core(ctx), v2alpha1.ConditionAvailable, metav1.ConditionTrue, v2alpha1.ReasonWorkloadsReady)
-		h.run(ctx, untilRest)
-		h.do(ctx, "suspend", "clean up Jobs", "restart the operator")
-		h.expect(ctx, metav1.ConditionTrue, v2alpha1.ReasonSuspended)
+		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+
+		By("changing the migrations Job")
+		gitlab.setValues(ctx, "gitlab: {migrations: {annotations: {run: '2'}}}")
+		gitlab.round(ctx)
+		message := gitlab.expectReadyCondition(ctx, metav1.ConditionUnknown, v2alpha1.ReasonWorkloadsNotReady)
+		Expect(message).To(MatchRegexp(`^Job instance-migrations-\w+ is not complete`))
+		expectTrue(gitlab.core(ctx), v2alpha1.ConditionAvailable, v2alpha1.ReasonWorkloadsReady)
+
+		By("deleting the finished Job")
+		gitlab.run(ctx, untilRest)
+		gitlab.do(ctx, toggleSuspend, cleanUpJobs, restartOperator)
+		gitlab.expectReadyCondition(ctx, metav1.ConditionTrue, v2alpha1.ReasonSuspended)
 	})
 
-	It("applies nothing for an autoscaler, and pages no one for a refused apply", func(ctx context.Context) {
-		h := newHistory(ctx, startPolicyWebhook(ctx), "10.4.0", false)
-		h.autoscale(ctx)
+	It("ignores an autoscaler, and alerts for a refused apply only if a Service is gone", func(ctx context.Context) {
+		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", policies: startPolicyWebhook(ctx)})
+
+		By("staying Ready without a write while webservice scales")
+		gitlab.autoscale(ctx)
 		// The operator can be faster than the Deployment controller.
-		_, err := h.operator.Reconcile(ctx, request(h.namespace))
+		_, err := gitlab.operator.Reconcile(ctx, request(gitlab.namespace))
 		Expect(err).NotTo(HaveOccurred())
-		h.isReady(ctx)
-		h.autoscale(ctx)
-		h.round(ctx)
-		Expect(h.transport.writes).To(BeEmpty())
-		h.isReady(ctx)
+		gitlab.expectReady(ctx)
+		gitlab.autoscale(ctx)
+		gitlab.round(ctx)
+		Expect(gitlab.transport.writes).To(BeEmpty())
+		gitlab.expectReady(ctx)
 
-		h.run(ctx, untilRest)
-		h.do(ctx, "change: Deployment "+webserviceName)
-		h.isReady(ctx)
+		By("correcting drift")
+		gitlab.run(ctx, untilRest)
+		gitlab.doTo(ctx, changeObject, "Deployment "+webserviceName)
+		gitlab.expectReady(ctx)
 
-		h.do(ctx, "deny UPDATE: Deployment", "edit")
-		says(h.core(ctx), v2alpha1.ConditionAvailable, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
-		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
-		h.do(ctx, "deny CREATE: Service "+webserviceName, "delete: Service "+webserviceName)
-		Expect(h.pages(ctx)).To(BeTrue(), "the Service is gone")
-		h.do(ctx, "restart the operator")
-		Expect(h.pages(ctx)).To(BeTrue(), "it is still gone")
+		By("not alerting for a refused update")
+		gitlab.doTo(ctx, denyUpdate, "Deployment")
+		gitlab.do(ctx, editValues)
+		expectFalse(gitlab.core(ctx), v2alpha1.ConditionAvailable, v2alpha1.ReasonApplyFailed)
+		gitlab.expectNoAlert(ctx)
+
+		By("alerting for a Service that cannot be re-created")
+		gitlab.doTo(ctx, denyCreate, "Service "+webserviceName)
+		gitlab.doTo(ctx, deleteObject, "Service "+webserviceName)
+		Expect(gitlab.alertFires(ctx)).To(BeTrue(), "the Service is gone")
+		gitlab.do(ctx, restartOperator)
+		Expect(gitlab.alertFires(ctx)).To(BeTrue(), "it is still gone")
 	})
 
-	It("pages no one for a new workload that is refused", func(ctx context.Context) {
-		h := newHistory(ctx, startPolicyWebhook(ctx), "10.4.0", false)
-		h.do(ctx, "deny CREATE: Deployment")
-		h.addCache(ctx)
-		h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
-		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
-		h.do(ctx, "restart the operator")
-		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
-		h.do(ctx, "KEDA scales", "take an API away: autoscaling")
-		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
+	It("does not alert for a new workload that is refused", func(ctx context.Context) {
+		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", policies: startPolicyWebhook(ctx)})
+		gitlab.doTo(ctx, denyCreate, "Deployment")
+		gitlab.addCache(ctx)
+		gitlab.expectNotReady(ctx, v2alpha1.ReasonApplyFailed)
+		gitlab.expectNoAlert(ctx)
+
+		gitlab.do(ctx, restartOperator)
+		gitlab.expectNoAlert(ctx)
+
+		gitlab.do(ctx, scaleSidekiqWithKEDA)
+		gitlab.doTo(ctx, takeAPIAway, "autoscaling")
+		gitlab.expectNoAlert(ctx)
 	})
 
-	It("forgets the claim of a server as soon as an upgrade has pruned that", func(ctx context.Context) {
-		h := newHistory(ctx, nil, "10.4.0", false)
-		h.addCache(ctx)
-		h.take(ctx, historyStep{Action: "upgrade", Pick: 1, Rounds: 2})
-		Expect(h.get(ctx, cacheName, &appsv1.Deployment{})).To(BeFalse())
-		Expect(h.core(ctx).Status.Version).To(Equal("10.4.0"))
-		h.do(ctx, "delete an unused claim")
-		h.isReady(ctx)
+	It("ignores the claim of a server as soon as an upgrade has pruned the server", func(ctx context.Context) {
+		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+		gitlab.addCache(ctx)
+
+		By("upgrading until the server is pruned, but not to the end")
+		gitlab.takeStep(ctx, historyStep{Action: requestUpgrade, Target: "10.4.1", Rounds: 2})
+		Expect(gitlab.get(ctx, cacheName, &appsv1.Deployment{})).To(BeFalse(), "%s should be gone", cacheName)
+		Expect(gitlab.core(ctx).Status.Version).To(Equal("10.4.0"))
+		gitlab.do(ctx, deleteUnusedClaim)
+		gitlab.expectReady(ctx)
 	})
 
-	It("misses a deleted Secret that the pods mount, and runs the hook again on request", func(ctx context.Context) {
-		h := newHistory(ctx, nil, "10.4.0", true)
-		token := &corev1.Secret{}
-		Expect(h.get(ctx, h.core(ctx).Spec.Redis.PasswordSecretRef.Name, token)).To(BeTrue())
-		h.remove(ctx, token)
-		h.round(ctx)
-		Expect(h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonMountedSecretMissing)).To(ContainSubstring(token.Name))
-		Expect(h.pages(ctx)).To(BeFalse(), "%s", strings.Join(h.log, "\n"))
-		h.requestReconcile(ctx)
-		Expect(h.succeeded).To(HaveKeyWithValue("instance-shared-secrets", 2))
-		h.do(ctx, "suspend")
-		h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonMountedSecretMissing)
-		h.do(ctx, "suspend")
-		token.ResourceVersion = ""
-		Expect(h.client.Create(ctx, token)).To(Succeed())
-		h.run(ctx, untilRest)
-		h.isReady(ctx)
+	It("reports a deleted Secret that the pods mount, and reruns the hook on request", func(ctx context.Context) {
+		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", hooks: true})
+
+		By("deleting the password of Redis")
+		password := &corev1.Secret{}
+		name := gitlab.core(ctx).Spec.Redis.PasswordSecretRef.Name
+		Expect(gitlab.get(ctx, name, password)).To(BeTrue(), "Secret %s should exist", name)
+		gitlab.remove(ctx, password)
+		gitlab.round(ctx)
+		message := gitlab.expectNotReady(ctx, v2alpha1.ReasonMountedSecretMissing)
+		Expect(message).To(ContainSubstring(password.Name))
+		gitlab.expectNoAlert(ctx)
+
+		By("running the hook a second time on request")
+		gitlab.requestReconcile(ctx)
+		Expect(gitlab.succeeded).To(HaveKeyWithValue("instance-shared-secrets", 2))
+
+		By("reporting the Secret during a suspension too")
+		gitlab.do(ctx, toggleSuspend)
+		gitlab.expectNotReady(ctx, v2alpha1.ReasonMountedSecretMissing)
+
+		By("resuming, and restoring the Secret")
+		gitlab.do(ctx, toggleSuspend)
+		password.ResourceVersion = ""
+		Expect(gitlab.client.Create(ctx, password)).To(Succeed())
+		gitlab.run(ctx, untilRest)
+		gitlab.expectReady(ctx)
 	})
 
-	It("removes the settings of a rollout undo, and only reports those that it finds at its start", func(ctx context.Context) {
-		h := newHistory(ctx, nil, "10.4.0", false)
-		isReverted := func() {
+	It("reverts a rollout undo, but only reports one from before the operator's start", func(ctx context.Context) {
+		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+		expectOnlyVariableReverted := func() {
 			GinkgoHelper()
-			h.isReady(ctx)
-			template := h.webservice(ctx).Spec.Template
+			gitlab.expectReady(ctx)
+			template := gitlab.webservice(ctx).Spec.Template
 			Expect(template.Spec.Containers[0].Env).NotTo(ContainElement(HaveField("Name", "BYPASS_SCHEMA_VERSION")))
 			Expect(template.Spec.Containers).To(ContainElement(HaveField("Image", "mesh:0")))
 			Expect(template.Annotations).To(HaveKey("kubectl.kubernetes.io/restartedAt"))
 		}
-		h.do(ctx, "inject a sidecar")
-		h.undo(ctx)
-		h.run(ctx, untilRest)
-		isReverted()
 
-		h.undo(ctx)
-		generation := h.webservice(ctx).Generation
-		h.do(ctx, "restart the operator")
-		Expect(h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonDriftContested)).To(ContainSubstring("BYPASS_SCHEMA_VERSION"))
-		Expect(h.webservice(ctx).Generation).To(Equal(generation))
-		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"edition":"none"}}}}}`)
-		h.do(ctx, "restart the operator")
-		Expect(h.webservice(ctx).Generation).To(Equal(generation), "the edit is refused")
-		h.requestReconcile(ctx)
-		Expect(h.webservice(ctx).Generation).To(Equal(generation + 1))
-		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"edition":null}}}}}`)
-		h.run(ctx, untilRest)
-		isReverted()
+		By("reverting an undo that the operator sees")
+		gitlab.do(ctx, injectSidecar)
+		gitlab.undoRollout(ctx)
+		gitlab.run(ctx, untilRest)
+		expectOnlyVariableReverted()
+
+		By("reporting an undo that it finds at its start")
+		gitlab.undoRollout(ctx)
+		generation := gitlab.webservice(ctx).Generation
+		gitlab.do(ctx, restartOperator)
+		message := gitlab.expectNotReady(ctx, v2alpha1.ReasonDriftContested)
+		Expect(message).To(ContainSubstring("BYPASS_SCHEMA_VERSION"))
+		Expect(gitlab.webservice(ctx).Generation).To(Equal(generation))
+
+		By("leaving it while an invalid edit is refused")
+		gitlab.setValues(ctx, "global: {edition: none}")
+		gitlab.do(ctx, restartOperator)
+		Expect(gitlab.webservice(ctx).Generation).To(Equal(generation), "the edit is refused")
+
+		By("reverting it on request")
+		gitlab.requestReconcile(ctx)
+		Expect(gitlab.webservice(ctx).Generation).To(Equal(generation + 1))
+		gitlab.setValues(ctx, "global: {edition: null}")
+		gitlab.run(ctx, untilRest)
+		expectOnlyVariableReverted()
 	})
 
-	It("creates few Jobs whose names differ in every render", func(ctx context.Context) {
-		h := newHistory(ctx, nil, "10.4.0", true)
-		before := len(h.succeeded)
-		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"job":{"nameSuffixOverride":"{{ randNumeric 8 }}"}}}}}}`)
+	It("stops after at most three Jobs if their names differ in every render", func(ctx context.Context) {
+		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", hooks: true})
+		before := len(gitlab.succeeded)
+
+		gitlab.setValues(ctx, "global: {job: {nameSuffixOverride: '{{ randNumeric 8 }}'}}")
 		for range 5 {
-			h.do(ctx, "clean up Jobs") // A deleted object causes a render.
+			gitlab.do(ctx, cleanUpJobs) // A deleted object causes a render.
 		}
-		Expect(h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonRenderFailed)).To(ContainSubstring("nameSuffixOverride"))
-		Expect(len(h.succeeded) - before).To(BeElementOf(1, 2, 3))
-		h.reverted = true
-		h.patch(ctx, h.core(ctx), `{"spec":{"chart":{"values":{"global":{"job":null}}}}}`)
-		h.run(ctx, untilRest)
-		h.isReady(ctx)
+		message := gitlab.expectNotReady(ctx, v2alpha1.ReasonRenderFailed)
+		Expect(message).To(ContainSubstring("nameSuffixOverride"))
+		Expect(len(gitlab.succeeded) - before).To(BeElementOf(1, 2, 3))
+
+		By("removing the random suffix")
+		gitlab.reverted = true // The first migrations Job may run again.
+		gitlab.setValues(ctx, "global: {job: null}")
+		gitlab.run(ctx, untilRest)
+		gitlab.expectReady(ctx)
 	})
 })
+
+// webservice returns the Deployment of webservice.
+func (h *history) webservice(ctx context.Context) *appsv1.Deployment {
+	web := &appsv1.Deployment{}
+	Expect(h.get(ctx, webserviceName, web)).To(BeTrue(), "%s should exist", webserviceName)
+	return web
+}
+
+// undoRollout writes an earlier template as kubectl rollout undo does. It has a variable of an upgrade, and an older
+// sidecar.
+func (h *history) undoRollout(ctx context.Context) {
+	web := h.webservice(ctx)
+	containers := web.Spec.Template.Spec.Containers
+	containers[0].Env = append(containers[0].Env, corev1.EnvVar{Name: "BYPASS_SCHEMA_VERSION", Value: "true"})
+	containers[len(containers)-1].Image = "mesh:0"
+	const restartedAt = "kubectl.kubernetes.io/restartedAt"
+	metav1.SetMetaDataAnnotation(&web.Spec.Template.ObjectMeta, restartedAt, "2026-01-01T00:00:00Z")
+	Expect(h.client.Update(ctx, web, client.FieldOwner("kubectl"))).To(Succeed())
+}
+
+// requestReconcile sets Flux's annotation for a reconcile, and lets everything come to rest.
+func (h *history) requestReconcile(ctx context.Context) {
+	GinkgoHelper()
+	h.patch(ctx, h.core(ctx), "metadata: {annotations: {reconcile.fluxcd.io/requestedAt: now}}")
+	h.run(ctx, untilRest)
+}
+
+// expectNoAlert expects that the alert GitLabUnavailable does not fire.
+func (h *history) expectNoAlert(ctx context.Context) {
+	GinkgoHelper()
+	Expect(h.alertFires(ctx)).To(BeFalse(), "GitLabUnavailable fires after:\n%s", strings.Join(h.log, "\n"))
+}

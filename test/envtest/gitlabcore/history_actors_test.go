@@ -5,222 +5,266 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	. "github.com/onsi/gomega"
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// The actions of a history. Their texts appear in the log of a failure.
+const (
+	// Edits by the user.
+	editValues     = "edit"
+	editGitaly     = "edit Gitaly"
+	editValuesFrom = "edit valuesFrom"
+	toggleShell    = "toggle Shell"
+	toggleSidekiq  = "toggle Sidekiq"
+	requestUpgrade = "upgrade"
+	toggleSuspend  = "suspend"
+	revertEdit     = "revert"
+
+	// Interference by a second actor.
+	pauseDeployment    = "pause"
+	scaleToZero        = "scale to zero"
+	changeObject       = "change"
+	keepChangingObject = "keep changing"
+	deleteObject       = "delete"
+	restoreObject      = "restore"
+	cleanUpJobs        = "clean up Jobs"
+	failNextJob        = "fail a Job"
+	deleteGitalyClaim  = "delete the claim"
+	deleteGitalyPod    = "delete Gitaly's pod"
+	restoreGitalyClaim = "restore the claim"
+	takeAPIAway        = "take an API away"
+	restartOperator    = "restart the operator"
+
+	// Admission policies.
+	denyCreate   = "deny CREATE"
+	denyUpdate   = "deny UPDATE"
+	denyDelete   = "deny DELETE"
+	denyNewJobs  = "add a quota of Jobs"
+	mirrorImages = "mirror images"
+
+	// Harmless actors.
+	autoscaleWebservice  = "autoscale"
+	scaleSidekiqWithKEDA = "KEDA scales"
+	injectSidecar        = "inject a sidecar"
+	deleteUnusedClaim    = "delete an unused claim"
+
+	// Changes to what the Rails pods mount.
+	mountNewSigner     = "name a signer"
+	mountNewCA         = "name a CA"
+	dropMounts         = "drop the mounts"
+	createMounts       = "create the mounts"
+	deleteSignerSecret = "take away the Secret"
+	deleteSignerKey    = "take away the key"
+	deleteCAConfigMap  = "take away the ConfigMap"
 )
 
 // historyStep is one action of the user or of the second actor.
 type historyStep struct {
 	Action string
-	// Target chooses the object: by a part of its kind and name, or else by Pick.
+	// Target is a part of the object's kind and name, an API group, or a chart version.
 	Target string
-	Pick   int
+	// Pick chooses among the candidates that Target leaves.
+	Pick int
 	// Rounds is how many reconciles follow at most, so that the next step can meet a change that is half done.
 	Rounds int
 }
 
+// Random histories draw from these lists. An action that is listed twice is drawn twice as often.
 var (
-	userActions  = []string{"edit", "edit", "edit Gitaly", "edit Gitaly", "edit valuesFrom", "toggle Shell", "toggle Shell", "toggle Sidekiq", "upgrade", "upgrade", "suspend", "revert"}
-	otherActions = []string{
-		"pause", "pause", "scale to zero", "scale to zero", "change", "keep changing", "delete", "delete", "restore", "clean up Jobs", "fail a Job",
-		"delete the claim", "delete the claim", "delete Gitaly's pod", "restore the claim", "take an API away", "restart the operator", "restart the operator",
+	userActions = []string{
+		editValues, editValues, editGitaly, editGitaly, editValuesFrom, toggleShell, toggleShell, toggleSidekiq,
+		requestUpgrade, requestUpgrade, toggleSuspend, revertEdit,
 	}
-	policyActions = []string{"deny CREATE", "deny UPDATE", "deny DELETE", "add a quota of Jobs", "mirror images", "mirror images"}
+
+	otherActions = []string{
+		pauseDeployment, pauseDeployment, scaleToZero, scaleToZero, changeObject, keepChangingObject,
+		deleteObject, deleteObject, restoreObject, cleanUpJobs, failNextJob,
+		deleteGitalyClaim, deleteGitalyClaim, deleteGitalyPod, restoreGitalyClaim,
+		takeAPIAway, restartOperator, restartOperator,
+	}
+
+	policyActions = []string{denyCreate, denyUpdate, denyDelete, denyNewJobs, mirrorImages, mirrorImages}
 )
 
-func (h *history) act(ctx context.Context, s historyStep) {
-	switch s.Action {
-	case "restart the operator":
+// act carries out the action of a step.
+func (h *history) act(ctx context.Context, step historyStep) {
+	switch step.Action {
+	case restartOperator:
 		h.startOperator()
-	case "take an API away":
-		h.takeAway(cmp.Or(s.Target, []string{"flowcontrol.apiserver.k8s.io", "flowcontrol.apiserver.k8s.io", "policy", "autoscaling"}[s.Pick%4]))
-	case "autoscale":
+	case takeAPIAway:
+		const unusedByChart = "flowcontrol.apiserver.k8s.io"
+		groups := []string{unusedByChart, unusedByChart, "policy", "autoscaling"}
+		h.setUnavailableAPI(cmp.Or(step.Target, groups[step.Pick%len(groups)]))
+	case autoscaleWebservice:
 		h.autoscale(ctx)
-	case "KEDA scales":
+	case scaleSidekiqWithKEDA:
 		h.scaleWithKEDA(ctx)
-	case "inject a sidecar":
+	case injectSidecar:
 		h.injectSidecar(ctx)
-	case "delete an unused claim":
+	case deleteUnusedClaim:
 		h.deleteUnusedClaim(ctx)
-	case "mirror images":
+	case mirrorImages:
 		h.rules.mirrors = true
-	case "add a quota of Jobs":
+	case denyNewJobs:
 		h.rules.denied = append(h.rules.denied, "CREATE Job")
-	case "fail a Job":
+	case failNextJob:
 		h.failNextJob = true
-	case "clean up Jobs":
+	case cleanUpJobs:
 		for _, job := range h.objects(ctx, "batch/v1/Job") {
 			if h.succeeded[job.GetName()] > 0 {
 				h.remove(ctx, job)
 			}
 		}
-	case "delete the claim":
+	case deleteGitalyClaim:
 		if claim := h.claim(ctx); claim != nil {
 			h.remove(ctx, claim)
 		}
-	case "delete Gitaly's pod":
+	case deleteGitalyPod:
 		h.stopGitaly(ctx)
-	case "restore the claim":
+	case restoreGitalyClaim:
 		h.restoreClaim(ctx, "")
 	default:
 		switch {
-		case slices.Contains(userActions, s.Action):
-			h.actAsUser(ctx, s)
-		case slices.Contains(mountActions, s.Action):
-			h.actOnMounts(ctx, s.Action)
+		case slices.Contains(userActions, step.Action):
+			h.actAsUser(ctx, step)
+		case slices.Contains(mountActions, step.Action):
+			h.actOnMounts(ctx, step.Action)
 		default:
-			h.actOnObject(ctx, s)
+			h.actOnObject(ctx, step)
 		}
 	}
 }
 
-func (h *history) actAsUser(ctx context.Context, s historyStep) {
+// actAsUser edits the GitLabCore or its valuesFrom.
+func (h *history) actAsUser(ctx context.Context, step historyStep) {
 	next := h.declared
-	switch s.Action {
-	case "edit":
+	switch step.Action {
+	case editValues:
 		next.marker++
-	case "edit Gitaly":
+	case editGitaly:
 		next.gitalyMemory++
-	case "edit valuesFrom":
+	case editValuesFrom:
 		next.referenced++
-	case "toggle Shell":
+	case toggleShell:
 		next.noShell = !next.noShell
-	case "toggle Sidekiq":
+	case toggleSidekiq:
 		next.sidekiqReplicas = 1 - next.sidekiqReplicas
-	case "upgrade":
-		next.chart = max(next.chart, []string{"10.4.0", "10.4.1"}[s.Pick%2])
+	case requestUpgrade:
+		versions := []string{"10.4.0", "10.4.1"}
+		requested := cmp.Or(step.Target, versions[step.Pick%len(versions)])
+		next.chart = max(next.chart, requested)
 		next.cache = false
-	case "suspend":
+	case toggleSuspend:
 		next.suspended = !next.suspended
-	case "revert":
+	case revertEdit:
 		next = h.earlier
 		next.chart = h.declared.chart
 		next.cache = h.declared.cache
 	}
+
 	revertsMounts := !slices.Equal(next.mountNames(), h.declared.mountNames())
 	if next.marker < h.declared.marker || next.referenced < h.declared.referenced || revertsMounts {
 		h.reverted = true
 	}
+
 	h.declare(ctx, next)
 }
 
-func (h *history) actOnObject(ctx context.Context, s historyStep) {
-	kinds := map[string][]string{"pause": {"apps/v1/Deployment"}, "scale to zero": {"apps/v1/Deployment", "apps/v1/StatefulSet"}}
-	objects := slices.DeleteFunc(h.objects(ctx, kinds[s.Action]...), func(o *unstructured.Unstructured) bool {
-		return !strings.Contains(o.GetKind()+" "+o.GetName(), s.Target)
+// actOnObject chooses an object of the release, and acts on it behind the operator's back.
+func (h *history) actOnObject(ctx context.Context, step historyStep) {
+	kinds := map[string][]string{
+		pauseDeployment: {"apps/v1/Deployment"},
+		scaleToZero:     {"apps/v1/Deployment", "apps/v1/StatefulSet"},
+	}
+
+	objects := slices.DeleteFunc(h.objects(ctx, kinds[step.Action]...), func(obj *unstructured.Unstructured) bool {
+		return !strings.Contains(obj.GetKind()+" "+obj.GetName(), step.Target)
 	})
 	if len(objects) == 0 {
-		Expect(s.Target).To(BeEmpty(), "no such object")
+		Expect(step.Target).To(BeEmpty(), "no such object")
 		return
 	}
-	o := objects[s.Pick%len(objects)]
-	h.log = append(h.log, "  on "+o.GetKind()+" "+o.GetName())
-	switch s.Action {
-	case "pause":
-		h.patch(ctx, o, `{"spec":{"paused":true}}`)
-	case "scale to zero":
-		h.patch(ctx, o, `{"spec":{"replicas":0}}`)
-	case "change":
-		h.tamper(ctx, o)
-	case "keep changing":
+
+	obj := objects[step.Pick%len(objects)]
+	h.log = append(h.log, "  on "+obj.GetKind()+" "+obj.GetName())
+	switch step.Action {
+	case pauseDeployment:
+		h.patch(ctx, obj, "spec: {paused: true}")
+	case scaleToZero:
+		h.patch(ctx, obj, "spec: {replicas: 0}")
+	case changeObject:
+		h.tamper(ctx, obj)
+	case keepChangingObject:
 		for range 7 {
-			h.tamper(ctx, o)
+			h.tamper(ctx, obj)
 			h.round(ctx)
 		}
-	case "delete":
-		h.remove(ctx, o)
-	case "restore":
-		h.remove(ctx, o)
-		if o.GetKind() == "Job" { // Backup tools leave out Jobs that have ended.
-			return
-		}
-		for _, field := range []string{"uid", "resourceVersion", "ownerReferences", "managedFields"} {
-			unstructured.RemoveNestedField(o.Object, "metadata", field)
-		}
-		if address, _, _ := unstructured.NestedString(o.Object, "spec", "clusterIP"); address != "None" {
-			unstructured.RemoveNestedField(o.Object, "spec", "clusterIP")
-			unstructured.RemoveNestedField(o.Object, "spec", "clusterIPs")
-		}
-		Expect(h.client.Create(ctx, o, client.FieldOwner("backup-tool"))).To(Succeed())
+	case deleteObject:
+		h.remove(ctx, obj)
+	case restoreObject:
+		h.restoreFromBackup(ctx, obj)
 	default:
-		Expect(policyActions).To(ContainElement(s.Action))
-		h.rules.denied = append(h.rules.denied, strings.TrimPrefix(s.Action, "deny ")+" "+o.GetKind())
+		Expect(policyActions).To(ContainElement(step.Action))
+		operation := strings.TrimPrefix(step.Action, "deny ")
+		h.rules.denied = append(h.rules.denied, operation+" "+obj.GetKind())
 	}
+}
+
+// restoreFromBackup deletes an object, and creates it again as a backup tool does.
+func (h *history) restoreFromBackup(ctx context.Context, obj *unstructured.Unstructured) {
+	h.remove(ctx, obj)
+	if obj.GetKind() == "Job" { // Backup tools leave out Jobs that have ended.
+		return
+	}
+
+	for _, field := range []string{"uid", "resourceVersion", "ownerReferences", "managedFields"} {
+		unstructured.RemoveNestedField(obj.Object, "metadata", field)
+	}
+
+	if address, _, _ := unstructured.NestedString(obj.Object, "spec", "clusterIP"); address != "None" {
+		unstructured.RemoveNestedField(obj.Object, "spec", "clusterIP")
+		unstructured.RemoveNestedField(obj.Object, "spec", "clusterIPs")
+	}
+	Expect(h.client.Create(ctx, obj, client.FieldOwner("backup-tool"))).To(Succeed())
 }
 
 // tamper changes a field that the chart sets.
-func (h *history) tamper(ctx context.Context, o *unstructured.Unstructured) {
-	data, _, _ := unstructured.NestedStringMap(o.Object, "data")
+func (h *history) tamper(ctx context.Context, obj *unstructured.Unstructured) {
+	data, _, _ := unstructured.NestedStringMap(obj.Object, "data")
 	switch {
-	case o.GetAPIVersion() == "apps/v1":
-		h.patch(ctx, o, fmt.Sprintf(`[{"op":"replace","path":"/spec/template/spec/containers/0/image","value":%q}]`, tampered))
+	case obj.GetAPIVersion() == "apps/v1":
+		h.patch(ctx, obj, "[{op: replace, path: /spec/template/spec/containers/0/image, value: "+tampered+"}]")
 	case len(data) > 0:
-		h.patch(ctx, o, fmt.Sprintf(`{"data":{%q:%q}}`, slices.Sorted(maps.Keys(data))[0], tampered))
-	case o.GetLabels()["chart"] != "":
-		h.patch(ctx, o, fmt.Sprintf(`{"metadata":{"labels":{"chart":%q}}}`, tampered))
+		firstKey := slices.Sorted(maps.Keys(data))[0]
+		h.patch(ctx, obj, fmt.Sprintf("data: {%q: %s}", firstKey, tampered))
+	case obj.GetLabels()["chart"] != "":
+		h.patch(ctx, obj, "metadata: {labels: {chart: "+tampered+"}}")
 	}
 }
 
-// restoreClaim replaces Gitaly's claim with one for the given volume, or else with one from a snapshot of the repositories.
+// restoreClaim replaces Gitaly's claim with one for the given volume, or else with one from a snapshot of the
+// repositories.
 func (h *history) restoreClaim(ctx context.Context, volume string) {
 	if claim := h.claim(ctx); claim != nil {
 		h.remove(ctx, claim)
 		h.stopGitaly(ctx)
 	}
+
 	restored := *h.claimSpec.DeepCopy()
 	restored.VolumeName = volume
 	if volume == "" {
-		restored.DataSource = &corev1.TypedLocalObjectReference{APIGroup: new("snapshot.storage.k8s.io"), Kind: "VolumeSnapshot", Name: "nightly"}
-	}
-	h.createClaim(ctx, restored, repositories)
-}
-
-var (
-	adviceResume = regexp.MustCompile(`kubectl rollout resume -n \S+ deployment/([\w-]+)`)
-	adviceScale  = regexp.MustCompile(`kubectl scale -n \S+ deployment/([\w-]+)`)
-	adviceRerun  = regexp.MustCompile(`kubectl delete job -n \S+ ([\w-]+)`)
-	adviceRetain = regexp.MustCompile(`kubectl patch pv (\S+) .*Retain`)
-	adviceAccept = regexp.MustCompile(`(operator.gitlab.com/accept-lost-claims)=(\S+)`)
-)
-
-// followAdvice runs the commands that the conditions name.
-func (h *history) followAdvice(ctx context.Context) {
-	core := h.core(ctx)
-	var text strings.Builder
-	for _, c := range core.Status.Conditions {
-		text.WriteString(c.Message + "\n")
-	}
-	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: h.namespace, Name: name} }
-	if m := adviceResume.FindStringSubmatch(text.String()); m != nil {
-		h.patch(ctx, &appsv1.Deployment{ObjectMeta: named(m[1])}, `{"spec":{"paused":null}}`)
-	}
-	if m := adviceScale.FindStringSubmatch(text.String()); m != nil {
-		h.patch(ctx, &appsv1.Deployment{ObjectMeta: named(m[1])}, `{"spec":{"replicas":1}}`)
-	}
-	if m := adviceRerun.FindStringSubmatch(text.String()); m != nil {
-		h.remove(ctx, &batchv1.Job{ObjectMeta: named(m[1])})
-	}
-	for _, m := range adviceCreate.FindAllStringSubmatch(text.String(), -1) {
-		h.createMount(ctx, m[1])
-	}
-	if m := adviceRetain.FindStringSubmatch(text.String()); m != nil {
-		h.retained[m[1]] = true
-		h.restoreClaim(ctx, m[1])
-	}
-	if m := adviceAccept.FindStringSubmatch(text.String()); m != nil {
-		if claim := h.claim(ctx); claim != nil && h.volumes[claim.Spec.VolumeName] == repositories {
-			h.violate("a claim with the data is called lost: %s", claim.Name)
+		restored.DataSource = &corev1.TypedLocalObjectReference{
+			APIGroup: new("snapshot.storage.k8s.io"),
+			Kind:     "VolumeSnapshot",
+			Name:     "nightly",
 		}
-		h.expectsEmptyVolume = true
-		h.patch(ctx, core, fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, m[1], m[2]))
 	}
+
+	h.createClaim(ctx, restored, repositories)
 }

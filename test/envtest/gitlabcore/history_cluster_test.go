@@ -3,7 +3,6 @@ package gitlabcore_test
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -31,8 +30,9 @@ type historyCluster struct {
 	namespace string
 	// pods has the running pods of each workload.
 	pods map[string]runningPods
-	// volumes has the content of each volume, and retained says which of them outlive their claim.
-	volumes  map[string]string
+	// volumes has the content of each volume.
+	volumes map[string]string
+	// retained has the volumes that outlive their claim.
 	retained map[string]bool
 	// succeeded counts the successful runs of each Job.
 	succeeded map[string]int
@@ -42,17 +42,20 @@ type historyCluster struct {
 	failNextJob bool
 }
 
+// runningPods are the available pods of one workload.
 type runningPods struct {
 	owner    types.UID
 	template corev1.PodTemplateSpec
 	count    int32
 }
 
+// list lists objects of the namespace.
 func (c *historyCluster) list(ctx context.Context, list client.ObjectList) {
 	GinkgoHelper()
 	Expect(c.client.List(ctx, list, client.InNamespace(c.namespace))).To(Succeed())
 }
 
+// get reads an object of the namespace, and reports whether it exists.
 func (c *historyCluster) get(ctx context.Context, name string, into client.Object) bool {
 	GinkgoHelper()
 	err := c.client.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, into)
@@ -60,18 +63,23 @@ func (c *historyCluster) get(ctx context.Context, name string, into client.Objec
 	return err == nil
 }
 
-func (c *historyCluster) patch(ctx context.Context, o client.Object, patch string) {
+// patch patches an object, if it exists, as kubectl. A YAML list is a JSON patch, and a mapping a merge patch.
+func (c *historyCluster) patch(ctx context.Context, obj client.Object, patch string) {
 	GinkgoHelper()
 	patchType := types.MergePatchType
 	if strings.HasPrefix(patch, "[") {
 		patchType = types.JSONPatchType
 	}
-	Expect(client.IgnoreNotFound(c.client.Patch(ctx, o, client.RawPatch(patchType, []byte(patch)), client.FieldOwner("kubectl")))).To(Succeed())
+
+	err := c.client.Patch(ctx, obj, client.RawPatch(patchType, toJSON(patch)), client.FieldOwner("kubectl"))
+	Expect(client.IgnoreNotFound(err)).To(Succeed())
 }
 
-func (c *historyCluster) remove(ctx context.Context, o client.Object) {
+// remove deletes an object, if it exists.
+func (c *historyCluster) remove(ctx context.Context, obj client.Object) {
 	GinkgoHelper()
-	Expect(client.IgnoreNotFound(c.client.Delete(ctx, o, client.PropagationPolicy(metav1.DeletePropagationBackground)))).To(Succeed())
+	err := c.client.Delete(ctx, obj, client.PropagationPolicy(metav1.DeletePropagationBackground))
+	Expect(client.IgnoreNotFound(err)).To(Succeed())
 }
 
 // objects returns everything that the chart has put into the namespace, of the given kinds or of all.
@@ -79,36 +87,42 @@ func (c *historyCluster) objects(ctx context.Context, kinds ...string) []*unstru
 	GinkgoHelper()
 	if len(kinds) == 0 {
 		kinds = []string{
-			"apps/v1/Deployment", "apps/v1/StatefulSet", "batch/v1/Job", "v1/ConfigMap", "v1/Service", "v1/ServiceAccount",
+			"apps/v1/Deployment", "apps/v1/StatefulSet", "batch/v1/Job",
+			"v1/ConfigMap", "v1/Service", "v1/ServiceAccount",
 			"autoscaling/v2/HorizontalPodAutoscaler", "policy/v1/PodDisruptionBudget", "networking.k8s.io/v1/Ingress",
 		}
 	}
-	var out []*unstructured.Unstructured
+
+	var objects []*unstructured.Unstructured
 	for _, kind := range kinds {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(listKind(kind))
 		c.list(ctx, list)
 		for i := range list.Items {
 			if list.Items[i].GetLabels()["release"] == "instance" {
-				out = append(out, &list.Items[i])
+				objects = append(objects, &list.Items[i])
 			}
 		}
 	}
-	return out
+	return objects
 }
 
 // play takes everything one round further, and reports whether anything moved.
 func (c *historyCluster) play(ctx context.Context) bool {
-	return slices.Contains([]bool{c.playJobs(ctx), c.playDeployments(ctx), c.playGitaly(ctx)}, true)
+	jobsMoved := c.playJobs(ctx)
+	deploymentsMoved := c.playDeployments(ctx)
+	gitalyMoved := c.playGitaly(ctx)
+	return jobsMoved || deploymentsMoved || gitalyMoved
 }
 
+// playJobs ends the running Jobs, and lets the deleted ones go.
 func (c *historyCluster) playJobs(ctx context.Context) (moved bool) {
 	var jobs batchv1.JobList
 	c.list(ctx, &jobs)
 	for _, job := range jobs.Items {
 		switch {
 		case job.DeletionTimestamp != nil:
-			c.patch(ctx, &job, `{"metadata":{"finalizers":null}}`)
+			c.patch(ctx, &job, "metadata: {finalizers: null}")
 		case len(job.Status.Conditions) > 0:
 			continue
 		case c.failNextJob:
@@ -123,64 +137,89 @@ func (c *historyCluster) playJobs(ctx context.Context) (moved bool) {
 	return moved
 }
 
+// playDeployments rolls out each Deployment that has changed or still lacks pods.
 func (c *historyCluster) playDeployments(ctx context.Context) (moved bool) {
 	var deployments appsv1.DeploymentList
 	c.list(ctx, &deployments)
-	for _, d := range deployments.Items {
-		if d.Status.ObservedGeneration == d.Generation && d.Status.AvailableReplicas == d.Status.Replicas {
-			delete(c.starting, d.Name)
+	for _, deployment := range deployments.Items {
+		isObserved := deployment.Status.ObservedGeneration == deployment.Generation
+		if isObserved && deployment.Status.AvailableReplicas == deployment.Status.Replicas {
+			delete(c.starting, deployment.Name)
 			continue
 		}
-		// A paused Deployment scales the pods that it has, and gets no new ReplicaSet.
-		pods := runningPods{owner: d.UID, template: d.Spec.Template, count: *d.Spec.Replicas}
-		if before := c.pods[d.Name]; d.Spec.Paused && before.owner == d.UID {
-			pods.template = before.template
-		} else if d.Spec.Paused {
-			pods = runningPods{}
-		}
-		created := pods.count
-		before := c.pods[d.Name]
-		if c.starting[d.Name] > 0 && before.owner == d.UID && equality.Semantic.DeepEqual(before.template, pods.template) {
-			c.starting[d.Name]--
-			pods.count = min(created, before.count)
-		}
-		c.pods[d.Name] = pods
-		d.Status = appsv1.DeploymentStatus{ObservedGeneration: d.Generation, Replicas: created, ReadyReplicas: pods.count, AvailableReplicas: pods.count}
-		if equality.Semantic.DeepEqual(pods.template, d.Spec.Template) {
-			d.Status.UpdatedReplicas = created
-			// Kubernetes keeps this condition while it only scales.
-			d.Status.Conditions = []appsv1.DeploymentCondition{
-				{Type: appsv1.DeploymentProgressing, Status: corev1.ConditionTrue, Reason: "NewReplicaSetAvailable"},
-			}
-		}
-		Expect(c.client.Status().Update(ctx, &d)).To(Succeed())
+		c.rollOut(ctx, &deployment)
 		moved = true
 	}
 	return moved
 }
 
-// stopsGitaly reports whether the StatefulSet controller is about to delete Gitaly's pod.
-func (c *historyCluster) stopsGitaly(ctx context.Context) bool {
+// rollOut takes the pods of a Deployment one round further, and writes its status.
+func (c *historyCluster) rollOut(ctx context.Context, deployment *appsv1.Deployment) {
+	before := c.pods[deployment.Name]
+
+	// A paused Deployment scales the pods that it has, and gets no new ReplicaSet.
+	pods := runningPods{owner: deployment.UID, template: deployment.Spec.Template, count: *deployment.Spec.Replicas}
+	if deployment.Spec.Paused && before.owner == deployment.UID {
+		pods.template = before.template
+	} else if deployment.Spec.Paused {
+		pods = runningPods{}
+	}
+
+	created := pods.count
+	onlyScales := before.owner == deployment.UID && equality.Semantic.DeepEqual(before.template, pods.template)
+	if onlyScales && c.starting[deployment.Name] > 0 {
+		c.starting[deployment.Name]--
+		pods.count = min(created, before.count)
+	}
+
+	c.pods[deployment.Name] = pods
+	deployment.Status = appsv1.DeploymentStatus{
+		ObservedGeneration: deployment.Generation,
+		Replicas:           created,
+		ReadyReplicas:      pods.count,
+		AvailableReplicas:  pods.count,
+	}
+
+	if equality.Semantic.DeepEqual(pods.template, deployment.Spec.Template) {
+		deployment.Status.UpdatedReplicas = created
+		// Kubernetes keeps this condition while it only scales.
+		deployment.Status.Conditions = []appsv1.DeploymentCondition{
+			{Type: appsv1.DeploymentProgressing, Status: corev1.ConditionTrue, Reason: "NewReplicaSetAvailable"},
+		}
+	}
+	Expect(c.client.Status().Update(ctx, deployment)).To(Succeed())
+}
+
+// isAboutToStopGitaly reports whether the StatefulSet controller is about to delete Gitaly's pod.
+func (c *historyCluster) isAboutToStopGitaly(ctx context.Context) bool {
 	var set appsv1.StatefulSet
+	if !c.get(ctx, gitalySet, &set) {
+		return true
+	}
+
 	pods := c.pods[gitalySet]
-	return !c.get(ctx, gitalySet, &set) || set.UID != pods.owner || *set.Spec.Replicas == 0 || !equality.Semantic.DeepEqual(set.Spec.Template, pods.template)
+	isOutdated := set.UID != pods.owner || !equality.Semantic.DeepEqual(set.Spec.Template, pods.template)
+	return isOutdated || *set.Spec.Replicas == 0
 }
 
 // playGitaly keeps a deleted claim while its pod runs, and creates a missing one from the template.
 func (c *historyCluster) playGitaly(ctx context.Context) (moved bool) {
-	if c.stopsGitaly(ctx) {
+	if c.isAboutToStopGitaly(ctx) {
 		moved = c.stopGitaly(ctx)
 	}
+
 	var set appsv1.StatefulSet
 	if !c.get(ctx, gitalySet, &set) {
 		return moved
 	}
-	n := *set.Spec.Replicas
-	if n > 0 && c.claim(ctx) == nil {
+
+	replicas := *set.Spec.Replicas
+	if replicas > 0 && c.claim(ctx) == nil {
 		c.createClaim(ctx, set.Spec.VolumeClaimTemplates[0].Spec, "")
 		moved = true
 	}
-	c.pods[gitalySet] = runningPods{owner: set.UID, template: set.Spec.Template, count: n}
+
+	c.pods[gitalySet] = runningPods{owner: set.UID, template: set.Spec.Template, count: replicas}
 	if set.Status.ObservedGeneration == set.Generation {
 		return moved
 	}
@@ -195,10 +234,12 @@ func (c *historyCluster) stopGitaly(ctx context.Context) bool {
 	if claim == nil || claim.DeletionTimestamp == nil {
 		return false
 	}
+
 	if !c.retained[claim.Spec.VolumeName] {
 		delete(c.volumes, claim.Spec.VolumeName)
 	}
-	c.patch(ctx, claim, `{"metadata":{"finalizers":null}}`)
+
+	c.patch(ctx, claim, "metadata: {finalizers: null}")
 	return true
 }
 
@@ -213,13 +254,17 @@ func (c *historyCluster) claim(ctx context.Context) *corev1.PersistentVolumeClai
 
 // createClaim binds a new claim. Unless it names a volume, it gets a new one with the given content.
 func (c *historyCluster) createClaim(ctx context.Context, claimSpec corev1.PersistentVolumeClaimSpec, content string) {
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: gitalyClaim}, Spec: claimSpec}
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: objectMeta(c.namespace, gitalyClaim), Spec: claimSpec}
 	Expect(c.client.Create(ctx, claim)).To(Succeed())
 	if claimSpec.VolumeName == "" {
 		volume := "pvc-" + string(claim.UID)
 		c.volumes[volume] = content
-		c.patch(ctx, claim, fmt.Sprintf(`{"metadata":{"annotations":{"pv.kubernetes.io/bound-by-controller":"yes"}},"spec":{"volumeName":%q}}`, volume))
+		c.patch(ctx, claim, fmt.Sprintf(`
+metadata: {annotations: {pv.kubernetes.io/bound-by-controller: "yes"}}
+spec: {volumeName: %s}
+`, volume))
 	}
+
 	claim.Status.Phase = corev1.ClaimBound
 	Expect(c.client.Status().Update(ctx, claim)).To(Succeed())
 }

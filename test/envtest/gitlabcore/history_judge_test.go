@@ -15,6 +15,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
+// This file checks, after each reconcile of a history, that Ready tells the truth: the declared pods run on the
+// recorded data, and nothing undeclared is left.
+
 const (
 	// repositories is the content of Gitaly's volume.
 	repositories = "repositories"
@@ -24,27 +27,30 @@ const (
 
 // declaration is the GitLab that the user asks for.
 type declaration struct {
-	chart string
-	// marker is a variable of the Rails pods that comes from the spec, and referenced is one that comes through valuesFrom.
-	marker, referenced        int
-	gitalyMemory              int
-	sidekiqReplicas           int
-	noShell, hooks, suspended bool
-	// cache says that the release has the cacheServer.
-	cache bool
-	// signer and ca number the Secret and the ConfigMap that the Rails pods mount, unless noMounts is set. Zero is none.
-	signer, ca int
-	noMounts   bool
+	chart           string
+	marker          int // The variable MARKER of the Rails pods, from the spec.
+	referenced      int // The variable REFERENCED of the Rails pods, from valuesFrom.
+	gitalyMemory    int // In MiB.
+	sidekiqReplicas int
+	noShell         bool // GitLab Shell is switched off.
+	hooks           bool // The shared-secrets hook is switched on.
+	suspended       bool
+	cache           bool // The release has the cacheServer.
+	signer          int  // The number of the Secret that the Rails pods mount, or zero.
+	ca              int  // The number of the ConfigMap that the Rails pods mount, or zero.
+	noMounts        bool // Neither of the two is mounted.
 }
 
+// violate records a broken promise. Only the first one is reported, together with the log of the history.
 func (h *history) violate(format string, arguments ...any) {
 	h.violation = cmp.Or(h.violation, fmt.Sprintf(format, arguments...))
 }
 
-// ready returns the condition Ready. It is empty if it is about an earlier generation.
-func (h *history) ready(ctx context.Context) metav1.Condition {
+// readyCondition returns the condition Ready. It is empty if it is about an earlier generation.
+func (h *history) readyCondition(ctx context.Context) metav1.Condition {
 	core := h.core(ctx)
-	if ready := apimeta.FindStatusCondition(core.Status.Conditions, "Ready"); ready != nil && ready.ObservedGeneration == core.Generation {
+	ready := apimeta.FindStatusCondition(core.Status.Conditions, "Ready")
+	if ready != nil && ready.ObservedGeneration == core.Generation {
 		return *ready
 	}
 	return metav1.Condition{}
@@ -57,48 +63,62 @@ func (h *history) judge(ctx context.Context) {
 			h.violate("a Job ran twice: %s", name)
 		}
 	}
-	ready := h.ready(ctx)
-	h.judgeCalm(ctx, ready)
+
+	ready := h.readyCondition(ctx)
+	h.judgeFalseAlarms(ctx, ready)
 	if ready.Status != metav1.ConditionTrue {
 		return
 	}
+
 	h.judgeData(ctx)
 	h.judgeWorkloadsExist(ctx)
 	if h.declared.suspended { // The user has asked that nothing be applied.
 		return
 	}
+
+	h.judgeObjects(ctx, ready)
+}
+
+// judgeObjects checks that exactly the declared objects exist, unchanged.
+func (h *history) judgeObjects(ctx context.Context, ready metav1.Condition) {
 	var present []string
-	for _, o := range h.objects(ctx) {
-		present = append(present, o.GetKind()+" "+o.GetName())
-		if o.GetKind() == "Job" || o.GetAnnotations()["helm.sh/hook"] != "" {
+	for _, obj := range h.objects(ctx) {
+		present = append(present, obj.GetKind()+" "+obj.GetName())
+		if obj.GetKind() == "Job" || obj.GetAnnotations()["helm.sh/hook"] != "" {
 			continue
 		}
-		if h.declared.noShell && ofShell(o.GetName()) {
-			if o.GetAnnotations()["helm.sh/resource-policy"] != "keep" && !strings.Contains(ready.Message, o.GetKind()) {
-				h.violate("Ready with an undeclared object: %s %s", o.GetKind(), o.GetName())
+
+		if h.declared.noShell && belongsToShell(obj.GetName()) {
+			isKept := obj.GetAnnotations()["helm.sh/resource-policy"] == "keep"
+			isReported := strings.Contains(ready.Message, obj.GetKind())
+			if !isKept && !isReported {
+				h.violate("Ready with an undeclared object: %s %s", obj.GetKind(), obj.GetName())
 			}
 			continue
 		}
-		if strings.Contains(fmt.Sprint(o.GetLabels(), o.Object["data"]), tampered) {
-			h.violate("Ready with a changed object: %s %s", o.GetKind(), o.GetName())
+
+		if strings.Contains(fmt.Sprint(obj.GetLabels(), obj.Object["data"]), tampered) {
+			h.violate("Ready with a changed object: %s %s", obj.GetKind(), obj.GetName())
 		}
-		if o.GetAPIVersion() == "apps/v1" {
-			h.judgePods(o)
+		if obj.GetAPIVersion() == "apps/v1" {
+			h.judgePods(obj)
 		}
 	}
+
 	for _, name := range h.installed {
-		dropped := h.declared.noShell && ofShell(name)
+		dropped := h.declared.noShell && belongsToShell(name)
 		if !dropped && !slices.Contains(present, name) {
 			h.violate("Ready without a declared object: %s", name)
 		}
 	}
 }
 
-// ofShell reports whether the chart renders an object only with GitLab Shell.
-func ofShell(name string) bool {
+// belongsToShell reports whether the chart renders an object only with GitLab Shell.
+func belongsToShell(name string) bool {
 	return strings.Contains(name, "gitlab-shell") || strings.HasSuffix(name, "nginx-ingress-tcp")
 }
 
+// judgeData checks that Gitaly's claim has the repositories. An accepted empty volume gets them from now on.
 func (h *history) judgeData(ctx context.Context) {
 	claim := h.claim(ctx)
 	switch {
@@ -114,6 +134,7 @@ func (h *history) judgeData(ctx context.Context) {
 	}
 }
 
+// judgePods checks that a workload has pods, and that they run the declared version and settings.
 func (h *history) judgePods(workload *unstructured.Unstructured) {
 	name := workload.GetName()
 	pods := h.pods[name]
@@ -121,30 +142,36 @@ func (h *history) judgePods(workload *unstructured.Unstructured) {
 	if name == sidekiqName && mayIdle && pods.count == 0 {
 		return
 	}
+
 	if pods.count == 0 || pods.owner != workload.GetUID() {
 		h.violate("Ready without pods: %s", name)
 		return
 	}
+
 	container := pods.template.Spec.Containers[0]
 	runsChart := strings.HasSuffix(container.Image, ":v19"+strings.TrimPrefix(h.declared.chart, "10"))
 	declared := !strings.Contains(container.Image, tampered)
 	switch {
 	case name == gitalySet:
-		declared = runsChart && container.Resources.Requests.Memory().String() == fmt.Sprintf("%dMi", h.declared.gitalyMemory)
+		wantMemory := fmt.Sprintf("%dMi", h.declared.gitalyMemory)
+		declared = runsChart && container.Resources.Requests.Memory().String() == wantMemory
 	case strings.Contains(name, "sidekiq"), strings.Contains(name, "webservice"):
-		declared = runsChart && slices.Contains(container.Env, corev1.EnvVar{Name: "MARKER", Value: strconv.Itoa(h.declared.marker)}) &&
-			slices.Contains(container.Env, corev1.EnvVar{Name: "REFERENCED", Value: strconv.Itoa(h.declared.referenced)})
+		marker := corev1.EnvVar{Name: "MARKER", Value: strconv.Itoa(h.declared.marker)}
+		referenced := corev1.EnvVar{Name: "REFERENCED", Value: strconv.Itoa(h.declared.referenced)}
+		declared = runsChart && slices.Contains(container.Env, marker) && slices.Contains(container.Env, referenced)
 	}
+
 	if !declared {
 		h.violate("Ready with pods of another template: %s runs %s", name, container.Image)
 	}
 }
 
-// judgeWorkloadsExist also holds for a suspended instance.
+// judgeWorkloadsExist checks that Gitaly and webservice exist, and that the migrations have ended.
 func (h *history) judgeWorkloadsExist(ctx context.Context) {
 	if !h.get(ctx, gitalySet, &appsv1.StatefulSet{}) || !h.get(ctx, webserviceName, &appsv1.Deployment{}) {
 		h.violate("Ready without Gitaly or webservice")
 	}
+
 	for _, job := range h.objects(ctx, "batch/v1/Job") {
 		conditions, _, _ := unstructured.NestedSlice(job.Object, "status", "conditions")
 		if strings.Contains(job.GetName(), "migrations") && len(conditions) == 0 {

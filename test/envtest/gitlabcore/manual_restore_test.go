@@ -14,27 +14,84 @@ import (
 
 const pausedReplicas = "autoscaling.keda.sh/paused-replicas"
 
+// The procedures for a restore in docs/gitlab/backup.md work as written: these specs run their shell blocks.
+var _ = Describe("By the manual, a person", Label("manual"), func() {
+	It("restores into a copy, and writes nothing to the instance that made the backup", func(ctx context.Context) {
+		production := newAdminWithInstance(ctx, "10.3.0")
+		before := production.resourceVersions(ctx)
+		staging := newAdmin(ctx)
+		staging.name = "copy"
+
+		// The shell still has the variables from the backup of production.
+		drill := scriptsOf("backup.md", "Restore under another name or namespace")
+		variables := "namespace=gitlab name=gitlab\n" + drill[0]
+
+		// Pairs of a text in the manual and its replacement.
+		namespaces := []string{
+			"namespace=gitlab", "namespace=" + production.namespace,
+			"-n gitlab", "-n " + production.namespace,
+			"namespace=staging", "namespace=" + staging.namespace,
+		}
+
+		By("installing the copy with the keys of production")
+		staging.run(ctx, variables+drill[1], namespaces...)
+		staging.create(ctx, "10.3.0", "spec: {postgresql: {host: staging.example.com}}")
+		staging.expectReady(ctx)
+		Expect(staging.railsKeysInPod()).To(Equal(production.railsKeysInPod()))
+
+		By("making the backup only now, which names production again")
+		variables += "namespace=gitlab name=gitlab\n" + drill[2]
+		output := staging.run(ctx, variables+strings.Join(restoreSteps(), ""), namespaces...)
+		Expect(output).To(ContainSubstring("copy-webservice-default scaled"))
+		Expect(output).To(ContainSubstring("copy-toolbox"))
+		Expect(output).NotTo(ContainSubstring("gitlab-toolbox"))
+		staging.expectReady(ctx)
+		Expect(production.resourceVersions(ctx)).To(Equal(before))
+	})
+
+	It("restores while KEDA starts no pod", Label("slow"), func(ctx context.Context) {
+		admin := newAdminWithInstance(ctx, "10.3.0", withKEDA())
+		steps := restoreSteps()
+
+		By("following the steps that stop webservice and Sidekiq")
+		admin.runRestoreSteps(ctx, steps[:3]...)
+		admin.playKEDA(ctx)
+		replicas := admin.run(ctx, `kubectl -n gitlab get deployments -l 'app in (webservice,sidekiq)' \
+			-o 'jsonpath={.items[*].spec.replicas}'`)
+		Expect(replicas).To(Equal("0 0"))
+
+		By("following the remaining steps, after which KEDA scales again")
+		admin.runRestoreSteps(ctx, steps[3:]...)
+		admin.playKEDA(ctx)
+		Expect(admin.webservice(ctx).Spec.Replicas).To(HaveValue(BeEquivalentTo(2)))
+		output := admin.run(ctx, "kubectl -n gitlab get scaledobjects -o yaml")
+		Expect(output).To(ContainSubstring("gitlab-webservice-default"))
+		Expect(output).NotTo(ContainSubstring(pausedReplicas))
+		admin.expectReady(ctx)
+	})
+})
+
 // restoreSteps returns the commands of a restore, without the first step, which sets the variables.
 func restoreSteps() []string {
 	GinkgoHelper()
 	return scriptsOf("backup.md", "Restore data at the same version")[1:]
 }
 
-// restore fills in the variables of a restore, and runs some of its steps.
-func (a *admin) restore(ctx context.Context, steps ...string) {
+// runRestoreSteps fills in the variables of a restore, and runs some of its steps.
+func (a *administrator) runRestoreSteps(ctx context.Context, steps ...string) {
 	GinkgoHelper()
 	variables := scriptsOf("backup.md", "Restore data at the same version")[0]
 	a.run(ctx, variables+strings.Join(steps, ""), "NAMESPACE", a.namespace, "NAME", a.name)
 }
 
 // resourceVersions changes with every write to the instance, also with a write that is undone later.
-func (a *admin) resourceVersions(ctx context.Context) map[string]string {
+func (a *administrator) resourceVersions(ctx context.Context) map[string]string {
 	GinkgoHelper()
 	core := a.core(ctx)
 	versions := map[string]string{"GitLabCore": core.ResourceVersion}
 	for _, kind := range append(core.Status.RenderedKinds, "v1/Secret") {
-		for _, o := range a.list(ctx, kind) {
-			versions[kind+"/"+o.GetName()] = o.GetResourceVersion()
+		for _, obj := range a.list(ctx, kind) {
+			versions[kind+"/"+obj.GetName()] = obj.GetResourceVersion()
 		}
 	}
 	return versions
@@ -45,13 +102,20 @@ func withKEDA() string {
 	if os.Getenv("PUBLISHED_CHARTS") != "" {
 		return "spec: {chart: {values: {global: {keda: {enabled: true}}}}}"
 	}
-	return `spec: {chart: {values: {extraResources: [{apiVersion: keda.sh/v1alpha1, kind: ScaledObject,
-  metadata: {name: gitlab-webservice-default, labels: {release: gitlab, app: webservice}},
-  spec: {scaleTargetRef: {name: gitlab-webservice-default}, minReplicaCount: 2}}]}}}`
+	return `
+spec:
+  chart:
+    values:
+      extraResources:
+        - apiVersion: keda.sh/v1alpha1
+          kind: ScaledObject
+          metadata: {name: gitlab-webservice-default, labels: {release: gitlab, app: webservice}}
+          spec: {scaleTargetRef: {name: gitlab-webservice-default}, minReplicaCount: 2}
+`
 }
 
 // playKEDA sets the target of each ScaledObject to its minimum, or to zero if the ScaledObject is paused at zero.
-func (a *admin) playKEDA(ctx context.Context) {
+func (a *administrator) playKEDA(ctx context.Context) {
 	GinkgoHelper()
 	for _, scaled := range a.list(ctx, "keda.sh/v1alpha1/ScaledObject") {
 		name, _, _ := unstructured.NestedString(scaled.Object, "spec", "scaleTargetRef", "name")
@@ -61,60 +125,11 @@ func (a *admin) playKEDA(ctx context.Context) {
 		}
 
 		target := &appsv1.Deployment{}
-		a.object(ctx, name, target)
+		a.mustGet(ctx, name, target)
 		patch := client.MergeFrom(target.DeepCopy())
 		target.Spec.Replicas = new(int32(replicas))
 		Expect(w.Live.Patch(ctx, target, patch, client.FieldOwner("keda"))).To(Succeed())
 	}
+
 	a.settle(ctx)
 }
-
-// Law G9 for restores.
-var _ = Describe("By the manual, a person", Label("manual"), func() {
-	It("restores into a copy, and writes nothing to the instance that made the backup", func(ctx context.Context) {
-		production := installed(ctx, "10.3.0")
-		before := production.resourceVersions(ctx)
-		staging := newAdmin(ctx)
-		staging.name = "copy"
-
-		// The shell still has the variables from the backup of production.
-		drill := scriptsOf("backup.md", "Restore under another name or namespace")
-		variables := "namespace=gitlab name=gitlab\n" + drill[0]
-		namespaces := []string{
-			"namespace=gitlab", "namespace=" + production.namespace,
-			"-n gitlab", "-n " + production.namespace,
-			"namespace=staging", "namespace=" + staging.namespace,
-		}
-
-		staging.run(ctx, variables+drill[1], namespaces...)
-		staging.create(ctx, "10.3.0", "spec: {postgresql: {host: staging.example.com}}")
-		staging.isReady(ctx)
-		Expect(staging.podKeys()).To(Equal(production.podKeys()))
-
-		By("making the backup only now, which names production again")
-		variables += "namespace=gitlab name=gitlab\n" + drill[2]
-		output := staging.run(ctx, variables+strings.Join(restoreSteps(), ""), namespaces...)
-		Expect(output).To(ContainSubstring("copy-webservice-default scaled"))
-		Expect(output).To(ContainSubstring("copy-toolbox"))
-		Expect(output).NotTo(ContainSubstring("gitlab-toolbox"))
-		staging.isReady(ctx)
-		Expect(production.resourceVersions(ctx)).To(Equal(before))
-	})
-
-	It("restores while KEDA starts no pod", Label("slow"), func(ctx context.Context) {
-		a := installed(ctx, "10.3.0", withKEDA())
-		steps := restoreSteps()
-
-		a.restore(ctx, steps[:3]...)
-		a.playKEDA(ctx)
-		replicas := a.run(ctx, `kubectl -n gitlab get deployments -l 'app in (webservice,sidekiq)' \
-			-o 'jsonpath={.items[*].spec.replicas}'`)
-		Expect(replicas).To(Equal("0 0"))
-
-		a.restore(ctx, steps[3:]...)
-		a.playKEDA(ctx)
-		Expect(a.webservice(ctx).Spec.Replicas).To(HaveValue(BeEquivalentTo(2)))
-		Expect(a.run(ctx, "kubectl -n gitlab get scaledobjects -o yaml")).NotTo(ContainSubstring(pausedReplicas))
-		a.isReady(ctx)
-	})
-})

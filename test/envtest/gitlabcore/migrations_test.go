@@ -6,125 +6,144 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-func (i *instance) allJobs(ctx context.Context) []batchv1.Job {
-	GinkgoHelper()
-	var jobs batchv1.JobList
-	Expect(w.Live.List(ctx, &jobs, client.InNamespace(i.namespace))).To(Succeed())
-	return jobs.Items
-}
-
-// podOf plays the Job controller and the kubelet.
-func (i *instance) podOf(ctx context.Context, job batchv1.Job, state corev1.ContainerState) {
-	GinkgoHelper()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, GenerateName: "migrations-", Labels: job.Spec.Template.Labels}, Spec: job.Spec.Template.Spec}
-	Expect(w.Live.Create(ctx, pod)).To(Succeed())
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, State: state}}
-	Expect(w.Live.Status().Update(ctx, pod)).To(Succeed())
-}
-
-var (
-	atWork  = corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
-	noImage = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}
-)
-
+// Two migrations must never run at once. The ordinary Job is the one that the chart renders outside an upgrade. The
+// fixture small has chart 10.4.0, and begin takes an upgrade as far as its first Job.
+//
+// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("Migrations", func() {
 	DescribeTable("wait for the ordinary Job", func(ctx context.Context, chartVersion string) {
-		i := create(ctx, small)
-		i.serverSecrets(ctx)
-		i.pass(ctx)
-		first := i.allJobs(ctx)[0]
-		i.podOf(ctx, first, atWork)
-		i.asks(ctx, chartVersion)
-		i.setValues(ctx, `{"global":{"extraEnv":{"NEW":"x"}}}`)
-		i.pass(ctx)
-		Expect(i.pass(ctx).Status.LastAttemptedVersion).To(Equal("10.4.0"))
-		Expect(i.allJobs(ctx)).To(ConsistOf(HaveField("UID", first.UID)))
-		i.ended(ctx, nil)
-		i.begin(ctx)
-		Expect(i.allJobs(ctx)).To(ContainElement(Not(HaveField("UID", first.UID))))
-	}, Entry("in an upgrade", "10.4.1"), Entry("after a change of values", "10.4.0"))
+		gitlab := create(ctx, small)
+		gitlab.serverSecrets(ctx)
+		gitlab.pass(ctx)
+		first := gitlab.allJobs(ctx)[0]
+		gitlab.createJobPod(ctx, first, containerRunning)
+
+		By("creating no Job while the first one runs")
+		gitlab.setVersion(ctx, chartVersion)
+		gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}")
+		gitlab.pass(ctx)
+		core := gitlab.pass(ctx)
+		Expect(core.Status.LastAttemptedVersion).To(Equal("10.4.0"))
+		Expect(gitlab.allJobs(ctx)).To(ConsistOf(HaveField("UID", first.UID)))
+
+		By("creating the next Job after it")
+		gitlab.completeJobs(ctx)
+		gitlab.begin(ctx)
+		Expect(gitlab.allJobs(ctx)).To(ContainElement(Not(HaveField("UID", first.UID))))
+	},
+		Entry("in an upgrade", "10.4.1"),
+		Entry("after a change of values", "10.4.0"),
+	)
 
 	It("get no Job beside an ordinary one that is about to start", func(ctx context.Context) {
-		i := create(ctx, small)
-		i.serverSecrets(ctx)
-		i.pass(ctx)
-		first := i.allJobs(ctx)[0]
-		i.podOf(ctx, first, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}})
-		i.asks(ctx, "10.4.1")
-		i.begin(ctx)
-		Expect(i.allJobs(ctx)).To(ConsistOf(HaveField("UID", first.UID)))
+		gitlab := create(ctx, small)
+		gitlab.serverSecrets(ctx)
+		gitlab.pass(ctx)
+		first := gitlab.allJobs(ctx)[0]
+		gitlab.createJobPod(ctx, first, containerCreating)
+
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.begin(ctx)
+		Expect(gitlab.allJobs(ctx)).To(ConsistOf(HaveField("UID", first.UID)))
 	})
 
 	It("do not wait for an ordinary Job that cannot start", func(ctx context.Context) {
-		i := create(ctx, small)
-		i.serverSecrets(ctx)
-		i.pass(ctx)
-		i.podOf(ctx, i.allJobs(ctx)[0], noImage)
-		i.asks(ctx, "10.4.1")
-		i.begin(ctx)
-		Expect(i.allJobs(ctx)).To(ConsistOf(HaveField("UID", i.job(ctx).UID)))
+		gitlab := create(ctx, small)
+		gitlab.serverSecrets(ctx)
+		gitlab.pass(ctx)
+		gitlab.createJobPod(ctx, gitlab.allJobs(ctx)[0], imagePullBackOff)
+
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.begin(ctx)
+		upgradeJob := gitlab.job(ctx)
+		Expect(gitlab.allJobs(ctx)).To(ConsistOf(HaveField("UID", upgradeJob.UID)))
 	})
 
 	It("start after a disabled workload is removed", Label("guard"), func(ctx context.Context) {
-		i := old(ctx)
-		i.asks(ctx, "10.5.0")
-		i.setValues(ctx, `{"gitlab":{"sidekiq":{"enabled":false}}}`)
-		i.begin(ctx)
-		calls := i.counts.Log()
-		Expect(calls[:slices.Index(calls, "apply "+i.job(ctx).Name)]).To(ContainElement(HavePrefix("delete instance-sidekiq")))
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.setVersion(ctx, "10.5.0")
+		gitlab.setValues(ctx, "gitlab: {sidekiq: {enabled: false}}")
+		gitlab.begin(ctx)
+
+		calls := gitlab.counts.Log()
+		applyJob := "apply " + gitlab.job(ctx).Name
+		Expect(calls).To(ContainElement(applyJob))
+
+		callsBeforeJob := calls[:slices.Index(calls, applyJob)]
+		Expect(callsBeforeJob).To(ContainElement(HavePrefix("delete instance-sidekiq")))
 	})
 
-	DescribeTable("get a new Job for new values", func(ctx context.Context, state corev1.ContainerState, replaced bool) {
-		i := old(ctx)
-		i.asks(ctx, "10.4.1")
-		i.begin(ctx)
-		first := i.job(ctx)
-		i.podOf(ctx, first, state)
-		i.restart()
-		i.pass(ctx)
-		Expect(i.job(ctx).UID).To(Equal(first.UID))
-		i.setValues(ctx, `{"global":{"extraEnv":{"FIXED":"x"}}}`)
-		i.pass(ctx)
-		Expect(i.job(ctx).UID != first.UID).To(Equal(replaced))
-	}, Entry("where the old one never started", noImage, true), Entry("but not while it is at work", atWork, false))
+	type jobCase struct {
+		podState     corev1.ContainerState
+		wantReplaced bool
+	}
+
+	DescribeTable("get a new Job for new values", func(ctx context.Context, tt jobCase) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.begin(ctx)
+		first := gitlab.job(ctx)
+		gitlab.createJobPod(ctx, first, tt.podState)
+
+		By("keeping the Job after a restart of the operator")
+		gitlab.restart()
+		gitlab.pass(ctx)
+		Expect(gitlab.job(ctx).UID).To(Equal(first.UID))
+
+		By("changing the values")
+		gitlab.setValues(ctx, "global: {extraEnv: {FIXED: x}}")
+		gitlab.pass(ctx)
+		replaced := gitlab.job(ctx).UID != first.UID
+		Expect(replaced).To(Equal(tt.wantReplaced), "whether the Job was replaced")
+	},
+		Entry("if the old Job never started", jobCase{podState: imagePullBackOff, wantReplaced: true}),
+		Entry("but not while the old Job runs", jobCase{podState: containerRunning}),
+	)
 
 	It("in the background are no longer waited for once the spec says so", func(ctx context.Context) {
-		i := old(ctx)
-		i.asks(ctx, "10.5.0")
-		for i.pass(ctx).Status.Upgrade.Step != v2alpha1.UpgradeBatchedMigrations {
-			i.ended(ctx, nil)
-			i.rolledOut(ctx)
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.setVersion(ctx, "10.5.0")
+		for gitlab.pass(ctx).Status.Upgrade.Step != v2alpha1.UpgradeBatchedMigrations {
+			gitlab.finishJobsAndRollouts(ctx)
 		}
-		Expect(i.pass(ctx).Status.Version).To(Equal("10.3.0"))
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
+		core := gitlab.pass(ctx)
+		Expect(core.Status.Version).To(Equal("10.3.0"))
+
+		By("skipping the check, which completes 10.4.1 and begins 10.5.0")
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Upgrade.SkipBatchedMigrationCheck = true
 		})
-		Expect(i.pass(ctx).Status.Version).To(Equal("10.4.1"))
-		Expect(i.pass(ctx).Status.LastAttemptedVersion).To(Equal("10.5.0"))
+		core = gitlab.pass(ctx)
+		Expect(core.Status.Version).To(Equal("10.4.1"))
+		core = gitlab.pass(ctx)
+		Expect(core.Status.LastAttemptedVersion).To(Equal("10.5.0"))
 	})
 
 	It("do not begin where a chart on the way fails in a template", func(ctx context.Context) {
-		i := old(ctx)
-		i.asks(ctx, "10.5.0")
-		i.setValues(ctx, `{"global":{"extraEnvTpl":"{{ if eq .Chart.Version \"10.4.1\" }}{{ fail \"not here\" }}{{ end }}"}}`)
-		core := i.pass(ctx)
-		Expect(says(core, v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonPreflightRejected)).To(ContainSubstring("goes through chart 10.4.1"))
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.setVersion(ctx, "10.5.0")
+		gitlab.setValues(ctx, `
+global:
+  extraEnvTpl: '{{ if eq .Chart.Version "10.4.1" }}{{ fail "not here" }}{{ end }}'
+`)
+
+		core := gitlab.pass(ctx)
+		message := expectFalse(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
+		Expect(message).To(ContainSubstring("goes through chart 10.4.1"))
 		Expect(core.Status.RanVersion()).To(Equal("10.3.0"))
 	})
 
 	It("that are switched off leave events with the version that ran", func(ctx context.Context) {
-		i := old(ctx)
-		i.asks(ctx, "10.5.0")
-		i.setValues(ctx, `{"gitlab":{"migrations":{"enabled":false}}}`)
-		i.pass(ctx)
-		Expect(i.told(v2alpha1.EventUpgradeStarted)).To(ConsistOf(ContainSubstring("from chart 10.3.0 to 10.4.1")))
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.setVersion(ctx, "10.5.0")
+		gitlab.setValues(ctx, "gitlab: {migrations: {enabled: false}}")
+
+		gitlab.pass(ctx)
+		gitlab.expectEvents(v2alpha1.EventUpgradeStarted, ConsistOf(ContainSubstring("from chart 10.3.0 to 10.4.1")))
 	})
 })

@@ -6,8 +6,6 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chart"
@@ -17,7 +15,65 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-// indexedFacts are the facts of the suite, with what an index says.
+// GitLab maintains its three newest minors. The instance runs 10.4, which is maintained beside 10.6 and not beside
+// 10.7.
+var _ = Describe("An instance that gets no more patches", func() {
+	maintainedIndex := chart.Releases{Versions: []string{"10.6.0"}}
+	expectNoPatchWarning := func(core *v2alpha1.GitLabCore) {
+		GinkgoHelper()
+		expectNoCondition(core, v2alpha1.ConditionPatchesStopped)
+		expectTrue(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonUpgradePathValid)
+	}
+	expectUnmaintained := func(core *v2alpha1.GitLabCore) {
+		GinkgoHelper()
+		message := expectTrue(core, v2alpha1.ConditionPatchesStopped, v2alpha1.ReasonMinorUnmaintained)
+		Expect(message).To(ContainSubstring("10.5 or later"))
+		expectFalse(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonRepositoryUnreachable)
+	}
+
+	DescribeTable("stays Ready, and reports its old minor", func(ctx context.Context, version v2alpha1.VersionSpec) {
+		gitlab := create(ctx, small)
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version = version })
+		gitlab.serverSecrets(ctx)
+		core := gitlab.runUntilReadyWithIndex(ctx, maintainedIndex)
+		expectNoPatchWarning(core)
+
+		By("reading an index with 10.7, which can no longer be refreshed")
+		staleIndex := chart.Releases{Versions: []string{"10.7.0"}, Stale: errors.New("401")}
+		core = gitlab.runUntilReadyWithIndex(ctx, staleIndex)
+		expectUnmaintained(core)
+
+		By("remembering that after a restart, before any index is read")
+		gitlab.restart()
+		core = gitlab.runUntilReadyWithIndex(ctx, chart.Releases{Unread: true})
+		expectUnmaintained(core)
+
+		By("reading the first index again")
+		core = gitlab.runUntilReadyWithIndex(ctx, maintainedIndex)
+		expectNoPatchWarning(core)
+	},
+		Entry("with a fixed version", v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: "10.4.1"}),
+		Entry("if it follows patches", v2alpha1.VersionSpec{Type: v2alpha1.VersionPatch, Minor: "10.4"}),
+	)
+
+	It("names the value that holds its images back, until that is removed", func(ctx context.Context) {
+		gitlab := create(ctx, small)
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
+			core.Spec.Version.Version = "10.4.1"
+			core.Spec.Chart.Values.Raw = mergeYAML(build.MinimalValues, "global: {gitlabVersion: 19.4.0}")
+		})
+		gitlab.serverSecrets(ctx)
+		core := gitlab.runUntilReadyWithIndex(ctx, maintainedIndex)
+		message := expectTrue(core, v2alpha1.ConditionPatchesStopped, v2alpha1.ReasonImagesHeldBack)
+		Expect(message).To(ContainSubstring("global.gitlabVersion"))
+
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Chart.Values = build.Values(build.MinimalValues) })
+		core = gitlab.runUntilReadyWithIndex(ctx, maintainedIndex)
+		expectNoPatchWarning(core)
+	})
+})
+
+// indexedFacts adds the index of a chart repository to the facts of the suite.
 type indexedFacts struct {
 	plan.Facts
 
@@ -26,8 +82,8 @@ type indexedFacts struct {
 
 func (f indexedFacts) Releases(string) chart.Releases { return f.releases }
 
-// readyBeside reconciles with an index until the instance is Ready.
-func (i *instance) readyBeside(ctx context.Context, releases chart.Releases) *v2alpha1.GitLabCore {
+// runUntilReadyWithIndex reconciles with an index until the instance is Ready.
+func (i *instance) runUntilReadyWithIndex(ctx context.Context, releases chart.Releases) *v2alpha1.GitLabCore {
 	GinkgoHelper()
 	i.reconciler.Reviewer.Facts = indexedFacts{i.reconciler.Reviewer.Facts, releases}
 	for range 2 {
@@ -35,49 +91,9 @@ func (i *instance) readyBeside(ctx context.Context, releases chart.Releases) *v2
 		Expect(world.EndJobs(ctx, w.Live, i.namespace)).To(Succeed())
 		i.rolledOut(ctx)
 	}
+
 	core := i.pass(ctx)
-	says(core, v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
+	expectReady(core)
 	Expect(core).To(expect.ObeyStatusLaws())
 	return core
 }
-
-var _ = Describe("An instance that gets no more patches", func() {
-	current := chart.Releases{Versions: []string{"10.6.0"}}
-	isPatched := func(core *v2alpha1.GitLabCore) {
-		GinkgoHelper()
-		Expect(apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionPatchesStopped)).To(BeNil())
-		says(core, v2alpha1.ConditionUpgradeable, metav1.ConditionTrue, v2alpha1.ReasonUpgradePathValid)
-	}
-
-	DescribeTable("stays Ready, and says what the index shows, also after a restart", func(ctx context.Context, version v2alpha1.VersionSpec) {
-		i := create(ctx, small)
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version = version })
-		i.serverSecrets(ctx)
-		isPatched(i.readyBeside(ctx, current))
-		for _, releases := range []chart.Releases{{Versions: []string{"10.7.0"}, Stale: errors.New("401")}, {Unread: true}} {
-			if releases.Unread {
-				i.restart()
-			}
-			core := i.readyBeside(ctx, releases)
-			Expect(says(core, v2alpha1.ConditionPatchesStopped, metav1.ConditionTrue, v2alpha1.ReasonMinorUnmaintained)).To(ContainSubstring("10.5 or later"))
-			says(core, v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonRepositoryUnreachable)
-		}
-		isPatched(i.readyBeside(ctx, current))
-	},
-		Entry("with a fixed version", v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: "10.4.1"}),
-		Entry("if it follows patches", v2alpha1.VersionSpec{Type: v2alpha1.VersionPatch, Minor: "10.4"}),
-	)
-
-	It("names the value that holds its images back, until that is removed", func(ctx context.Context) {
-		i := create(ctx, small)
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			core.Spec.Version.Version = "10.4.1"
-			core.Spec.Chart.Values.Raw = merged(build.MinimalValues, "global: {gitlabVersion: 19.4.0}")
-		})
-		i.serverSecrets(ctx)
-		core := i.readyBeside(ctx, current)
-		Expect(says(core, v2alpha1.ConditionPatchesStopped, metav1.ConditionTrue, v2alpha1.ReasonImagesHeldBack)).To(ContainSubstring("global.gitlabVersion"))
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Chart.Values = build.Values(build.MinimalValues) })
-		isPatched(i.readyBeside(ctx, current))
-	})
-})

@@ -6,107 +6,80 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-const webserviceConfig = "instance-webservice"
-
-// filesOf returns the data of a ConfigMap, which is what a restarted pod would read.
-func (i *instance) filesOf(ctx context.Context, name string) map[string]string {
-	GinkgoHelper()
-	configMap := &corev1.ConfigMap{}
-	Expect(i.exists(ctx, configMap, name)).To(BeTrue())
-	return configMap.Data
-}
-
-// From 10.4 on, the stand-in's webservice has no script "configure", like the published chart from 10.6 on.
+// An upgrade pauses webservice while it migrates, and the old pods must still be able to restart. Here the new
+// configuration loses the script "configure", and gains the file "smime.yml.erb".
+//
+// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("The pods that an upgrade has paused", func() {
-	var i *instance
+	var gitlab *instance
 	var oldFiles map[string]string
 
 	BeforeEach(func(ctx context.Context) {
-		i = old(ctx)
-		i.webservicePod(ctx, i.now.Add(-time.Hour))
-		oldFiles = i.filesOf(ctx, webserviceConfig)
+		gitlab = runningInstance(ctx, "10.3.0")
+		gitlab.startWebservicePod(ctx, gitlab.now.Add(-time.Hour))
+		oldFiles = gitlab.configMapData(ctx, webserviceConfig)
 		Expect(oldFiles).To(HaveKey("configure"))
 
-		i.createPartnerSecret(ctx, "tls.key")
-		i.setValues(ctx, partnerSigner)
-		i.asks(ctx, "10.4.1")
-		i.begin(ctx)
-		Expect(i.webservice(ctx).Spec.Paused).To(BeTrue())
+		gitlab.createPartnerSecret(ctx, "tls.key")
+		gitlab.setValues(ctx, valuesMountingPartnerSecret)
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.begin(ctx)
+		Expect(gitlab.webservice(ctx).Spec.Paused).To(BeTrue(), "webservice should be paused")
 	})
 
 	It("keep their configuration until the rollout", func(ctx context.Context) {
-		Expect(i.filesOf(ctx, webserviceConfig)).To(Equal(oldFiles))
+		Expect(gitlab.configMapData(ctx, webserviceConfig)).To(Equal(oldFiles))
 
 		By("writing nothing while the migration runs")
-		i.pass(ctx)
-		writes := i.counts.Writes.Load()
-		i.pass(ctx)
-		Expect(i.counts.Writes.Load()).To(Equal(writes))
+		gitlab.pass(ctx)
+		gitlab.expectReconcileToWriteNothing(ctx)
 
 		By("restoring a deleted ConfigMap after a restart of the operator")
-		i.restart()
-		i.removeConfigMap(ctx, webserviceConfig)
-		i.pass(ctx)
-		Expect(i.filesOf(ctx, webserviceConfig)).To(Equal(oldFiles))
+		gitlab.restart()
+		gitlab.deleteConfigMap(ctx, webserviceConfig)
+		gitlab.pass(ctx)
+		Expect(gitlab.configMapData(ctx, webserviceConfig)).To(Equal(oldFiles))
 
 		By("doing without the stored copy")
-		i.removeSecretNamed(ctx, "instance-last-applied")
-		i.restart()
-		i.pass(ctx)
-		Expect(i.filesOf(ctx, webserviceConfig)).To(Equal(oldFiles))
+		gitlab.deleteSecret(ctx, lastAppliedSecret)
+		gitlab.restart()
+		gitlab.pass(ctx)
+		Expect(gitlab.configMapData(ctx, webserviceConfig)).To(Equal(oldFiles))
 
 		By("applying the new configuration with the rollout")
-		i.ends(ctx, i.job(ctx).Name, batchv1.JobComplete)
-		i.pass(ctx)
-		i.pass(ctx)
-		Expect(i.webservice(ctx).Spec.Paused).To(BeFalse())
-		Expect(i.filesOf(ctx, webserviceConfig)).To(And(HaveKey("smime.yml.erb"), Not(HaveKey("configure"))))
+		gitlab.completeJob(ctx, gitlab.job(ctx).Name)
+		gitlab.pass(ctx)
+		gitlab.pass(ctx)
+		Expect(gitlab.webservice(ctx).Spec.Paused).To(BeFalse(), "webservice should be resumed")
+		newFiles := gitlab.configMapData(ctx, webserviceConfig)
+		Expect(newFiles).To(HaveKey("smime.yml.erb"))
+		Expect(newFiles).NotTo(HaveKey("configure"))
 	})
 
 	It("get a database address that is corrected after the migration has failed", func(ctx context.Context) {
-		i.ends(ctx, i.job(ctx).Name, batchv1.JobFailed)
-		i.pass(ctx)
+		gitlab.failJob(ctx, gitlab.job(ctx).Name)
+		gitlab.pass(ctx)
 
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.PostgreSQL.Host = "standby.example.com" })
-		i.pass(ctx)
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.PostgreSQL.Host = "standby.example.com" })
+		gitlab.pass(ctx)
 
-		files := i.filesOf(ctx, webserviceConfig)
+		files := gitlab.configMapData(ctx, webserviceConfig)
 		Expect(files["database.yml.erb"]).To(ContainSubstring("standby.example.com"))
-		Expect(files).To(And(HaveKey("configure"), Not(HaveKey("smime.yml.erb"))))
+		Expect(files).To(HaveKey("configure"))
+		Expect(files).NotTo(HaveKey("smime.yml.erb"))
 	})
 
 	It("are named if a password changes", func(ctx context.Context) {
-		i.patchSecret(ctx, "redis", `{"stringData":{"password":"second"}}`)
+		gitlab.patchSecret(ctx, "redis", "stringData: {password: second}")
 
-		core := i.pass(ctx)
+		core := gitlab.pass(ctx)
 
-		message := says(core, v2alpha1.ConditionRestartRequired, metav1.ConditionTrue, v2alpha1.ReasonSecretChanged)
-		Expect(message).To(ContainSubstring("kubectl delete pod -n %s web-", i.namespace))
+		message := expectTrue(core, v2alpha1.ConditionRestartRequired, v2alpha1.ReasonSecretChanged)
+		Expect(message).To(ContainSubstring("kubectl delete pod -n %s web-", gitlab.namespace))
 		Expect(message).NotTo(ContainSubstring("rollout restart"))
-	})
-})
-
-var _ = Describe("A restart that the user has begun for a changed password", func() {
-	It("is not advised again", func(ctx context.Context) {
-		i := old(ctx)
-		i.webservicePod(ctx, i.now.Add(-time.Hour))
-		i.patchSecret(ctx, "redis", `{"stringData":{"password":"second"}}`)
-		says(i.pass(ctx), v2alpha1.ConditionRestartRequired, metav1.ConditionTrue, v2alpha1.ReasonSecretChanged)
-
-		restart := `{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"` +
-			time.Now().Add(time.Minute).Format(time.RFC3339) + `"}}}}}`
-		patch := client.RawPatch(types.MergePatchType, []byte(restart))
-		Expect(w.Live.Patch(ctx, i.webservice(ctx), patch, client.FieldOwner("kubectl-rollout"))).To(Succeed())
-
-		says(i.pass(ctx), v2alpha1.ConditionRestartRequired, metav1.ConditionTrue, v2alpha1.ReasonRestarting)
 	})
 })

@@ -5,64 +5,64 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
+// global.gitlabVersion can raise GitLab without a new chart, which must not get around the approval of upgrades. Chart
+// 10.3.0 runs GitLab 19.3.0.
+//
+// In these specs, pass reconciles once.
 var _ = Describe("The next minor in valuesFrom, while upgrades need approval", func() {
-	var i *instance
+	var gitlab *instance
 
 	pinNextMinor := func(ctx context.Context) {
-		pin := i.configMap("pin", map[string]string{"values.yaml": "global: {gitlabVersion: 19.4.9}"})
-		Expect(w.Live.Create(ctx, pin)).To(Succeed())
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			reference := v2alpha1.ValuesReference{Kind: v2alpha1.ValuesReferenceConfigMap, Name: "pin"}
-			core.Spec.Chart.ValuesFrom = []v2alpha1.ValuesReference{reference}
-		})
-		i.pass(ctx)
+		pin := gitlab.newConfigMap("pin", map[string]string{"values.yaml": "global: {gitlabVersion: 19.4.9}"})
+		mustCreate(ctx, pin)
+		gitlab.takeValuesFromConfigMap(ctx, "pin")
+		gitlab.pass(ctx)
 	}
-	runsOnlyAfterApproval := func(ctx context.Context) {
-		i.pass(ctx)
-		Expect(i.image(ctx)).To(HaveSuffix("v19.3.0"))
 
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			metav1.SetMetaDataAnnotation(&core.ObjectMeta, v2alpha1.AnnotationApproveUpgrade, "10.4.1")
-		})
-		i.upgraded(ctx)
-		Expect(i.image(ctx)).To(HaveSuffix("v19.4.9"))
+	expectNextMinorOnlyAfterApproval := func(ctx context.Context) {
+		gitlab.pass(ctx)
+		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.3.0"))
+
+		gitlab.annotate(ctx, v2alpha1.AnnotationApproveUpgrade, "10.4.1")
+		gitlab.upgraded(ctx)
+		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.4.9"))
 	}
 
 	BeforeEach(func(ctx context.Context) {
-		i = old(ctx)
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = true })
-		i.pass(ctx)
+		gitlab = runningInstance(ctx, "10.3.0")
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = true })
+		gitlab.pass(ctx)
 	})
 
 	It("is refused until the chart is raised too", Label("guard"), func(ctx context.Context) {
 		pinNextMinor(ctx)
-		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonUpgradePathBroken)
+		core := gitlab.pass(ctx)
+		expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonUpgradePathBroken)
 
-		i.asks(ctx, "10.4.1")
-		runsOnlyAfterApproval(ctx)
+		gitlab.setVersion(ctx, "10.4.1")
+		expectNextMinorOnlyAfterApproval(ctx)
 	})
 
 	It("does not reach the running chart while the upgrade waits", func(ctx context.Context) {
-		i.asks(ctx, "10.4.1")
-		i.pass(ctx)
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.pass(ctx)
 
 		pinNextMinor(ctx)
-		runsOnlyAfterApproval(ctx)
+		expectNextMinorOnlyAfterApproval(ctx)
 	})
 
-	It("is applied without the approval's field, which can then return", func(ctx context.Context) {
+	It("is applied once requireApproval is off, and stays when it is on again", func(ctx context.Context) {
 		pinNextMinor(ctx)
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = false })
-		i.pass(ctx)
-		i.started(ctx)
-		Expect(i.image(ctx)).To(HaveSuffix("v19.4.9"))
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = false })
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.4.9"))
 
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = true })
-		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = true })
+		core := gitlab.pass(ctx)
+		expectReady(core)
 	})
 })

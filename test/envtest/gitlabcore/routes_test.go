@@ -7,69 +7,87 @@ import (
 	. "github.com/onsi/gomega"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
-// withValues returns the values of a small release with further ones under global, and of gitlab-shell.
-func withValues(global, shell string) *v2alpha1.Chart {
-	return &v2alpha1.Chart{Values: build.Values(`{"shared-secrets":{"enabled":false},"prometheus":{"install":false},` +
-		`"gitlab":{"toolbox":{"enabled":false},"gitlab-shell":{` + shell + `}},"global":{` + global + `}}`)}
-}
-
+// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("A GitLabCore without a route", func() {
-	const ingress, loadBalancer = `"ingress":{"enabled":true,"class":"nginx","tls":{"secretName":"tls"}}`, `"service":{"type":"LoadBalancer"}`
-	warning := func(core *v2alpha1.GitLabCore) *metav1.Condition {
-		return apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionConfigWarning)
-	}
-	change := func(ctx context.Context, i *instance, global, shell string) *v2alpha1.GitLabCore {
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Chart = withValues(global, shell) })
-		return i.pass(ctx)
-	}
+	const (
+		httpIngress     = "global: {ingress: {enabled: true, class: nginx, tls: {secretName: tls}}}"
+		sshLoadBalancer = "gitlab: {gitlab-shell: {service: {type: LoadBalancer}}}"
+	)
 
-	It("says so in a condition, with the fix, until its owner routes to it", func(ctx context.Context) {
-		i := create(ctx, small)
-		Expect(says(i.pass(ctx), v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "NoRoute")).To(ContainSubstring("global.ingress.enabled"))
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			core.Annotations = map[string]string{gitlabchart.AnnotationExternalRoutes: "http,ssh"}
-		})
-		Expect(warning(i.pass(ctx))).To(BeNil())
+	It("has a warning with the fix, until an annotation declares external routes", func(ctx context.Context) {
+		gitlab := create(ctx, small)
+		core := gitlab.pass(ctx)
+		message := expectTrue(core, v2alpha1.ConditionConfigWarning, "NoRoute")
+		Expect(message).To(ContainSubstring("global.ingress.enabled"))
+
+		gitlab.annotate(ctx, gitlabchart.AnnotationExternalRoutes, "http,ssh")
+		core = gitlab.pass(ctx)
+		expectNoCondition(core, v2alpha1.ConditionConfigWarning)
 	})
 
-	It("warns from the change that removes SSH until it is back, and not if it has always run without", func(ctx context.Context) {
-		i := create(ctx, small)
-		Expect(warning(change(ctx, i, ingress, loadBalancer))).To(BeNil())
-		Expect(says(change(ctx, i, ingress, ""), v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "NoRoute")).To(ContainSubstring("SSH"))
-		i.restart()
-		core := i.pass(ctx)
-		Expect(warning(core)).NotTo(BeNil())
+	It("warns after a change removes SSH, but not if it has always run without", func(ctx context.Context) {
+		gitlab := create(ctx, small)
+		core := gitlab.reconcileWithOnlyValues(ctx, httpIngress, sshLoadBalancer)
+		expectNoCondition(core, v2alpha1.ConditionConfigWarning)
 
-		By("having the status that an earlier operator wrote")
+		By("removing the route for SSH")
+		core = gitlab.reconcileWithOnlyValues(ctx, httpIngress)
+		message := expectTrue(core, v2alpha1.ConditionConfigWarning, "NoRoute")
+		Expect(message).To(ContainSubstring("SSH"))
+
+		By("still warning after a restart of the operator")
+		gitlab.restart()
+		core = gitlab.pass(ctx)
+		expectTrue(core, v2alpha1.ConditionConfigWarning, "NoRoute")
+
+		By("not warning if the status has no warning, as an earlier operator left it")
 		apimeta.RemoveStatusCondition(&core.Status.Conditions, v2alpha1.ConditionConfigWarning)
-		Expect(w.Live.Status().Update(ctx, core)).To(Succeed())
-		i.restart()
-		Expect(warning(i.pass(ctx))).To(BeNil())
-		Expect(warning(change(ctx, i, ingress+`,"time_zone":"Europe/Berlin"`, ""))).To(BeNil())
+		mustUpdateStatus(ctx, core)
+		gitlab.restart()
+		core = gitlab.pass(ctx)
+		expectNoCondition(core, v2alpha1.ConditionConfigWarning)
+
+		By("not warning after an unrelated change either")
+		core = gitlab.reconcileWithOnlyValues(ctx, httpIngress, "global: {time_zone: Europe/Berlin}")
+		expectNoCondition(core, v2alpha1.ConditionConfigWarning)
 	})
 
-	It("does not prune its own Gateway when a change names it, unless the Gateway is kept", func(ctx context.Context) {
-		i := create(ctx, small)
-		change(ctx, i, `"gatewayApi":{"enabled":true}`, "")
-		gateway := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "gateway.networking.k8s.io/v1", "kind": "Gateway"}}
-		Expect(i.exists(ctx, gateway, "instance-gw")).To(BeTrue())
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
+	It("may name its own Gateway as an external one only if the Gateway is kept", func(ctx context.Context) {
+		gitlab := create(ctx, small)
+		gitlab.reconcileWithOnlyValues(ctx, "global: {gatewayApi: {enabled: true}}")
+		gateway := parseObject("{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway}")
+		gitlab.mustGet(ctx, gateway, "instance-gw")
+
+		By("refusing the change, which would prune the Gateway")
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Networking = &v2alpha1.Networking{Gateway: &v2alpha1.Gateway{Name: "instance-gw"}}
 		})
-		Expect(says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)).To(ContainSubstring("[RouteRemoved]"))
-		Expect(i.exists(ctx, gateway, "instance-gw")).To(BeTrue())
+		core := gitlab.pass(ctx)
+		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonAdmissionRefused)
+		Expect(message).To(ContainSubstring("[RouteRemoved]"))
+		gitlab.mustGet(ctx, gateway, "instance-gw")
 
+		By("applying it once the Gateway has the policy keep")
 		gateway.SetAnnotations(map[string]string{"helm.sh/resource-policy": "keep"})
-		Expect(w.Live.Update(ctx, gateway)).To(Succeed())
-		i.restart()
-		Expect(apimeta.IsStatusConditionTrue(i.pass(ctx).Status.Conditions, v2alpha1.ConditionInitialized)).To(BeTrue())
-		Expect(i.exists(ctx, gateway, "instance-gw")).To(BeTrue())
+		mustUpdate(ctx, gateway)
+		gitlab.restart()
+		core = gitlab.pass(ctx)
+		initialized := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionInitialized)
+		Expect(initialized).To(HaveField("Status", metav1.ConditionTrue))
+		gitlab.mustGet(ctx, gateway, "instance-gw")
 	})
 })
+
+// reconcileWithOnlyValues replaces the values by the minimal ones and the given YAML texts, and reconciles.
+func (i *instance) reconcileWithOnlyValues(ctx context.Context, texts ...string) *v2alpha1.GitLabCore {
+	GinkgoHelper()
+	layers := append([]string{build.MinimalValues}, texts...)
+	i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Chart.Values.Raw = mergeYAML(layers...) })
+	return i.pass(ctx)
+}

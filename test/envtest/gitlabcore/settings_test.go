@@ -5,39 +5,51 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 )
 
+// In these specs, pass reconciles once.
 var _ = Describe("A setting that GitLab refuses", func() {
-	It("is a warning in the Secret of an instance that runs, is held in its values, and stops no repair", func(ctx context.Context) {
-		i := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
+	It("is a warning in a Secret, is refused in the values, and stops no repair", func(ctx context.Context) {
+		gitlab := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
 			core := small(namespace)
+			// Avoids the warning of a missing route.
 			core.Annotations = map[string]string{gitlabchart.AnnotationExternalRoutes: "http,ssh"}
 			return core
 		})
-		i.serverSecrets(ctx)
-		i.patchSecret(ctx, "storage", `{"stringData": {"password": "s3: {secretkey: hunter2}"}}`)
-		Expect(says(i.pass(ctx), v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "SecretFormat")).To(
-			And(ContainSubstring("spec.objectStorage.connectionSecretRef"), Not(ContainSubstring("hunter2"))))
-		i.patchSecret(ctx, "storage", `{"stringData": {"password": "provider: AWS"}}`)
-		Expect(apimeta.FindStatusCondition(i.pass(ctx).Status.Conditions, v2alpha1.ConditionConfigWarning)).To(BeNil())
+		gitlab.serverSecrets(ctx)
 
-		i.setValues(ctx, `{"registry": {"enabled": true, "storage": {"secret": "storage", "key": "password"}}}`)
-		Expect(w.Live.Delete(ctx, i.webservice(ctx))).To(Succeed())
-		Expect(says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)).To(ContainSubstring("same Secret key"))
-		Expect(i.webservice(ctx).DeletionTimestamp).To(BeNil())
+		By("warning of a storage connection in the registry's format, without revealing it")
+		gitlab.patchSecret(ctx, "storage", "stringData: {password: 's3: {secretkey: hunter2}'}")
+		core := gitlab.pass(ctx)
+		message := expectTrue(core, v2alpha1.ConditionConfigWarning, "SecretFormat")
+		Expect(message).To(ContainSubstring("spec.objectStorage.connectionSecretRef"))
+		Expect(message).NotTo(ContainSubstring("hunter2"))
+
+		By("dropping the warning once the Secret is corrected")
+		gitlab.patchSecret(ctx, "storage", "stringData: {password: 'provider: AWS'}")
+		core = gitlab.pass(ctx)
+		expectNoCondition(core, v2alpha1.ConditionConfigWarning)
+
+		By("refusing values that give the registry the same key, and still re-creating a deleted Deployment")
+		gitlab.setValues(ctx, "registry: {enabled: true, storage: {secret: storage, key: password}}")
+		mustDelete(ctx, gitlab.webservice(ctx))
+		core = gitlab.pass(ctx)
+		message = expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonAdmissionRefused)
+		Expect(message).To(ContainSubstring("same Secret key"))
+		gitlab.expectPresent(ctx, &appsv1.Deployment{}, webservice)
 	})
 
 	It("is held when it newly comes through valuesFrom", func(ctx context.Context) {
-		i := old(ctx)
-		Expect(w.Live.Create(ctx, i.configMap("more", map[string]string{"values.yaml": "global: {time_zone: Mars}"}))).To(Succeed())
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			core.Spec.Chart.ValuesFrom = []v2alpha1.ValuesReference{{Kind: v2alpha1.ValuesReferenceConfigMap, Name: "more"}}
-		})
-		Expect(says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)).To(ContainSubstring("global.time_zone"))
+		gitlab := runningInstance(ctx, "10.3.0")
+		mustCreate(ctx, gitlab.newConfigMap("more", map[string]string{"values.yaml": "global: {time_zone: Mars}"}))
+		gitlab.takeValuesFromConfigMap(ctx, "more")
+
+		core := gitlab.pass(ctx)
+		message := expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonAdmissionRefused)
+		Expect(message).To(ContainSubstring("global.time_zone"))
 	})
 })

@@ -30,26 +30,85 @@ const toleratedErrors = `spec:
 
 const toleratedRecord = "testdata/1600aa5e-tolerated.txt"
 
+// The operator records the errors that an instance already runs with, and blocks only new ones. A later operator must
+// recognize the errors in that record.
+var _ = Describe("An instance with errors that the release 1600aa5e tolerated", Label("manual"), func() {
+	const edit = "spec: {chart: {values: {gitlab: {webservice: {extraEnv: {EDITED: once}}}}}}"
+	const patchUpgrade = "spec: {version: {version: 10.2.4}}"
+
+	It("is taken over, edited and upgraded, and only another error is blocked", func(ctx context.Context) {
+		admin := runningWithErrors(ctx)
+		workloads := (&instance{namespace: admin.namespace}).workloadStates
+		before := workloads(ctx)
+		skipped := admin.core(ctx).Status.SkippedObjectsDigest
+
+		By("taking it over")
+		admin.startOperator()
+		admin.settle(ctx)
+		admin.expectReady(ctx)
+		Expect(workloads(ctx)).To(Equal(before))
+		Expect(admin.core(ctx).Status.SkippedObjectsDigest).To(Equal(skipped))
+
+		By("editing it")
+		admin.patch(ctx, edit)
+		admin.expectReady(ctx)
+		Expect(workloads(ctx)).NotTo(Equal(before))
+		Expect(admin.warnings).To(ContainElement(HavePrefix("SettingInvalid")))
+		Expect(admin.warnings).NotTo(ContainElement(HavePrefix("ObjectSkipped")))
+
+		By("upgrading it")
+		admin.patch(ctx, patchUpgrade)
+		admin.expectReady(ctx)
+		Expect(admin.core(ctx).Status.Version).To(Equal("10.2.4"))
+		admin.expectToleratedRecord(ctx)
+
+		By("writing another wrong value while the webhook is down")
+		admin.admitted = nil
+		admin.patch(ctx, "spec: {chart: {values: {global: {time_zone: Venus}}}}")
+		refusal := admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonAdmissionRefused)
+		Expect(refusal).To(ContainSubstring("global.time_zone"))
+		Expect(refusal).NotTo(ContainSubstring("registry.storage"))
+	})
+
+	// No reconcile of an unchanged spec comes first, which would write the record again.
+	It("is edited and upgraded before the first reconcile, and can go back", Label("slow"), func(ctx context.Context) {
+		admin := runningWithErrors(ctx)
+		admin.patch(ctx, edit)
+		admin.patch(ctx, patchUpgrade)
+
+		admin.startOperator()
+		admin.settle(ctx)
+		admin.expectReady(ctx)
+		Expect(admin.core(ctx).Status.Version).To(Equal("10.2.4"))
+
+		By("going back to the earlier operator with another edit")
+		admin.reconciler = nil
+		admin.patch(ctx, "spec: {chart: {values: {gitlab: {webservice: {extraEnv: {EDITED: twice}}}}}}")
+		admin.runEarlierOperator(ctx)
+		admin.expectToleratedRecord(ctx)
+	})
+})
+
 // runningWithErrors returns an instance that has toleratedErrors on record, and no operator. PREVIOUS_MANAGER installs
 // it. Without that program this operator does, and has to leave the same record.
-func runningWithErrors(ctx context.Context) *admin {
+func runningWithErrors(ctx context.Context) *administrator {
 	GinkgoHelper()
-	a := newAdmin(ctx)
-	a.reconciler = nil
+	admin := newAdmin(ctx)
+	admin.reconciler = nil
 
 	// An instance with a warning that loses its record takes its next errors for old ones.
-	a.create(ctx, "10.2.1", restartsItself, "spec: {chart: {values: {gitlab-runner: {install: true}}}}")
-	a.runEarlierOperator(ctx)
-	Expect(w.Live.Delete(ctx, a.lastApplied(ctx))).To(Succeed())
-	a.patch(ctx, toleratedErrors)
-	a.runEarlierOperator(ctx)
+	admin.create(ctx, "10.2.1", restartOnSecretChange, "spec: {chart: {values: {gitlab-runner: {install: true}}}}")
+	admin.runEarlierOperator(ctx)
+	mustDelete(ctx, admin.lastAppliedSecret(ctx))
+	admin.patch(ctx, toleratedErrors)
+	admin.runEarlierOperator(ctx)
 
-	a.hasToleratedRecord(ctx)
-	return a
+	admin.expectToleratedRecord(ctx)
+	return admin
 }
 
 // runEarlierOperator applies the spec without asking the webhook, and stops the operator again.
-func (a *admin) runEarlierOperator(ctx context.Context) {
+func (a *administrator) runEarlierOperator(ctx context.Context) {
 	GinkgoHelper()
 	a.admitted = nil
 
@@ -58,27 +117,29 @@ func (a *admin) runEarlierOperator(ctx context.Context) {
 		a.settle(ctx)
 	} else {
 		a.reconciler = nil
-		a.underPreviousManager(ctx, manualCharts(), func(core *v2alpha1.GitLabCore) bool {
+		a.runPreviousManagerUntil(ctx, manualCharts(), func(core *v2alpha1.GitLabCore) bool {
 			ready := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionReady)
 			return ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == core.Generation
 		})
 	}
 
-	a.isReady(ctx)
+	a.expectReady(ctx)
 	a.reconciler = nil
 	a.admitted = a.core(ctx)
 }
 
-func (a *admin) lastApplied(ctx context.Context) *corev1.Secret {
+// lastAppliedSecret returns the Secret in which the operator stores what it applied last.
+func (a *administrator) lastAppliedSecret(ctx context.Context) *corev1.Secret {
 	GinkgoHelper()
 	secret := &corev1.Secret{}
-	a.object(ctx, a.name+"-last-applied", secret)
+	a.mustGet(ctx, a.name+"-last-applied", secret)
 	return secret
 }
 
-func (a *admin) hasToleratedRecord(ctx context.Context) {
+// expectToleratedRecord expects that Secret to list exactly the errors that the release 1600aa5e stored.
+func (a *administrator) expectToleratedRecord(ctx context.Context) {
 	GinkgoHelper()
-	unpacked, err := gzip.NewReader(bytes.NewReader(a.lastApplied(ctx).Data["objects.json.gz"]))
+	unpacked, err := gzip.NewReader(bytes.NewReader(a.lastAppliedSecret(ctx).Data["objects.json.gz"]))
 	Expect(err).NotTo(HaveOccurred())
 
 	var content struct {
@@ -87,60 +148,3 @@ func (a *admin) hasToleratedRecord(ctx context.Context) {
 	Expect(json.NewDecoder(unpacked).Decode(&content)).To(Succeed())
 	Expect(content.Checked.Errors).To(ConsistOf(strings.Fields(testfile.Text(GinkgoTB(), toleratedRecord))))
 }
-
-var _ = Describe("An instance with errors that the release 1600aa5e tolerated", Label("manual"), func() {
-	const edit = "spec: {chart: {values: {gitlab: {webservice: {extraEnv: {EDITED: once}}}}}}"
-	const patchUpgrade = "spec: {version: {version: 10.2.4}}"
-
-	It("is taken over, edited and upgraded, and only another error is blocked", func(ctx context.Context) {
-		a := runningWithErrors(ctx)
-		workloads := (&instance{namespace: a.namespace}).workloadStates
-		before := workloads(ctx)
-		skipped := a.core(ctx).Status.SkippedObjectsDigest
-
-		By("taking it over")
-		a.startOperator()
-		a.settle(ctx)
-		a.isReady(ctx)
-		Expect(workloads(ctx)).To(Equal(before))
-		Expect(a.core(ctx).Status.SkippedObjectsDigest).To(Equal(skipped))
-
-		By("editing it")
-		a.patch(ctx, edit)
-		a.isReady(ctx)
-		Expect(workloads(ctx)).NotTo(Equal(before))
-		Expect(a.warnings).To(ContainElement(HavePrefix("SettingInvalid")))
-		Expect(a.warnings).NotTo(ContainElement(HavePrefix("ObjectSkipped")))
-
-		By("upgrading it")
-		a.patch(ctx, patchUpgrade)
-		a.isReady(ctx)
-		Expect(a.core(ctx).Status.Version).To(Equal("10.2.4"))
-		a.hasToleratedRecord(ctx)
-
-		By("writing another wrong value while the webhook is down")
-		a.admitted = nil
-		a.patch(ctx, "spec: {chart: {values: {global: {time_zone: Venus}}}}")
-		refusal := a.says(ctx, v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)
-		Expect(refusal).To(ContainSubstring("global.time_zone"))
-		Expect(refusal).NotTo(ContainSubstring("registry.storage"))
-	})
-
-	// No reconcile of an unchanged spec comes first, which would write the record again.
-	It("is edited and upgraded before the first reconcile, and can go back", Label("slow"), func(ctx context.Context) {
-		a := runningWithErrors(ctx)
-		a.patch(ctx, edit)
-		a.patch(ctx, patchUpgrade)
-
-		a.startOperator()
-		a.settle(ctx)
-		a.isReady(ctx)
-		Expect(a.core(ctx).Status.Version).To(Equal("10.2.4"))
-
-		By("going back to the earlier operator with another edit")
-		a.reconciler = nil
-		a.patch(ctx, "spec: {chart: {values: {gitlab: {webservice: {extraEnv: {EDITED: twice}}}}}}")
-		a.runEarlierOperator(ctx)
-		a.hasToleratedRecord(ctx)
-	})
-})

@@ -1,0 +1,114 @@
+package gitlabcore_test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"encoding/base64"
+	"fmt"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/test/envtest/world"
+)
+
+// In these specs, pass reconciles once.
+var _ = Describe("An instance that Helm installed", func() {
+	It("is adopted and upgraded only with spec.adoptHelmRelease", Label("slow"), func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.restoreFromBackup(ctx, world.AsHelm)
+		gitlab.finishJobsAndRollouts(ctx)
+		gitlab.setVersion(ctx, "10.5.0")
+		before := gitlab.webservice(ctx)
+
+		By("leaving it alone without the field")
+		core := gitlab.pass(ctx)
+		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonHelmReleaseExists)
+		Expect(message).To(ContainSubstring("spec.adoptHelmRelease"))
+		Expect(inventory(ctx, gitlab.namespace, []string{"batch/v1/Job", "v1/ConfigMap"})).To(BeEmpty())
+
+		By("leaving it alone if Helm's release is of another chart")
+		other := gitlab.createHelmRecord(ctx, "network-policies")
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.AdoptHelmRelease = true })
+		core = gitlab.pass(ctx)
+		message = expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonHelmReleaseExists)
+		Expect(message).To(ContainSubstring("no release of chart gitlab"))
+		Expect(gitlab.webservice(ctx)).To(Equal(before))
+		mustDelete(ctx, other)
+
+		By("adopting a release of the chart gitlab, with two components switched off")
+		record := gitlab.createHelmRecord(ctx, "gitlab")
+		gitlab.setValues(ctx, "gitlab: {sidekiq: {enabled: false}, gitlab-shell: {enabled: false}}")
+		gitlab.pass(ctx)
+		Expect(gitlab.counts.Log()).To(ContainElement(HavePrefix("delete instance-sidekiq")), "it would run old code")
+		gitlab.expectPresent(ctx, &appsv1.Deployment{}, shell) // Other leftovers of Helm stay.
+
+		By("upgrading through each minor")
+		jobs := gitlab.finishUpgrade(ctx)
+		Expect(jobs).To(Equal(jobsOfBothHops))
+
+		By("reporting Helm's release Secret until it is deleted")
+		core = gitlab.pass(ctx)
+		message = expectFalse(core, v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemains)
+		Expect(message).To(ContainSubstring("helm uninstall"))
+		mustDelete(ctx, record)
+		core = gitlab.pass(ctx)
+		expectTrue(core, v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemoved)
+	})
+
+	It("keeps the Secrets that its chart generated", func(ctx context.Context) {
+		gitlab := create(ctx, small)
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
+			core.Spec.AdoptHelmRelease = true
+			core.Spec.OpenBao = &v2alpha1.OpenBao{
+				PostgreSQL: v2alpha1.OpenBaoPostgreSQL{
+					Host:              "db",
+					PasswordSecretRef: v2alpha1.SecretKeyRef{Name: "db", Key: "password"},
+				},
+				ServiceAccount: v2alpha1.ServiceAccount{Name: "openbao"},
+			}
+		})
+
+		readSecrets := func() (contents []string) {
+			var secrets corev1.SecretList
+			gitlab.mustList(ctx, &secrets)
+			for _, secret := range secrets.Items {
+				contents = append(contents, fmt.Sprint(secret.Name, secret.Labels, secret.Data))
+			}
+			return contents
+		}
+
+		gitlab.pass(ctx)
+		before := readSecrets()
+		Expect(before).To(ContainElement(ContainSubstring("unseal")))
+
+		By("handing the objects to Helm, and adopting them")
+		gitlab.restoreFromBackup(ctx, world.AsHelm)
+		gitlab.pass(ctx)
+		Expect(readSecrets()).To(Equal(before))
+	})
+})
+
+// createHelmRecord stores a release Secret as Helm does.
+func (i *instance) createHelmRecord(ctx context.Context, chartName string) *corev1.Secret {
+	GinkgoHelper()
+	var packed bytes.Buffer
+	compressor := gzip.NewWriter(&packed)
+	Expect(fmt.Fprintf(compressor, `{"chart":{"metadata":{"name":%q}}}`, chartName)).NotTo(BeZero())
+	Expect(compressor.Close()).To(Succeed())
+	secret := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: i.namespace,
+			Name:      "sh.helm.release.v1.instance.v1",
+			Labels:    map[string]string{"owner": "helm", "name": "instance"},
+		},
+		StringData: map[string]string{"release": base64.StdEncoding.EncodeToString(packed.Bytes())},
+	}
+	mustCreate(ctx, secret)
+	return secret
+}

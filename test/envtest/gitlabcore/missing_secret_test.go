@@ -1,0 +1,216 @@
+package gitlabcore_test
+
+import (
+	"context"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+)
+
+// The operator does not replace running pods by pods that cannot start. The workload here is mostly the StatefulSet
+// "storage": its generation stays 1 while it keeps its pods. partnerVolume needs the key "ca" of the Secret "partner".
+//
+// In these specs, pass reconciles once, and restart restarts the operator.
+var _ = Describe("A workload whose new pods need a missing Secret", func() {
+	It("keeps its pods and their ConfigMap until the Secret has the key", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.setStorageVolumes(ctx, "{name: a, configMap: {name: earlier}}",
+			"{apiVersion: v1, kind: ConfigMap, metadata: {name: earlier}}")
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+
+		By("mounting the missing Secret, in an edit that still reaches webservice")
+		gitlab.setStorageVolumes(ctx, partnerVolume)
+		gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}")
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+		Expect(gitlab.webserviceEnv(ctx)).To(ContainElement(HaveField("Name", "NEW")))
+		gitlab.expectPresent(ctx, &corev1.ConfigMap{}, "earlier")
+
+		By("reporting the Secret after a restart of the operator")
+		gitlab.restart()
+		message := gitlab.reconcileAndExpectMissingMount(ctx)
+		Expect(message).To(HavePrefix("Secret partner does not exist"))
+		Expect(gitlab.read(ctx).Status).To(HaveField("Serving", true))
+		gitlab.expectReconcileToWriteNothing(ctx)
+
+		By("creating the Secret with the wrong key")
+		gitlab.createPartnerSecret(ctx, "other")
+		message = gitlab.reconcileAndExpectMissingMount(ctx)
+		Expect(message).To(HavePrefix("Secret partner has no key ca"))
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+
+		By("adding the right key")
+		gitlab.patchSecret(ctx, "partner", "stringData: {ca: x}")
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(2), "generation of the StatefulSet")
+		gitlab.expectAbsent(ctx, &corev1.ConfigMap{}, "earlier")
+		core := gitlab.pass(ctx)
+		expectReady(core)
+	})
+
+	It("keeps its pods after a key is removed, until an edit stops using the Secret", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.createPartnerSecret(ctx, "ca")
+		gitlab.setStorageVolumes(ctx, partnerVolume)
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+		gitlab.pass(ctx)
+
+		By("removing the key")
+		gitlab.patchSecret(ctx, "partner", "data: {ca: null}")
+		message := gitlab.reconcileAndExpectMissingMount(ctx)
+		Expect(message).To(HavePrefix("Secret partner has no key ca"))
+		gitlab.restart()
+		core := gitlab.pass(ctx)
+		expectTrue(core, v2alpha1.ConditionAvailable, v2alpha1.ReasonWorkloadsReady)
+
+		By("keeping the pods when their template changes")
+		gitlab.setStorageVolumes(ctx, partnerVolume+", "+extraVolume)
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+
+		By("keeping them while an invalid edit is refused, and drift is corrected from the last apply")
+		gitlab.setValues(ctx, "global: {edition: none}")
+		gitlab.restart()
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+
+		By("dropping the mount")
+		gitlab.setValues(ctx, "global: {edition: null}")
+		gitlab.setStorageVolumes(ctx, emptyVolume)
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(2), "generation of the StatefulSet")
+		core = gitlab.pass(ctx)
+		expectReady(core)
+	})
+
+	It("keeps a pod that is not ready at the moment", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.createPartnerSecret(ctx, "ca")
+		gitlab.setStorageVolumes(ctx, partnerVolume)
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+		gitlab.pass(ctx)
+
+		By("changing the template while the key is missing and the pod is down")
+		gitlab.patchSecret(ctx, "partner", "data: {ca: null}")
+		gitlab.takeDown(ctx, "gitaly")
+		gitlab.setStorageVolumes(ctx, partnerVolume+", "+extraVolume)
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+
+		By("restoring the key")
+		gitlab.patchSecret(ctx, "partner", "stringData: {ca: x}")
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(2), "generation of the StatefulSet")
+	})
+
+	It("stays paused in an upgrade, which goes on when the key is back", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.begin(ctx)
+		Expect(gitlab.webservice(ctx).Spec.Paused).To(BeTrue(), "webservice should be paused")
+
+		By("removing the password of Redis")
+		gitlab.patchSecret(ctx, "redis", "data: {password: null}")
+		for range 5 {
+			gitlab.finishJobsAndRollouts(ctx)
+			core := gitlab.pass(ctx)
+			Expect(core.Status.Upgrade.Step).NotTo(Equal(v2alpha1.UpgradeMigrations))
+		}
+		Expect(gitlab.webservice(ctx).Spec.Paused).To(BeTrue(), "webservice should be paused")
+		message := gitlab.reconcileAndExpectMissingMount(ctx)
+		Expect(message).To(HavePrefix("Secret redis has no key password"))
+
+		By("restoring the password")
+		gitlab.patchSecret(ctx, "redis", "stringData: {password: first}")
+		core := gitlab.upgraded(ctx)
+		Expect(core.Status.Version).To(Equal("10.4.1"))
+	})
+
+	It("is applied if it is new, or if its pods can start all the same", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+
+		steps := []struct {
+			name, volumes string
+			others        []string
+		}{
+			{name: "an installation", volumes: partnerVolume},
+			{name: "an optional mount", volumes: "{name: a, secret: {secretName: optional, optional: true}}"},
+			{name: "an unused volume", volumes: emptyVolume + ", {name: b, secret: {secretName: unused}}"},
+			{
+				name: "a CSI driver",
+				volumes: "{name: a, secret: {secretName: synced}}, " +
+					"{name: b, csi: {driver: secrets-store.csi.k8s.io, " +
+					"volumeAttributes: {secretProviderClass: vault}}}",
+			},
+			{
+				name:    "a rendered Secret",
+				volumes: partnerVolume,
+				others:  []string{"{apiVersion: v1, kind: Secret, metadata: {name: partner}, stringData: {ca: x}}"},
+			},
+		}
+		for n, step := range steps {
+			gitlab.setStorageVolumes(ctx, step.volumes, step.others...)
+			gitlab.reconcileAndStartPods(ctx)
+			Expect(gitlab.storageGeneration(ctx)).To(Equal(n+1), step.name)
+		}
+	})
+
+	It("keeps an upgrade from migrating", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.setStorageVolumes(ctx, emptyVolume)
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+
+		By("mounting the missing Secret together with an upgrade")
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.setStorageVolumes(ctx, partnerVolume)
+		for range 3 {
+			gitlab.reconcileAndStartPods(ctx)
+			Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+		}
+		Expect(gitlab.allJobs(ctx)).NotTo(ContainElement(HaveField("Labels", HaveKey(upgrade.LabelStep))))
+		ready := apimeta.FindStatusCondition(gitlab.read(ctx).Status.Conditions, v2alpha1.ConditionReady)
+		Expect(ready).To(HaveField("Message", ContainSubstring("Secret partner")))
+
+		By("creating the Secret")
+		gitlab.createPartnerSecret(ctx, "ca")
+		core := gitlab.upgraded(ctx)
+		Expect(core.Status.Version).To(Equal("10.4.1"))
+		gitlab.reconcileAndStartPods(ctx)
+		Expect(gitlab.storageGeneration(ctx)).To(Equal(2), "generation of the StatefulSet")
+	})
+
+	It("is restarted for another Secret only when the key is back", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.OnSecretChange = v2alpha1.SecretChangeRestart })
+		gitlab.startWebservicePod(ctx, gitlab.now.Add(-time.Hour))
+		gitlab.pass(ctx)
+		generation := gitlab.webservice(ctx).Generation
+
+		By("changing the password of PostgreSQL while that of Redis is missing")
+		gitlab.patchSecret(ctx, "redis", "data: {password: null}")
+		gitlab.patchSecret(ctx, "postgresql", "stringData: {password: second}")
+		message := gitlab.reconcileAndExpectMissingMount(ctx)
+		Expect(message).To(HavePrefix("Secret redis has no key password"))
+		core := gitlab.pass(ctx)
+		message = expectTrue(core, v2alpha1.ConditionRestartRequired, v2alpha1.ReasonSecretChanged)
+		Expect(message).To(ContainSubstring("do not restart deployment/" + webservice))
+		Expect(message).NotTo(ContainSubstring("kubectl"))
+		Expect(gitlab.webservice(ctx).Generation).To(Equal(generation))
+
+		By("restoring the password of Redis")
+		gitlab.patchSecret(ctx, "redis", "stringData: {password: first}")
+		gitlab.pass(ctx)
+		Expect(gitlab.webservice(ctx).Generation).To(Equal(generation + 1))
+	})
+})

@@ -1,0 +1,78 @@
+package gitlabcore_test
+
+import (
+	"context"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+)
+
+// An upgrade goes through each minor: from 10.3.0 to 10.4.1, and then to 10.5.0. RanVersion is the chart that was
+// begun last, and Version the chart that was completed last.
+//
+// In these specs, pass reconciles once, and restart restarts the operator.
+var _ = Describe("The upgrade of an unhealthy instance", func() {
+	It("waits for Gitaly and for a failed Job, unless an annotation overrides that", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.takeDown(ctx, "gitaly")
+		gitlab.setVersion(ctx, "10.5.0")
+		gitlab.setValues(ctx, `
+extraResources:
+  - apiVersion: batch/v1
+    kind: Job
+    metadata: {name: registry-migrations}
+    spec:
+      template:
+        spec:
+          restartPolicy: Never
+          containers: [{name: a, image: a}]
+`)
+
+		By("not beginning while Gitaly is down")
+		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonInstanceUnhealthy)
+		Expect(message).To(ContainSubstring("StatefulSet instance-gitaly"))
+		Expect(gitlab.read(ctx).Status.RanVersion()).To(Equal("10.3.0"))
+
+		By("beginning with the annotation, but not migrating without Gitaly")
+		gitlab.annotateAsAdvised(ctx, message)
+		gitlab.pass(ctx)
+		core := gitlab.pass(ctx)
+		Expect(core.Status.RanVersion()).To(Equal("10.4.1"))
+		message = expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonUpgrading)
+		Expect(message).To(ContainSubstring("instance-gitaly"))
+		Expect(gitlab.stepJobs(ctx)).To(BeEmpty())
+
+		By("not completing 10.4.1 while a Job of the chart has failed")
+		gitlab.failJob(ctx, "registry-migrations")
+		for range 10 {
+			gitlab.finishJobsAndRollouts(ctx)
+			core = gitlab.pass(ctx)
+		}
+		Expect(core.Status.Version).To(Equal("10.3.0"))
+		message = expectFalse(core, v2alpha1.ConditionProgressing, v2alpha1.ReasonJobFailed)
+		Expect(message).To(ContainSubstring("kubectl delete job -n %s registry-migrations", gitlab.namespace))
+
+		By("completing it with the annotation")
+		gitlab.annotateAsAdvised(ctx, message)
+		core = gitlab.pass(ctx)
+		Expect(core.Status.Version).To(Equal("10.4.1"))
+
+		By("not going on to 10.5.0, which the annotation does not cover")
+		message = gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonInstanceUnhealthy)
+		Expect(message).To(ContainSubstring("registry-migrations failed"))
+	})
+
+	It("does not begin if a workload and the last-applied Secret are both deleted", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		gitlab.deleteSecret(ctx, lastAppliedSecret)
+		mustDelete(ctx, gitlab.webservice(ctx))
+		gitlab.restart()
+
+		gitlab.setVersion(ctx, "10.4.1")
+		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonInstanceUnhealthy)
+		Expect(message).To(ContainSubstring(webservice))
+		Expect(gitlab.read(ctx).Status.RanVersion()).To(Equal("10.3.0"))
+	})
+})
