@@ -3,48 +3,62 @@ package harbor_test
 import (
 	"context"
 	"fmt"
-	"os"
-	"strconv"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 )
 
-var _ = Describe("On any Harbor", Label("slow"), func() {
-	seeds, err := strconv.Atoi(os.Getenv("HARBOR_SEEDS"))
-	if err != nil {
-		seeds = 2
-	}
-	for seed := range uint64(seeds) {
-		It(fmt.Sprintf("a rename in Git changes nothing, and the operator does what was planned, seed %d", seed), func(ctx context.Context) {
-			r := newRepository(ctx, seed)
-			commit := func() map[string]string {
-				GinkgoHelper()
-				planned := r.planned(ctx, true)
-				did := r.sync(ctx)
-				Expect(did).To(Equal(planned))
-				return did
-			}
-			blocked := func(did map[string]string) int {
-				return strings.Count(fmt.Sprint(did), "blocked") + strings.Count(fmt.Sprint(did), "hold")
-			}
-			Expect(r.planned(ctx, false)).To(Equal(r.planned(ctx, true)), "an empty cluster adds nothing to a plan")
-			did := commit()
-			Expect(blocked(did)).To(BeZero(), "%v", did)
-			Expect(r.planned(ctx, false)).To(HaveEach(Or(Equal("unchanged"), Equal("adopt"))))
-			r.push(ctx, image{repository: "web", tags: "v1", pushed: 3 * day}, image{repository: "web", tags: "pr-1", pushed: 2 * day}, image{repository: "web", tags: "pr-2", pushed: day})
+// The repository has one manifest of each kind. Plans and syncs both return an action for each resource, such as
+// Label/stable: create.
+var _ = Describe("On any Harbor, with random commits,", Label("slow"), func() {
+	for seed := range seedCount(2) {
+		It(fmt.Sprintf("the plan comes true and renames write nothing, seed %d", seed), func(ctx context.Context) {
+			repo := newRepository(ctx, seed)
+
+			By("syncing the first commit")
+			Expect(repo.planWithoutCluster(ctx)).To(Equal(repo.plan(ctx)), "an empty cluster adds nothing to a plan")
+			actions := repo.syncAsPlanned(ctx)
+			Expect(countBlocked(actions)).To(BeZero(), "blocked resources in %v", actions)
+			Expect(repo.planWithoutCluster(ctx)).To(HaveEach(BeElementOf("unchanged", "adopt")))
+
+			By("pushing images for the retention policy to delete")
+			repo.push(ctx, image{repository: "web", tags: "v1", pushed: 3 * day}, image{
+				repository: "web",
+				tags:       "pr-1",
+				pushed:     2 * day,
+			}, image{repository: "web", tags: "pr-2", pushed: day})
+
 			for range 3 {
-				token, before := r.token(ctx), blocked(did)
-				r.rename()
-				planned := r.planned(ctx, true)
-				r.readsOnly(func() { did = r.sync(ctx) })
-				Expect(did).To(Equal(planned))
-				Expect(blocked(did)).To(Equal(before), "%v", did)
-				Expect(r.token(ctx)).To(Equal(token))
-				r.edit()
-				did = commit()
+				By("renaming random resources")
+				token := repo.token(ctx)
+				blockedBefore := countBlocked(actions)
+				repo.rename()
+				planned := repo.plan(ctx)
+				repo.expectNoWrites(func() { actions = repo.sync(ctx) })
+				Expect(actions).To(Equal(planned), "the operator's actions against the plan")
+				Expect(countBlocked(actions)).To(Equal(blockedBefore), "blocked resources in %v", actions)
+				Expect(repo.token(ctx)).To(Equal(token), "the robot's token")
+
+				By("editing, removing and restoring random resources")
+				repo.edit()
+				actions = repo.syncAsPlanned(ctx)
 			}
 		})
 	}
 })
+
+// syncAsPlanned plans and syncs the current commit, expects both to agree, and returns the actions.
+func (r *repository) syncAsPlanned(ctx context.Context) map[string]string {
+	GinkgoHelper()
+
+	planned := r.plan(ctx)
+	actions := r.sync(ctx)
+	Expect(actions).To(Equal(planned), "the operator's actions against the plan")
+	return actions
+}
+
+// countBlocked counts the resources that are blocked or held.
+func countBlocked(actions map[string]string) int {
+	return strings.Count(fmt.Sprint(actions), "blocked") + strings.Count(fmt.Sprint(actions), "hold")
+}

@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 
@@ -22,6 +20,35 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
+// Each seed mixes failed requests, killed operators, restores and a stranger who takes our names. After each step, the
+// stranger's objects are unchanged, and no resource has two objects in Harbor.
+var _ = Describe("On any Harbor", func() {
+	for seed := range seedCount(6) {
+		title := fmt.Sprintf("interleaved failures change nothing foreign and duplicate nothing, seed %d", seed)
+
+		It(title, spec.SlowUnless(seed < 2), func(ctx context.Context) {
+			run := newInterleaving(ctx, seed)
+
+			By("disturbing random resources")
+			for range 60 {
+				run.disturb(ctx, &run.ours[run.random.IntN(len(run.ours))])
+			}
+
+			By("settling each resource as Ready or in conflict")
+			for _, fixture := range run.ours {
+				run.expectNoDamage(func() { run.reconcile(ctx, fixture.object) })
+				Expect(conditionOf(fixture.object, "Ready").Reason).
+					To(BeElementOf(v1alpha1.ReasonReconciled, v1alpha1.ReasonConflict))
+			}
+
+			By("deleting each resource")
+			for _, fixture := range run.ours {
+				run.expectNoDamage(func() { run.deleteAndExpectGone(ctx, fixture.object) })
+			}
+		})
+	}
+})
+
 // interleaving is one seeded run. Every object of the stranger has the text "theirs", or is a public project.
 type interleaving struct {
 	*stage
@@ -33,97 +60,99 @@ type interleaving struct {
 	kill atomic.Pointer[context.CancelFunc]
 }
 
-var _ = Describe("On any Harbor", func() {
-	seeds, err := strconv.Atoi(os.Getenv("HARBOR_SEEDS"))
-	if err != nil {
-		seeds = 6
-	}
-	for seed := range uint64(seeds) {
-		It(fmt.Sprintf("interleaved failures change nothing foreign and duplicate nothing, seed %d", seed), spec.SlowUnless(seed < 2), func(ctx context.Context) {
-			run := newInterleaving(ctx, seed)
-			for range 60 {
-				run.disturb(ctx, &run.ours[run.random.IntN(len(run.ours))])
-			}
-			for _, it := range run.ours {
-				run.check(func() { run.step(ctx, it.object) })
-				Expect(conditionOf(it.object, "Ready").Reason).To(BeElementOf(v1alpha1.ReasonReconciled, v1alpha1.ReasonConflict))
-			}
-			for _, it := range run.ours {
-				run.check(func() { run.discard(ctx, it.object) })
-			}
-		})
-	}
-})
-
+// newInterleaving creates six resources, and reconciles none of them yet.
 func newInterleaving(ctx context.Context, seed uint64) *interleaving {
 	run := &interleaving{stage: open(ctx), random: rand.New(rand.NewPCG(seed, 0))}
-	described := run.harbor.Inspect
+	checkAgainstOpenAPI := run.harbor.Inspect
 	run.harbor.Inspect = func(r *http.Request) {
-		described(r)
+		checkAgainstOpenAPI(r)
 		if kill := run.kill.Load(); kill != nil && r.Method != http.MethodGet {
 			(*kill)()
 		}
 	}
-	run.establish(ctx, run.project().object, run.registry().object)
+
+	run.createReady(ctx, run.project().object, run.registry().object)
 	run.restore = run.backUpHarbor(ctx)
-	for _, kind := range []string{"Project", "Label", "WebhookPolicy", "ReplicationPolicy", "Robot", "RetentionPolicy"} {
-		it := run.samples()[kind]
-		Expect(w.Live.Create(ctx, it.object)).To(Succeed())
-		run.ours = append(run.ours, it)
+	for _, kind := range []string{
+		"Project",
+		"Label",
+		"WebhookPolicy",
+		"ReplicationPolicy",
+		"Robot",
+		"RetentionPolicy",
+	} {
+		fixture := run.samples()[kind]
+		create(ctx, fixture.object)
+		run.ours = append(run.ours, fixture)
 	}
 	return run
 }
 
 // disturb lets one random thing happen to a resource or to Harbor.
-func (run *interleaving) disturb(ctx context.Context, it *sample) {
-	kind, choice := kindNameOf(it.object), run.random.IntN(12)
-	GinkgoWriter.Println(kind, choice)
+func (run *interleaving) disturb(ctx context.Context, fixture *sample) {
+	kind := kindNameOf(fixture.object)
+	choice := run.random.IntN(12)
 	run.drainEvents()
+
 	switch choice {
 	case 0, 1, 2:
+		By("failing the writes of the " + kind)
 		status := []int{0, http.StatusInternalServerError, http.StatusGatewayTimeout}[choice]
 		for _, method := range []string{http.MethodPost, http.MethodPut} {
 			run.harbor.Fail(fakeharbor.Fault{Method: method, Status: status, After: run.random.IntN(2) == 0})
 		}
-		run.check(func() { run.step(ctx, it.object) })
+		run.expectNoDamage(func() { run.reconcile(ctx, fixture.object) })
 		run.harbor.Heal()
 	case 3:
-		run.check(func() { run.killed(ctx, it) })
+		By("killing the operator during a write of the " + kind)
+		run.expectNoDamage(func() { run.reconcileAndKill(ctx, fixture) })
 	case 4, 5:
-		run.strangerCreates(ctx, it)
+		By("letting the stranger create the " + kind)
+		run.strangerCreates(ctx, fixture)
 	case 6:
+		By("restoring Harbor")
 		run.restore()
 	case 7:
+		By("backing up Harbor")
 		run.restore = run.backUpHarbor(ctx)
 	case 8:
-		run.rename(ctx, it)
-	case 9: // The cluster is restored without status.
-		vanish(ctx, it.object)
-		it.object = run.samples()[kind].object
-		Expect(w.Live.Create(ctx, it.object)).To(Succeed())
+		By("renaming the " + kind + " in Harbor")
+		run.rename(ctx, fixture)
+	case 9:
+		By("restoring the " + kind + " without its status")
+		deleteWithoutFinalizer(ctx, fixture.object)
+		fixture.object = run.sampleResource(kind)
+		create(ctx, fixture.object)
 	default:
-		run.check(func() { run.step(ctx, it.object) })
+		By("reconciling the " + kind)
+		run.expectNoDamage(func() { run.reconcile(ctx, fixture.object) })
 	}
 }
 
-// killed reconciles with an operator that ends while Harbor handles its first write, so that nothing after that is recorded.
-func (run *interleaving) killed(ctx context.Context, it *sample) {
+// reconcileAndKill reconciles with an operator that ends while Harbor handles its first write, so that nothing after
+// that is recorded.
+func (run *interleaving) reconcileAndKill(ctx context.Context, fixture *sample) {
 	doomed, kill := context.WithCancel(ctx)
 	defer kill()
 	run.kill.Store(&kill)
-	_, _ = run.reconcilers[kindNameOf(it.object)].Reconcile(doomed, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(it.object)})
+	request := ctrl.Request{NamespacedName: client.ObjectKeyFromObject(fixture.object)}
+	_, _ = run.reconcilers[kindNameOf(fixture.object)].Reconcile(doomed, request) // A killed operator has no result.
+
 	run.kill.Store(nil)
 	run.restart()
-	reload(ctx, it.object)
+	reload(ctx, fixture.object)
 }
 
 // rename renames the object of a resource that is Ready, if Harbor allows that for its kind.
-func (run *interleaving) rename(ctx context.Context, it *sample) {
-	run.check(func() { run.step(ctx, it.object) })
-	if conditionOf(it.object, "Ready").Reason != v1alpha1.ReasonReconciled || !slices.Contains([]string{"labels", "webhooks", "replications"}, it.sort) {
+func (run *interleaving) rename(ctx context.Context, fixture *sample) {
+	run.expectNoDamage(func() { run.reconcile(ctx, fixture.object) })
+	isReady := conditionOf(fixture.object, "Ready").Reason == v1alpha1.ReasonReconciled
+	canRename := slices.Contains([]string{"labels", "webhooks", "replications"}, fixture.sort)
+	if !isReady || !canRename {
 		return
 	}
-	run.harbor.Change(it.sort, func(o fakeharbor.Object) {
+
+	run.harbor.Change(fixture.sort, func(o fakeharbor.Object) {
 		if o["description"] != "theirs" {
 			o["name"] = "renamed"
 		}
@@ -131,52 +160,75 @@ func (run *interleaving) rename(ctx context.Context, it *sample) {
 }
 
 // strangerCreates asks for an object with the name that a resource wants. Harbor refuses it if the name is taken.
-func (run *interleaving) strangerCreates(ctx context.Context, it *sample) {
+func (run *interleaving) strangerCreates(ctx context.Context, fixture *sample) {
 	project, registry := run.project().object, run.registry().object
 	reload(ctx, project)
 	reload(ctx, registry)
-	request := map[string][2]string{
-		"projects": {"/projects", `{"project_name":"beta","metadata":{"public":"true"}}`},
-		"labels":   {"/labels", `{"name":"stable","description":"theirs","scope":"p","project_id":PROJECT}`},
-		"webhooks": {"/projects/PROJECT/webhook/policies", `{"name":"chat","description":"theirs","event_types":["PUSH_ARTIFACT"],` +
-			`"targets":[{"type":"http","address":"https://chat.example.com"}]}`},
-		"replications": {"/replication/policies", `{"name":"mirror","description":"theirs","src_registry":{"id":REGISTRY},"trigger":{"type":"manual"}}`},
-		"robots": {"/robots", `{"name":"puller","description":"theirs","level":"project","duration":-1,` +
-			`"permissions":[{"kind":"project","namespace":"alpha","access":[{"resource":"repository","action":"pull"}]}]}`},
-		"retentions": {"/retentions", `{"algorithm":"or","scope":{"level":"project","ref":PROJECT},"trigger":{"kind":"Schedule","settings":{"cron":""}},` +
-			`"rules":[{"action":"retain","template":"always","tag_selectors":[{"kind":"doublestar","decoration":"excludes","pattern":"theirs"}],` +
-			`"scope_selectors":{"repository":[{"kind":"doublestar","decoration":"repoMatches","pattern":"**"}]}}]}`},
-	}[it.sort]
+
+	request := strangerRequests[fixture.sort]
 	ids := strings.NewReplacer("PROJECT", project.GetRemoteID(), "REGISTRY", registry.GetRemoteID())
-	if _, err := run.asAdmin().Post(ctx, ids.Replace(request[0]), json.RawMessage(ids.Replace(request[1])), nil); err != nil {
+	_, err := run.asAdmin().Post(ctx, ids.Replace(request.path), json.RawMessage(ids.Replace(request.body)), nil)
+	if err != nil {
 		Expect(err).To(MatchError(MatchRegexp("answers 409|already has retention policy")))
 	}
 }
 
-// check lets the operator act, and expects that the stranger's objects are unchanged and that no resource has two objects.
-func (run *interleaving) check(act func()) {
+// expectNoDamage lets the operator act, and expects that the stranger's objects are unchanged and that no resource has
+// two objects.
+func (run *interleaving) expectNoDamage(act func()) {
 	GinkgoHelper()
+
 	before, _ := run.objects()
 	act()
 	after, ours := run.objects()
 	Expect(after).To(Equal(before), "the stranger's objects")
 	for sort, count := range ours {
-		Expect(count).To(BeNumerically("<=", 1), sort)
+		Expect(count).To(BeNumerically("<=", 1), "number of our %s", sort)
 	}
 }
 
 // objects returns the stranger's objects as text, and counts the others by sort.
 func (run *interleaving) objects() (foreign []string, ours map[string]int) {
 	ours = map[string]int{}
-	for _, it := range run.ours {
-		for _, o := range run.harbor.Objects(it.sort) {
-			switch text := fmt.Sprint(o); {
-			case strings.Contains(text, "theirs"), it.sort == "projects" && !strings.Contains(text, "auto_scan") && o["name"] == "beta":
+	for _, fixture := range run.ours {
+		for _, o := range run.harbor.Objects(fixture.sort) {
+			text := fmt.Sprint(o)
+			isTheirProject := fixture.sort == "projects" && o["name"] == "beta" && !strings.Contains(text, "auto_scan")
+			switch {
+			case isTheirProject, strings.Contains(text, "theirs"):
 				foreign = append(foreign, text)
 			case o["name"] != "alpha":
-				ours[it.sort]++
+				ours[fixture.sort]++
 			}
 		}
 	}
 	return foreign, ours
+}
+
+// strangerRequests create objects with the names of our samples. PROJECT and REGISTRY stand for ids.
+var strangerRequests = map[string]struct{ path, body string }{
+	"projects": {path: "/projects", body: `{"project_name":"beta","metadata":{"public":"true"}}`},
+	"labels":   {path: "/labels", body: `{"name":"stable","description":"theirs","scope":"p","project_id":PROJECT}`},
+	"webhooks": {
+		path: "/projects/PROJECT/webhook/policies",
+		body: `{"name":"chat","description":"theirs","event_types":["PUSH_ARTIFACT"],
+			"targets":[{"type":"http","address":"https://chat.example.com"}]}`,
+	},
+	"replications": {
+		path: "/replication/policies",
+		body: `{"name":"mirror","description":"theirs","src_registry":{"id":REGISTRY},"trigger":{"type":"manual"}}`,
+	},
+	"robots": {
+		path: "/robots",
+		body: `{"name":"puller","description":"theirs","level":"project","duration":-1,"permissions":[
+			{"kind":"project","namespace":"alpha","access":[{"resource":"repository","action":"pull"}]}]}`,
+	},
+	"retentions": {
+		path: "/retentions",
+		body: `{"algorithm":"or","scope":{"level":"project","ref":PROJECT},
+			"trigger":{"kind":"Schedule","settings":{"cron":""}},
+			"rules":[{"action":"retain","template":"always",
+				"tag_selectors":[{"kind":"doublestar","decoration":"excludes","pattern":"theirs"}],
+				"scope_selectors":{"repository":[{"kind":"doublestar","decoration":"repoMatches","pattern":"**"}]}}]}`,
+	},
 }

@@ -9,12 +9,14 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
+// Harbor normalizes some values when it stores them. Taking that for drift would cause a write in every reconcile.
 var _ = Describe("On any Harbor, a value that Harbor rewrites", func() {
-	var s *stage
-	BeforeEach(func(ctx context.Context) { s = open(ctx) })
+	var env *stage
+
+	BeforeEach(func(ctx context.Context) { env = open(ctx) })
 
 	It("is no drift in the DN of the administrators' group", func(ctx context.Context) {
-		configuration := &v1alpha1.Configuration{ObjectMeta: s.at("settings"), Spec: v1alpha1.ConfigurationSpec{
+		configuration := &v1alpha1.Configuration{ObjectMeta: env.at("settings"), Spec: v1alpha1.ConfigurationSpec{
 			SettingsSpec: settings(),
 			Settings: map[string]v1alpha1.ConfigurationValue{
 				"ldap_group_admin_dn": value(`" CN=Harbor Admins,DC=example "`),
@@ -23,34 +25,34 @@ var _ = Describe("On any Harbor, a value that Harbor rewrites", func() {
 		}}
 		expectStored := func(name, stored string) {
 			GinkgoHelper()
-			Expect(s.harbor.Objects("configurations")).To(ConsistOf(HaveKeyWithValue(name, stored)))
-			s.untouched(ctx, configuration)
+			Expect(env.harbor.Objects("configurations")).To(ConsistOf(HaveKeyWithValue(name, stored)))
+			env.expectReadyWithoutWrites(ctx, configuration)
 		}
 
-		s.establish(ctx, configuration)
+		env.createReady(ctx, configuration)
 		expectStored("ldap_group_admin_dn", "cn=harbor admins,dc=example")
 
 		By("writing another group")
-		patch(ctx, configuration, `{"spec":{"settings":{"ldap_group_admin_dn":{"value":"CN=Others,DC=example"}}}}`)
-		s.ready(ctx, "Configuration", configuration)
+		patchSpec(ctx, configuration, `"settings":{"ldap_group_admin_dn":{"value":"CN=Others,DC=example"}}`)
+		env.expectReady(ctx, configuration)
 		expectStored("ldap_group_admin_dn", "cn=others,dc=example")
 
 		By("writing another case of a setting that Harbor stores as sent")
-		patch(ctx, configuration, `{"spec":{"settings":{"ldap_base_dn":{"value":"DC=example"}}}}`)
-		s.ready(ctx, "Configuration", configuration)
+		patchSpec(ctx, configuration, `"settings":{"ldap_base_dn":{"value":"DC=example"}}`)
+		env.expectReady(ctx, configuration)
 		expectStored("ldap_base_dn", "DC=example")
 	})
 
 	It("is no drift in the URL of a registry or a scanner", func(ctx context.Context) {
 		url := `"url":"` + outside + `/%7Eteam/ "`
-		registry := withSpec(s.registry().object, url)
-		scanner := withSpec(s.scanner().object, url)
+		registry := withSpec(env.registry().object, url)
+		scanner := withSpec(env.scanner().object, url)
 
-		s.establish(ctx, registry, scanner)
+		env.createReady(ctx, registry, scanner)
 
 		hasStoredURL := ConsistOf(HaveKeyWithValue("url", outside+"/~team"))
-		Expect(s.harbor.Objects("registries")).To(hasStoredURL)
-		Expect(s.harbor.Objects("scanners")).To(hasStoredURL)
-		s.untouched(ctx, registry, scanner)
+		Expect(env.harbor.Objects("registries")).To(hasStoredURL)
+		Expect(env.harbor.Objects("scanners")).To(hasStoredURL)
+		env.expectReadyWithoutWrites(ctx, registry, scanner)
 	})
 })

@@ -12,87 +12,94 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// The operator reads an object back after each write, and reports FieldsNotStored if Harbor has not kept a field.
 var _ = Describe("Reading back a retention policy", func() {
 	const nightly = "0 0 0 * * *"
 
 	var (
-		s          *stage
+		env        *stage
 		policy     *v1alpha1.RetentionPolicy
 		policyPath string
 	)
 
+	// loseNextUpdate lets a proxy answer 200 to the next update, which never reaches Harbor.
 	loseNextUpdate := func() {
-		s.harbor.Fail(fakeharbor.Fault{
+		env.harbor.Fail(fakeharbor.Fault{
 			Method: http.MethodPut, Path: policyPath, Times: 1, Status: http.StatusOK, Proxy: true,
 		})
 	}
 
 	BeforeEach(func(ctx context.Context) {
-		s = simulating(ctx, fakeharbor.Release212)
-		policy = s.samples()["RetentionPolicy"].object.(*v1alpha1.RetentionPolicy)
+		env = openSimulated(ctx, fakeharbor.Release212)
+		policy = env.sampleResource("RetentionPolicy").(*v1alpha1.RetentionPolicy)
 		policy.Spec.Trigger = &v1alpha1.RetentionTrigger{Settings: v1alpha1.RetentionSettings{Cron: nightly}}
 
-		s.establish(ctx, s.project().object, policy)
+		env.createReady(ctx, env.project().object, policy)
 		policyPath = fmt.Sprintf("/retentions/%d", policy.Status.HarborRetentionID)
 	})
 
 	It("shows the schedule that stays armed after a lost update", func(ctx context.Context) {
 		loseNextUpdate()
-		patch(ctx, policy, `{"spec":{"trigger":null}}`)
+		patchSpec(ctx, policy, `"trigger":null`)
 
 		for range 2 {
-			Expect(s.notStored(ctx, policy)).To(ContainSubstring("spec.trigger"))
+			Expect(env.expectFieldsNotStored(ctx, policy)).To(ContainSubstring("spec.trigger"))
 			Expect(policy.Status.Schedule).To(Equal(nightly))
 		}
 	})
 
 	It("corrects later drift in a field that was not stored", func(ctx context.Context) {
 		loseNextUpdate()
-		patch(ctx, policy, `{"spec":{"rules":[{"template":"latestPushedK","params":{"latestPushedK":20}}]}}`)
-		Expect(s.notStored(ctx, policy)).To(ContainSubstring("spec.rules"))
-		s.readsOnly(func() { s.notStored(ctx, policy) })
+		patchSpec(ctx, policy, `"rules":[{"template":"latestPushedK","params":{"latestPushedK":20}}]`)
+		Expect(env.expectFieldsNotStored(ctx, policy)).To(ContainSubstring("spec.rules"))
+		env.expectNoWrites(func() { env.expectFieldsNotStored(ctx, policy) })
 
-		s.harbor.Change("retentions", s.samples()["RetentionPolicy"].drift)
-		s.ready(ctx, "RetentionPolicy", policy)
+		env.harbor.Change("retentions", env.samples()["RetentionPolicy"].drift)
+		env.expectReady(ctx, policy)
 	})
 
 	It("does not take a 500 for its deletion after the project lost its id", func(ctx context.Context) {
-		Expect(s.asAdmin().Delete(ctx, "/projects/alpha/metadatas/retention_id")).To(Succeed())
-		s.harbor.Fail(fakeharbor.Fault{Path: policyPath, Status: http.StatusInternalServerError})
+		Expect(env.asAdmin().Delete(ctx, "/projects/alpha/metadatas/retention_id")).To(Succeed())
+		env.harbor.Fail(fakeharbor.Fault{Path: policyPath, Status: http.StatusInternalServerError})
 
-		Expect(w.Live.Delete(ctx, policy)).To(Succeed())
-		Expect(s.step(ctx, policy)).To(Equal(v1alpha1.ReasonDeletionBlocked))
+		requestDeletion(ctx, policy)
+		env.expectReason(ctx, policy, v1alpha1.ReasonDeletionBlocked)
 
-		s.harbor.Heal()
-		s.discard(ctx, policy)
-		Expect(s.harbor.Objects("retentions")).To(BeEmpty())
+		env.harbor.Heal()
+		env.deleteAndExpectGone(ctx, policy)
+		Expect(env.harbor.Objects("retentions")).To(BeEmpty())
 	})
 })
 
-var _ = It("Reading back accepts that content trust is always off in a proxy cache", func(ctx context.Context) {
-	s := simulating(ctx, fakeharbor.Release215)
-	s.harbor.Drop("metadata.enable_content_trust")
+var _ = Describe("Reading back", func() {
+	It("accepts that content trust is always off in a proxy cache", func(ctx context.Context) {
+		env := openSimulated(ctx, fakeharbor.Release215)
+		env.harbor.Drop("metadata.enable_content_trust")
 
-	const fields = `"registryRef":{"name":"upstream"},"metadata":{"enable_content_trust":"false"}`
-	project := withSpec(s.project().object, fields)
-	s.establish(ctx, s.registry().object, project)
-	s.untouched(ctx, project)
+		const fields = `"registryRef":{"name":"upstream"},"metadata":{"enable_content_trust":"false"}`
+		project := withSpec(env.project().object, fields)
+		env.createReady(ctx, env.registry().object, project)
+		env.expectReadyWithoutWrites(ctx, project)
 
-	patch(ctx, project, `{"spec":{"metadata":{"enable_content_trust":"true"}}}`)
-	Expect(s.notStored(ctx, project)).To(ContainSubstring("spec.metadata.enable_content_trust; no version of Harbor"))
+		By("reporting an attempt to turn it on")
+		patchSpec(ctx, project, `"metadata":{"enable_content_trust":"true"}`)
+		Expect(env.expectFieldsNotStored(ctx, project)).
+			To(ContainSubstring("spec.metadata.enable_content_trust; no version of Harbor"))
 
-	s.followAdvice(ctx, project, `"metadata":{"enable_content_trust":null}`)
-})
+		env.followAdvice(ctx, project, `"metadata":{"enable_content_trust":null}`)
+	})
 
-var _ = It("Reading back is Ready once the CA that Harbor ignores has left the spec", func(ctx context.Context) {
-	s := simulating(ctx, fakeharbor.Release212)
-	registry := withSpec(s.registry().object, `"caCertificateRef":{"name":"harbor","key":"access_secret"}`)
-	Expect(s.attempt(ctx, registry)).To(Equal(v1alpha1.ReasonFieldsNotStored))
+	It("is Ready once the CA that Harbor ignores has left the spec", func(ctx context.Context) {
+		env := openSimulated(ctx, fakeharbor.Release212)
+		registry := withSpec(env.registry().object, `"caCertificateRef":{"name":"harbor","key":"access_secret"}`)
+		env.createExpectingReason(ctx, registry, v1alpha1.ReasonFieldsNotStored)
 
-	By("serving a proxy cache meanwhile")
-	s.establish(ctx, withSpec(s.project().object, `"registryRef":{"name":"upstream"}`))
+		By("serving a proxy cache meanwhile")
+		env.createReady(ctx, withSpec(env.project().object, `"registryRef":{"name":"upstream"}`))
 
-	patch(ctx, registry, `{"spec":{"caCertificateRef":null}}`)
-	s.ready(ctx, "Registry", registry)
-	s.untouched(ctx, registry)
+		By("removing the CA")
+		patchSpec(ctx, registry, `"caCertificateRef":null`)
+		env.expectReady(ctx, registry)
+		env.expectReadyWithoutWrites(ctx, registry)
+	})
 })

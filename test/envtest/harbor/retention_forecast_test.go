@@ -3,7 +3,6 @@ package harbor_test
 import (
 	"context"
 	"net/http"
-	"os"
 	"strings"
 	"time"
 
@@ -15,185 +14,240 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// The forecast in a RetentionPolicy's status says what the next scheduled run deletes. Each spec starts 40 minutes
+// before that run, on a clock of its own.
 var _ = Describe("On any Harbor, the forecast", func() {
 	var (
-		s   *stage
+		env *stage
 		now time.Time
 		age time.Duration
 	)
 	nextRun := time.Date(time.Now().Year()+2, 1, 1, 0, 0, 0, 0, time.UTC)
-	newest := func(n int) keepRule { return keep("latestPushedK", n, "**", "**") }
-	all := func(tags string) keepRule { return keep("always", 0, tags, "**") }
+
+	// push adds one image to the repository web for each tag, each newer than the last.
 	push := func(ctx context.Context, tags ...string) {
 		var images []image
 		for _, tag := range tags {
 			age -= time.Minute
 			images = append(images, image{repository: "web", tags: tag, pushed: age})
 		}
-		s.push(ctx, images...)
+		env.push(ctx, images...)
 	}
-	policy := func(fields string) *v1alpha1.RetentionPolicy {
-		o := &v1alpha1.RetentionPolicy{ObjectMeta: s.at("images")}
-		o.Spec.SettingsSpec, o.Spec.ProjectRef.Name = settings(), "alpha"
-		withSpec(o, fields)
-		return o
-	}
-	edit := func(ctx context.Context, o *v1alpha1.RetentionPolicy, fields string) string {
-		patch(ctx, o, `{"spec":{`+fields+`}}`)
-		return s.step(ctx, o)
-	}
-	// wait reconciles, and moves the clock to when the operator comes back by itself.
-	wait := func(ctx context.Context, o lifecycle.Managed) time.Duration {
-		result, err := s.pass(ctx, kindNameOf(o), o)
+
+	// reconcileAndWait moves the clock to the next reconcile that the operator asks for, and returns that pause.
+	reconcileAndWait := func(ctx context.Context, policy lifecycle.Managed) time.Duration {
+		result, err := env.pass(ctx, kindNameOf(policy), policy)
 		Expect(err).NotTo(HaveOccurred())
 		now = now.Add(result.RequeueAfter)
 		return result.RequeueAfter
 	}
-	armed := func() string {
-		_, cron := s.storedRetention()
-		return cron
-	}
-	expectRun := func(ctx context.Context, o *v1alpha1.RetentionPolicy, deleted ...string) {
+
+	// expectNextRunDeletes checks the forecast, and on a real Harbor also a dry run.
+	expectNextRunDeletes := func(ctx context.Context, policy *v1alpha1.RetentionPolicy, deleted ...string) {
 		GinkgoHelper()
-		s.expectScheduleShown(o)
-		Expect(o.Status.Forecast.Artifacts).To(Equal(deleted))
-		if os.Getenv("HARBOR_URL") != "" {
-			Expect(s.dryRun(ctx)).To(Equal(deleted))
+		env.expectScheduleShown(policy)
+		Expect(policy.Status.Forecast.Artifacts).To(Equal(deleted))
+		if usesRealHarbor() {
+			Expect(env.dryRun(ctx)).To(Equal(deleted))
 		}
 	}
 
 	BeforeEach(func(ctx context.Context) {
-		s, now, age = open(ctx), nextRun.Add(-40*time.Minute), time.Hour
-		s.settings.Now = func() time.Time { return now }
-		s.restart()
-		s.establish(ctx, s.project().object)
+		env = open(ctx)
+		now = nextRun.Add(-40 * time.Minute)
+		age = time.Hour
+		env.settings.Now = func() time.Time { return now }
+		env.restart()
+		env.createReady(ctx, env.project().object)
 	})
 
 	It("lets a safer policy through although its new rule matches nothing", func(ctx context.Context) {
-		o := policy(retentionSpec(newYear, newest(2)))
-		s.establish(ctx, o)
+		policy := env.retentionPolicy(retentionSpec(yearly, keepNewest(2)))
+		env.createReady(ctx, policy)
 		push(ctx, "b1", "b2", "b3", "b4", "b5")
-		Expect(edit(ctx, o, retentionSpec(newYear, newest(4), all("release-*")))).To(Equal(v1alpha1.ReasonReconciled))
-		expectRun(ctx, o, "web:b1")
-		Expect(edit(ctx, o, retentionSpec("", newest(4), all("stable-*")))).To(Equal(v1alpha1.ReasonReconciled))
-		Expect(armed()).To(BeEmpty())
+
+		By("keeping more images")
+		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(4), keepTags("release-*")))
+		env.expectReady(ctx, policy)
+		expectNextRunDeletes(ctx, policy, "web:b1")
+
+		By("removing the schedule")
+		patchSpec(ctx, policy, retentionSpec(noSchedule, keepNewest(4), keepTags("stable-*")))
+		env.expectReady(ctx, policy)
+		Expect(env.storedSchedule()).To(BeEmpty())
 	})
 
-	It("tells what a change newly deletes until the run, through a further change", func(ctx context.Context) {
+	It("warns of what a change newly deletes, until the run", func(ctx context.Context) {
 		push(ctx, "v1", "v2", "x1", "x2")
-		o := policy(retentionSpec(newYear, newest(100), all("v*")))
-		s.establish(ctx, o)
-		Expect(s.drainEvents()).NotTo(ContainSubstring("Warning"))
-		Expect(edit(ctx, o, retentionSpec(newYear, newest(1)))).To(Equal(v1alpha1.ReasonReconciled))
-		Expect(s.drainEvents()).To(MatchRegexp("(?s)Warning DeletesMore .*3 of them were kept until now, such as web:v1, web:v2, web:x1.*Normal Updated"))
-		expectRun(ctx, o, "web:v1", "web:v2", "web:x1")
+		policy := env.retentionPolicy(retentionSpec(yearly, keepNewest(100), keepTags("v*")))
+		env.createReady(ctx, policy)
+		Expect(env.drainEvents()).NotTo(ContainSubstring("Warning"))
 
-		edit(ctx, o, retentionSpec(newYear, newest(2)))
-		Expect(conditionOf(o, v1alpha1.ConditionDeletesMore).Message).To(ContainSubstring("2 of them"))
+		By("keeping only the newest image")
+		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(1)))
+		env.expectReady(ctx, policy)
+		Expect(env.drainEvents()).To(MatchRegexp("(?s)Warning DeletesMore .*" +
+			"3 of them were kept until now, such as web:v1, web:v2, web:x1.*Normal Updated"))
+		expectNextRunDeletes(ctx, policy, "web:v1", "web:v2", "web:x1")
+
+		By("still comparing a further change with the original rules")
+		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(2)))
+		env.reconcile(ctx, policy)
+		expectConditionMessage(policy, v1alpha1.ConditionDeletesMore, "2 of them")
+
+		By("dropping the warning after the run")
 		now = nextRun.Add(time.Minute)
-		s.untouched(ctx, o)
-		Expect(conditionOf(o, v1alpha1.ConditionDeletesMore)).To(BeZero())
+		env.expectReadyWithoutWrites(ctx, policy)
+		expectNoCondition(policy, v1alpha1.ConditionDeletesMore)
 	})
 
 	It("tells what a lone rule for pull requests deletes, and holds it with a limit", func(ctx context.Context) {
 		push(ctx, "v1.0.0", "v2.0.0", "latest", "pr-1", "pr-2")
-		o := policy(`"maxDeletions":3,` + retentionSpec(newYear, keep("latestPushedK", 1, "pr-*", "**")))
-		s.readsOnly(func() { Expect(s.attempt(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld)) })
-		Expect(conditionOf(o, "Ready").Message).To(ContainSubstring("would delete 4 of 5 artifacts, such as web:latest, web:pr-1, web:v1.0.0, and spec.maxDeletions is 3"))
-		Expect(edit(ctx, o, `"maxDeletions":4`)).To(Equal(v1alpha1.ReasonReconciled))
-		Expect(conditionOf(o, v1alpha1.ConditionDeletesMore).Reason).To(Equal(v1alpha1.ReasonScheduledRun))
-		expectRun(ctx, o, "web:latest", "web:pr-1", "web:v1.0.0", "web:v2.0.0")
+		policy := env.retentionPolicy(`"maxDeletions":3,` + retentionSpec(yearly, keepNewestOf(1, "pr-*")))
+
+		By("holding four deletions at a limit of three")
+		env.expectNoWrites(func() { env.createExpectingReason(ctx, policy, v1alpha1.ReasonRetentionHeld) })
+		Expect(readyMessage(policy)).To(ContainSubstring(
+			"would delete 4 of 5 artifacts, such as web:latest, web:pr-1, web:v1.0.0, and spec.maxDeletions is 3"))
+
+		By("raising the limit")
+		patchSpec(ctx, policy, `"maxDeletions":4`)
+		env.expectReady(ctx, policy)
+		Expect(conditionOf(policy, v1alpha1.ConditionDeletesMore).Reason).To(Equal(v1alpha1.ReasonScheduledRun))
+		expectNextRunDeletes(ctx, policy, "web:latest", "web:pr-1", "web:v1.0.0", "web:v2.0.0")
 	})
 
-	It("notices before the run a typo that was made in an empty project, and disarms at the limit", func(ctx context.Context) {
-		o := policy(`"maxDeletions":2,` + retentionSpec(newYear, newest(1), all("release_*")))
-		s.establish(ctx, o)
-		Expect(wait(ctx, o)).To(Equal(25 * time.Minute))
-		push(ctx, "release-1", "release-2", "m1")
-		s.readsOnly(func() { wait(ctx, o) })
-		Expect(s.drainEvents()).To(ContainSubstring("Warning RuleUnmatched spec.rules[1] matches nothing"))
-		expectRun(ctx, o, "web:release-1", "web:release-2")
+	It("notices a mistyped pattern once images arrive, before the run", func(ctx context.Context) {
+		By("accepting release_* in an empty project")
+		policy := env.retentionPolicy(`"maxDeletions":2,` + retentionSpec(yearly, keepNewest(1), keepTags("release_*")))
+		env.createReady(ctx, policy)
+		Expect(reconcileAndWait(ctx, policy)).To(Equal(25 * time.Minute))
 
+		By("warning while the deletions are within the limit")
+		push(ctx, "release-1", "release-2", "m1")
+		env.expectNoWrites(func() { reconcileAndWait(ctx, policy) })
+		Expect(env.drainEvents()).To(ContainSubstring("Warning RuleUnmatched spec.rules[1] matches nothing"))
+		expectNextRunDeletes(ctx, policy, "web:release-1", "web:release-2")
+
+		By("removing the schedule once they exceed it")
 		push(ctx, "m2")
 		Expect(now).To(BeTemporally("<", nextRun))
 		for range 2 {
-			Expect(s.step(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld))
-			Expect(armed()).To(BeEmpty())
-			Expect(o.Status.Schedule).To(BeEmpty())
+			env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
+			Expect(env.storedSchedule()).To(BeEmpty())
+			Expect(policy.Status.Schedule).To(BeEmpty())
 		}
-		Expect(edit(ctx, o, retentionSpec(newYear, newest(1), all("release-*")))).To(Equal(v1alpha1.ReasonReconciled))
-		expectRun(ctx, o, "web:m1")
+
+		By("correcting the pattern")
+		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(1), keepTags("release-*")))
+		env.expectReady(ctx, policy)
+		expectNextRunDeletes(ctx, policy, "web:m1")
 	})
 
 	It("does not delay the removal of the trigger", func(ctx context.Context) {
 		push(ctx, "v1", "v2")
-		o := policy(retentionSpec(newYear, newest(2)))
-		s.establish(ctx, o)
-		s.harbor.Requests()
-		Expect(edit(ctx, o, retentionSpec("", newest(1)))).To(Equal(v1alpha1.ReasonReconciled))
-		Expect(strings.Join(s.harbor.Requests(), " ")).To(MatchRegexp("PUT .*/artifacts.*PUT "))
-		Expect(armed()).To(BeEmpty())
+		policy := env.retentionPolicy(retentionSpec(yearly, keepNewest(2)))
+		env.createReady(ctx, policy)
+		env.harbor.Requests() // Forget the requests so far.
+
+		patchSpec(ctx, policy, retentionSpec(noSchedule, keepNewest(1)))
+		env.expectReady(ctx, policy)
+
+		Expect(strings.Join(env.harbor.Requests(), " ")).
+			To(MatchRegexp("PUT .*/artifacts.*PUT "), "a write comes before the artifacts are read")
+		Expect(env.storedSchedule()).To(BeEmpty())
 	})
 
-	It("disarms before the run if tags have lost their immutability and exceed the limit", func(ctx context.Context) {
+	It("removes the schedule if tags lose their immutability and exceed the limit", func(ctx context.Context) {
 		push(ctx, "v1", "v2", "v3")
-		rule, o := s.samples()["ImmutableTagRule"].object, policy(`"maxDeletions":1,`+retentionSpec(newYear, newest(1)))
-		s.establish(ctx, rule, o)
-		s.discard(ctx, rule)
-		wait(ctx, o)
-		Expect(armed()).To(Equal(newYear))
+		rule := env.sampleResource("ImmutableTagRule")
+		policy := env.retentionPolicy(`"maxDeletions":1,` + retentionSpec(yearly, keepNewest(1)))
+		env.createReady(ctx, rule, policy)
+
+		By("deleting the immutable tag rule")
+		env.deleteAndExpectGone(ctx, rule)
+		reconcileAndWait(ctx, policy)
+		Expect(env.storedSchedule()).To(Equal(yearly))
+
+		By("noticing that at the next forecast, before the run")
 		Expect(now).To(BeTemporally("<", nextRun))
-		Expect(s.step(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld))
-		Expect(armed()).To(BeEmpty())
+		env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
+		Expect(env.storedSchedule()).To(BeEmpty())
 	})
 
 	It("shows the schedule that runs during a dry run, and removes it with the trigger", func(ctx context.Context) {
 		push(ctx, "v1", "v2")
-		o := policy(retentionSpec(newYear, newest(1)))
-		s.establish(ctx, o)
-		edit(ctx, o, `"dryRun":true,`+retentionSpec(newYear, newest(5)))
-		Expect(conditionOf(o, v1alpha1.ConditionScheduleArmed).Message).To(ContainSubstring(newYear))
-		expectRun(ctx, o, "web:v1")
-		edit(ctx, o, retentionSpec("", newest(5)))
-		rules, cron := s.storedRetention()
-		Expect(rules).To(Equal([]keepRule{newest(1)}))
-		Expect(cron + o.Status.Schedule + conditionOf(o, v1alpha1.ConditionScheduleArmed).Message).To(BeEmpty())
+		policy := env.retentionPolicy(retentionSpec(yearly, keepNewest(1)))
+		env.createReady(ctx, policy)
+
+		By("trying other rules in a dry run")
+		patchSpec(ctx, policy, `"dryRun":true,`+retentionSpec(yearly, keepNewest(5)))
+		env.reconcile(ctx, policy)
+		expectConditionMessage(policy, v1alpha1.ConditionScheduleArmed, yearly)
+		expectNextRunDeletes(ctx, policy, "web:v1")
+
+		By("removing the trigger during the dry run")
+		patchSpec(ctx, policy, retentionSpec(noSchedule, keepNewest(5)))
+		env.reconcile(ctx, policy)
+		rules, cron := env.storedRetention()
+		Expect(rules).To(Equal([]keepRule{keepNewest(1)}))
+		Expect(cron).To(BeEmpty(), "the schedule in Harbor")
+		Expect(policy.Status.Schedule).To(BeEmpty())
+		expectNoCondition(policy, v1alpha1.ConditionScheduleArmed)
 	})
 
 	It("is added to the status of an earlier version without a write", func(ctx context.Context) {
-		o := policy(retentionSpec(newYear, newest(1), all("release_*")))
-		s.establish(ctx, o)
+		policy := env.retentionPolicy(retentionSpec(yearly, keepNewest(1), keepTags("release_*")))
+		env.createReady(ctx, policy)
 		push(ctx, "v1", "v2")
-		patchStatus(ctx, o, `"schedule":null,"forecast":null,"nextForecast":null,"earlierRules":null`)
-		s.untouched(ctx, o)
-		expectRun(ctx, o, "web:v1")
-		Expect(conditionOf(o, v1alpha1.ConditionDeletesMore)).To(BeZero())
+		patchStatus(ctx, policy, `"schedule":null,"forecast":null,"nextForecast":null,"earlierRules":null`)
+
+		env.expectReadyWithoutWrites(ctx, policy)
+
+		expectNextRunDeletes(ctx, policy, "web:v1")
+		expectNoCondition(policy, v1alpha1.ConditionDeletesMore)
 	})
 
 	It("backs off while it cannot be made, and holds only what may delete more", func(ctx context.Context) {
 		push(ctx, "v1")
 		now = nextRun.Add(-24 * time.Hour)
-		o := policy(retentionSpec(newYear, newest(2), all("v*")))
-		s.establish(ctx, o)
-		s.harbor.Fail(fakeharbor.Fault{Path: "/artifacts", Status: http.StatusForbidden})
-		Expect(edit(ctx, o, retentionSpec(newYear, newest(3), all("v*"), all("x*")))).To(Equal(v1alpha1.ReasonReconciled))
-		Expect(conditionOf(o, v1alpha1.ConditionArtifactsUnchecked).Message).To(ContainSubstring("403"))
-		Expect(edit(ctx, o, retentionSpec(newYear, all("x*")))).To(Equal(v1alpha1.ReasonRetentionHeld))
-		Expect([]time.Duration{wait(ctx, o), wait(ctx, o), wait(ctx, o), wait(ctx, o)}).To(Equal([]time.Duration{time.Minute, time.Minute, 2 * time.Minute, 4 * time.Minute}))
-		Expect(edit(ctx, o, `"trigger":null`)).To(Equal(v1alpha1.ReasonRetentionHeld))
-		Expect(armed()).To(BeEmpty())
+		policy := env.retentionPolicy(retentionSpec(yearly, keepNewest(2), keepTags("v*")))
+		env.createReady(ctx, policy)
+		env.harbor.Fail(fakeharbor.Fault{Path: "/artifacts", Status: http.StatusForbidden})
+
+		By("applying rules that keep more")
+		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(3), keepTags("v*"), keepTags("x*")))
+		env.expectReady(ctx, policy)
+		expectConditionMessage(policy, v1alpha1.ConditionArtifactsUnchecked, "403")
+
+		By("holding rules that may keep less")
+		patchSpec(ctx, policy, retentionSpec(yearly, keepTags("x*")))
+		env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
+		for _, wantPause := range []time.Duration{time.Minute, time.Minute, 2 * time.Minute, 4 * time.Minute} {
+			Expect(reconcileAndWait(ctx, policy)).To(Equal(wantPause))
+		}
+
+		By("removing the schedule although the rules are held")
+		patchSpec(ctx, policy, `"trigger":null`)
+		env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
+		Expect(env.storedSchedule()).To(BeEmpty())
 	})
 
 	It("reports an immutable tag rule that matches nothing, until it does", func(ctx context.Context) {
-		o := withSpec(s.samples()["ImmutableTagRule"].object, `"template":"repoMatches"`)
-		s.establish(ctx, o)
-		Expect(conditionOf(o, v1alpha1.ConditionRuleUnmatched)).To(BeZero(), "in an empty project")
-		wait(ctx, o)
+		rule := env.sampleWith("ImmutableTagRule", `"template":"repoMatches"`)
+		env.createReady(ctx, rule)
+		Expect(conditionOf(rule, v1alpha1.ConditionRuleUnmatched)).To(BeZero(), "in an empty project")
+		reconcileAndWait(ctx, rule)
+
+		By("pushing a tag that the rule's pattern v* does not match")
 		push(ctx, "1.0.0")
-		wait(ctx, o)
-		Expect(s.drainEvents()).To(ContainSubstring("Warning RuleUnmatched the rule matches no tag of the project, so tags such as web:1.0.0"))
+		reconcileAndWait(ctx, rule)
+		Expect(env.drainEvents()).To(ContainSubstring(
+			"Warning RuleUnmatched the rule matches no tag of the project, so tags such as web:1.0.0"))
+
+		By("pushing a tag that it matches")
 		push(ctx, "v1")
-		Expect(wait(ctx, o)).To(BeZero())
-		Expect(conditionOf(o, v1alpha1.ConditionRuleUnmatched)).To(BeZero())
+		Expect(reconcileAndWait(ctx, rule)).To(BeZero(), "the pause until another check")
+		expectNoCondition(rule, v1alpha1.ConditionRuleUnmatched)
 	})
 })

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"os"
 	"strings"
 	"time"
 
@@ -15,147 +14,211 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// The project of each spec has the images web:v1, web:latest and web:prod.
 var _ = Describe("On any Harbor, a retention policy", func() {
 	const (
-		yearly  = "0 0 0 1 1 *"
-		armed   = `"trigger":{"settings":{"cron":"` + yearly + `"}},`
-		preview = `"creationPolicy":"Adopt","dryRun":true,`
+		allTags   = "{v1,latest,prod}"
+		scheduled = `"trigger":{"settings":{"cron":"` + yearly + `"}},`
+		preview   = `"creationPolicy":"Adopt","dryRun":true,`
 	)
-	var s *stage
+	var env *stage
 	var project *v1alpha1.Project
-	keeping := func(pattern string) string {
-		return `"rules":[{"template":"always","tagSelectors":[{"pattern":"` + pattern + `"}]}]`
-	}
-	policy := func(fields string) *v1alpha1.RetentionPolicy {
-		o := &v1alpha1.RetentionPolicy{ObjectMeta: s.at("images")}
-		o.Spec.SettingsSpec, o.Spec.ProjectRef.Name = settings(), "alpha"
-		withSpec(o, fields)
-		return o
-	}
-	stored := func() string { return fmt.Sprint(s.harbor.Objects("retentions")) }
-	byHand := func(ctx context.Context, pattern string) {
-		selectors := func(decoration, pattern string) []any {
-			return []any{fakeharbor.Object{"kind": "doublestar", "decoration": decoration, "pattern": pattern}}
-		}
-		Expect(s.asAdmin().Post(ctx, "/retentions", fakeharbor.Object{
-			"algorithm": "or", "scope": fakeharbor.Object{"level": "project", "ref": project.Status.HarborProjectID},
-			"trigger": fakeharbor.Object{"kind": "Schedule", "settings": fakeharbor.Object{"cron": yearly}},
-			"rules": []any{fakeharbor.Object{
-				"action": "retain", "template": "always", "tag_selectors": selectors("matches", pattern),
-				"scope_selectors": fakeharbor.Object{"repository": selectors("repoMatches", "**")},
-			}},
-		}, nil)).Error().NotTo(HaveOccurred())
-	}
-	asByHand := And(ContainSubstring("{v1,latest,prod}"), ContainSubstring(yearly), Not(ContainSubstring("portcullis_")))
-	finish := func(ctx context.Context, o *v1alpha1.RetentionPolicy) {
-		Eventually(func() string { return s.step(ctx, o) }, 3*time.Minute, 200*time.Millisecond).Should(Equal(v1alpha1.ReasonReconciled))
+
+	storedPolicy := func() string { return fmt.Sprint(env.harbor.Objects("retentions")) }
+
+	beTheHandMadePolicy := And(
+		ContainSubstring(allTags),
+		ContainSubstring(yearly),
+		Not(ContainSubstring("portcullis_")),
+	)
+
+	awaitDryRun := func(ctx context.Context, policy *v1alpha1.RetentionPolicy) {
+		reason := func() string { return env.reconcile(ctx, policy) }
+		Eventually(reason, 3*time.Minute, 200*time.Millisecond).Should(Equal(v1alpha1.ReasonReconciled))
 	}
 
 	BeforeEach(func(ctx context.Context) {
-		s = open(ctx)
-		project = s.project().object.(*v1alpha1.Project)
-		s.establish(ctx, project)
-		s.pushImages(ctx)
-		if os.Getenv("HARBOR_URL") == "" {
+		env = open(ctx)
+		project = env.project().object.(*v1alpha1.Project)
+		env.createReady(ctx, project)
+		env.pushDryRunImages(ctx)
+		if !usesRealHarbor() {
 			for _, tag := range []string{"v1", "latest", "prod"} {
-				s.harbor.Add("artifacts", fakeharbor.Object{"repository": "alpha/web", "digest": tag, "tags": []any{fakeharbor.Object{"name": tag}}})
+				env.harbor.Add("artifacts", fakeharbor.Object{
+					"repository": "alpha/web",
+					"digest":     tag,
+					"tags":       []any{fakeharbor.Object{"name": tag}},
+				})
 			}
 		}
 	})
 
-	It("is held while a rule matches nothing, until those rules are accepted", Label("guard"), func(ctx context.Context) {
-		o := policy(armed + keeping("release-*"))
-		s.readsOnly(func() { Expect(s.attempt(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld)) })
-		held := o.Status.Held
-		Expect(held.RetentionResult).To(Equal(v1alpha1.RetentionResult{Total: 3, WouldDelete: 3, Artifacts: []string{"web:latest", "web:prod", "web:v1"}}))
-		Expect(conditionOf(o, "Ready").Message).To(ContainSubstring(`spec.acceptRules to "` + held.Digest))
+	It("is held while a rule matches nothing, until it is accepted", Label("guard"), func(ctx context.Context) {
+		policy := env.retentionPolicy(scheduled + keeping("release-*"))
+		env.expectNoWrites(func() { env.createExpectingReason(ctx, policy, v1alpha1.ReasonRetentionHeld) })
+		held := policy.Status.Held
+		Expect(held.RetentionResult).To(Equal(v1alpha1.RetentionResult{
+			Total:       3,
+			WouldDelete: 3,
+			Artifacts:   []string{"web:latest", "web:prod", "web:v1"},
+		}))
+		Expect(readyMessage(policy)).To(ContainSubstring(`spec.acceptRules to "` + held.Digest))
 
 		By("agreeing with Harbor's dry run")
-		patch(ctx, o, `{"spec":{"dryRun":true}}`)
-		finish(ctx, o)
-		if os.Getenv("HARBOR_URL") != "" {
-			Expect(*o.Status.DryRun.Result).To(Equal(held.RetentionResult))
+		patchSpec(ctx, policy, `"dryRun":true`)
+		awaitDryRun(ctx, policy)
+		if usesRealHarbor() {
+			Expect(*policy.Status.DryRun.Result).To(Equal(held.RetentionResult))
 		}
-		Expect(stored()).NotTo(ContainSubstring("release-*"))
+		Expect(storedPolicy()).NotTo(ContainSubstring("release-*"))
 
-		patch(ctx, o, `{"spec":{"dryRun":false,"acceptRules":"`+held.Digest+`"}}`)
-		s.ready(ctx, "RetentionPolicy", o)
-		Expect(o.Status.Held).To(BeNil())
+		By("accepting the rules by their digest")
+		patchSpec(ctx, policy, `"dryRun":false,"acceptRules":"`+held.Digest+`"`)
+		env.expectReady(ctx, policy)
+		Expect(policy.Status.Held).To(BeNil())
 
-		By("staying armed without the acceptance, and holding the next change that deletes more")
-		patch(ctx, o, `{"spec":{"acceptRules":null}}`)
-		s.untouched(ctx, o)
-		patch(ctx, o, `{"spec":{`+keeping("v*")+`}}`)
-		s.ready(ctx, "RetentionPolicy", o)
-		patch(ctx, o, `{"spec":{"acceptRules":"`+held.Digest+`",`+keeping("stable-*")+`}}`)
-		s.readsOnly(func() { Expect(s.step(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld)) })
-		Expect(stored()).To(And(ContainSubstring("v*"), ContainSubstring(yearly)))
+		By("keeping the schedule when the acceptance is removed")
+		patchSpec(ctx, policy, `"acceptRules":null`)
+		env.expectReadyWithoutWrites(ctx, policy)
+
+		By("applying rules that keep more")
+		patchSpec(ctx, policy, keeping("v*"))
+		env.expectReady(ctx, policy)
+
+		By("holding other unmatched rules in spite of the old digest")
+		patchSpec(ctx, policy, `"acceptRules":"`+held.Digest+`",`+keeping("stable-*"))
+		env.expectNoWrites(func() { env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld) })
+		Expect(storedPolicy()).To(ContainSubstring("v*"))
+		Expect(storedPolicy()).To(ContainSubstring(yearly))
 	})
 
 	It("is held when the artifacts cannot be read", func(ctx context.Context) {
-		s.harbor.Fail(fakeharbor.Fault{Path: "/artifacts", Status: http.StatusForbidden})
-		s.readsOnly(func() { Expect(s.attempt(ctx, policy(keeping("v*")))).To(Equal(v1alpha1.ReasonRetentionHeld)) })
+		env.harbor.Fail(fakeharbor.Fault{Path: "/artifacts", Status: http.StatusForbidden})
+
+		env.expectNoWrites(func() {
+			env.createExpectingReason(ctx, env.retentionPolicy(keeping("v*")), v1alpha1.ReasonRetentionHeld)
+		})
 	})
 
-	It("is as before once a dry run has started, and after the preview is deleted", func(ctx context.Context) {
-		byHand(ctx, "{v1,latest,prod}")
-		o := policy(preview + keeping("v*"))
-		s.attempt(ctx, o)
-		Expect(stored()).To(asByHand)
-		finish(ctx, o)
-		Expect(o.Status.DryRun.Result.Artifacts).To(ConsistOf("web:latest", "web:prod"))
-		s.discard(ctx, o)
-		Expect(stored()).To(asByHand)
+	It("that was made by hand is unchanged by a dry run of other rules", func(ctx context.Context) {
+		env.createPolicyByHand(ctx, project, allTags)
+
+		By("starting the dry run")
+		policy := env.retentionPolicy(preview + keeping("v*"))
+		env.createAndReconcile(ctx, policy)
+		Expect(storedPolicy()).To(beTheHandMadePolicy)
+
+		By("finishing it")
+		awaitDryRun(ctx, policy)
+		Expect(policy.Status.DryRun.Result.Artifacts).To(ConsistOf("web:latest", "web:prod"))
+
+		By("deleting the resource")
+		env.deleteAndExpectGone(ctx, policy)
+		Expect(storedPolicy()).To(beTheHandMadePolicy)
 	})
 
-	DescribeTable("is put back after a dry run was interrupted", func(ctx context.Context, next string) {
-		byHand(ctx, "{v1,latest,prod}")
-		o := policy(preview + `"deletionPolicy":"Orphan",` + keeping("none"))
+	type recovery struct {
+		edit    string // Spec fields.
+		deleted bool
+	}
+	DescribeTable("is put back after a dry run was interrupted", func(ctx context.Context, next recovery) {
+		env.createPolicyByHand(ctx, project, allTags)
+		policy := env.retentionPolicy(preview + `"deletionPolicy":"Orphan",` + keeping("none"))
+
 		// The trial rules arrive, and nothing after them does.
-		s.harbor.Fail(fakeharbor.Fault{Method: http.MethodPut, Status: http.StatusBadGateway, After: true, Times: 1})
-		s.harbor.Fail(fakeharbor.Fault{Method: http.MethodPut, Status: http.StatusBadGateway})
-		Expect(s.attempt(ctx, o)).To(Equal(v1alpha1.ReasonHarborUnavailable))
-		Expect(stored()).To(ContainSubstring("pattern:none"))
-		s.harbor.Heal()
-		s.restart()
-		if next == "" {
-			s.discard(ctx, o)
+		env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPut, Status: http.StatusBadGateway, After: true, Times: 1})
+		env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPut, Status: http.StatusBadGateway})
+		env.createExpectingReason(ctx, policy, v1alpha1.ReasonHarborUnavailable)
+		Expect(storedPolicy()).To(ContainSubstring("pattern:none"))
+
+		By("recovering after a restart")
+		env.harbor.Heal()
+		env.restart()
+		if next.deleted {
+			env.deleteAndExpectGone(ctx, policy)
 		} else {
-			patch(ctx, o, next)
-			s.step(ctx, o)
+			patchSpec(ctx, policy, next.edit)
+			env.reconcile(ctx, policy)
 		}
-		Expect(stored()).To(asByHand)
-	}, Entry("by the next pass", `{}`), Entry("by a change that is held", `{"spec":{"dryRun":false}}`), Entry("by the deletion", ""))
+		Expect(storedPolicy()).To(beTheHandMadePolicy)
+	},
+		Entry("by the next reconcile", recovery{}),
+		Entry("by a change that is held", recovery{edit: `"dryRun":false`}),
+		Entry("by the deletion", recovery{deleted: true}),
+	)
 
 	It("that was made by hand after a failed creation is a conflict", func(ctx context.Context) {
-		s.harbor.Fail(fakeharbor.Fault{Method: http.MethodPost, Path: "/retentions", Status: http.StatusInternalServerError, Times: 1})
-		o := policy(keeping("v*"))
-		Expect(s.attempt(ctx, o)).To(Equal(v1alpha1.ReasonHarborUnavailable))
-		byHand(ctx, "{v1,latest,prod}")
-		Expect(s.step(ctx, o)).To(Equal(v1alpha1.ReasonConflict))
-		s.discard(ctx, o)
-		Expect(stored()).To(asByHand)
+		env.harbor.Fail(fakeharbor.Fault{
+			Method: http.MethodPost,
+			Path:   "/retentions",
+			Status: http.StatusInternalServerError,
+			Times:  1,
+		})
+		policy := env.retentionPolicy(keeping("v*"))
+		env.createExpectingReason(ctx, policy, v1alpha1.ReasonHarborUnavailable)
+
+		env.createPolicyByHand(ctx, project, allTags)
+		env.expectReason(ctx, policy, v1alpha1.ReasonConflict)
+
+		env.deleteAndExpectGone(ctx, policy)
+		Expect(storedPolicy()).To(beTheHandMadePolicy)
 	})
 
-	DescribeTable("without a marker is told from another with its id", func(ctx context.Context, older bool) {
-		restore := s.backUpHarbor(ctx)
-		byHand(ctx, "v*")
-		o := policy(adopting + "," + armed + keeping("v*"))
-		s.readsOnly(func() { s.establish(ctx, o) })
-		patch(ctx, o, `{"spec":{"creationPolicy":"Create"}}`)
-		age := func() {
-			if older {
-				patchStatus(ctx, o, `"ownership":{"fingerprint":"unmarked"}`)
+	DescribeTable("without a marker is not confused with another that gets its id",
+		func(ctx context.Context, byEarlierVersion bool) {
+			restore := env.backUpHarbor(ctx)
+
+			By("adopting a hand-made policy")
+			env.createPolicyByHand(ctx, project, "v*")
+			policy := env.retentionPolicy(adopting + "," + scheduled + keeping("v*"))
+			env.expectNoWrites(func() { env.createReady(ctx, policy) })
+			patchSpec(ctx, policy, `"creationPolicy":"Create"`)
+			downgradeStatus := func() {
+				if byEarlierVersion {
+					patchStatus(ctx, policy, `"ownership":{"fingerprint":"unmarked"}`)
+				}
 			}
-		}
-		age()
-		s.untouched(ctx, o)
-		age()
-		restore()
-		byHand(ctx, "{v1,latest,prod}")
-		Expect(stored()).To(ContainSubstring("id:" + strings.Split(o.GetRemoteID(), "/")[1]))
-		Expect(s.step(ctx, o)).To(Equal(v1alpha1.ReasonConflict))
-		s.discard(ctx, o)
-		Expect(stored()).To(asByHand)
-	}, Entry("when it was adopted", false), Entry("when an earlier version recorded it", true))
+			downgradeStatus()
+			env.expectReadyWithoutWrites(ctx, policy)
+
+			By("restoring Harbor, so that another policy gets the same id")
+			downgradeStatus()
+			restore()
+			env.createPolicyByHand(ctx, project, allTags)
+			Expect(storedPolicy()).To(ContainSubstring("id:" + strings.Split(policy.GetRemoteID(), "/")[1]))
+
+			By("reporting a conflict, and deleting nothing")
+			env.expectReason(ctx, policy, v1alpha1.ReasonConflict)
+			env.deleteAndExpectGone(ctx, policy)
+			Expect(storedPolicy()).To(beTheHandMadePolicy)
+		},
+		Entry("when it was adopted", false),
+		Entry("when an earlier version recorded it", true),
+	)
 })
+
+// keeping returns the spec field for one rule that always retains the matching tags.
+func keeping(pattern string) string {
+	return `"rules":[{"template":"always","tagSelectors":[{"pattern":"` + pattern + `"}]}]`
+}
+
+// createPolicyByHand stores a yearly policy that retains the matching tags, without the operator's marker.
+func (s *stage) createPolicyByHand(ctx context.Context, project *v1alpha1.Project, pattern string) {
+	GinkgoHelper()
+
+	selectors := func(decoration, pattern string) []any {
+		return []any{fakeharbor.Object{"kind": "doublestar", "decoration": decoration, "pattern": pattern}}
+	}
+	_, err := s.asAdmin().Post(ctx, "/retentions", fakeharbor.Object{
+		"algorithm": "or",
+		"scope":     fakeharbor.Object{"level": "project", "ref": project.Status.HarborProjectID},
+		"trigger":   fakeharbor.Object{"kind": "Schedule", "settings": fakeharbor.Object{"cron": yearly}},
+		"rules": []any{fakeharbor.Object{
+			"action":          "retain",
+			"template":        "always",
+			"tag_selectors":   selectors("matches", pattern),
+			"scope_selectors": fakeharbor.Object{"repository": selectors("repoMatches", "**")},
+		}},
+	}, nil)
+	Expect(err).NotTo(HaveOccurred())
+}

@@ -2,7 +2,7 @@ package harbor_test
 
 import (
 	"context"
-	"strings"
+	"slices"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -12,24 +12,33 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-var _ = Describe("On any Harbor", func() {
-	It("resources that rkthtrifork/harbor-operator reconciled keep their objects and tokens", func(ctx context.Context) {
-		r := newRepository(ctx, 0)
-		r.sync(ctx)
-		token := r.token(ctx)
-		// That operator leaves the same finalizer, ids and token Secret, and neither ownership nor a digest of credentials that is read here.
-		Expect(w.Live.DeleteAllOf(ctx, &corev1.Secret{}, client.InNamespace(r.namespace), client.MatchingFields{"type": v1alpha1.SecretTypeOwnership})).To(Succeed())
-		for _, m := range r.manifests {
-			patchStatus(ctx, asTyped(m.content), `"ownership":null,"appliedSecretsHash":null`)
-			if m.sort != "members" && m.sort != "projects" && m.sort != "" {
-				patchStatus(ctx, asTyped(m.content), `"harborProjectID":null`)
+var _ = Describe("On any Harbor, after a switch from rkthtrifork/harbor-operator,", func() {
+	It("resources keep their objects and tokens", func(ctx context.Context) {
+		By("creating a resource of every kind")
+		repo := newRepository(ctx, 0)
+		repo.sync(ctx)
+		token := repo.token(ctx)
+		Expect(token).NotTo(BeEmpty(), "the robot's token")
+
+		By("leaving only what that operator records: the finalizer, the ids and the token Secret")
+		records := client.MatchingFields{"type": v1alpha1.SecretTypeOwnership}
+		Expect(w.Live.DeleteAllOf(ctx, &corev1.Secret{}, client.InNamespace(repo.namespace), records)).To(Succeed())
+		for _, file := range repo.manifests {
+			patchStatus(ctx, asTyped(file.content), `"ownership":null,"appliedSecretsHash":null`)
+			recordsProjectID := slices.Contains([]string{"Project", "Member"}, file.content.GetKind())
+			if !recordsProjectID {
+				patchStatus(ctx, asTyped(file.content), `"harborProjectID":null`)
 			}
 		}
-		r.harbor.Requests()
-		for _, m := range r.manifests {
-			r.ready(ctx, m.content.GetKind(), asTyped(m.content))
+
+		By("reconciling every resource")
+		repo.harbor.Requests() // Forget the requests so far.
+		for _, file := range repo.manifests {
+			repo.expectReady(ctx, asTyped(file.content))
 		}
-		Expect(writes(r.harbor.Requests())).To(HaveEach(Satisfy(func(request string) bool { return strings.HasSuffix(request, "/password") })))
-		Expect(r.token(ctx)).To(Equal(token))
+
+		// Without a hash of the applied Secrets, the operator sets each user's password once more.
+		Expect(writes(repo.harbor.Requests())).To(HaveEach(HaveSuffix("/password")))
+		Expect(repo.token(ctx)).To(Equal(token), "the robot's token")
 	})
 })

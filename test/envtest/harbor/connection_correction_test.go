@@ -1,0 +1,179 @@
+package harbor_test
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/config/crd"
+	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
+)
+
+var _ = Describe("Correcting a connection", func() {
+	var (
+		env              *stage
+		harborConnection *v1alpha1.HarborConnection
+		wrongAddress     string
+	)
+	outage := fakeharbor.Fault{Status: http.StatusNotFound, Proxy: true}
+	beRefused := MatchError(ContainSubstring("cannot be changed"))
+
+	BeforeEach(func(ctx context.Context) {
+		env = open(ctx)
+		harborConnection = &v1alpha1.HarborConnection{ObjectMeta: env.at("harbor")}
+
+		notHarbor := fakeharbor.Start(GinkgoTB())
+		notHarbor.Fail(outage)
+		wrongAddress = notHarbor.URL
+	})
+
+	It("takes one edit for the address of a connection that never logged in", func(ctx context.Context) {
+		mistyped := env.addConnection(ctx, "mistyped", wrongAddress)
+		env.checkConnection(ctx, mistyped)
+		env.checkConnection(ctx, mistyped)
+		project := withSpec(env.project().object, `"harborConnectionRef":{"name":"mistyped"}`)
+		env.createExpectingReason(ctx, project, v1alpha1.ReasonHarborUnavailable)
+
+		Expect(setAddress(ctx, mistyped, env.harbor.URL)).To(Succeed())
+		env.expectReady(ctx, project)
+		Expect(env.harbor.Objects("projects")).To(HaveLen(1))
+
+		By("keeping the address from then on, although the connection has not been checked again")
+		Expect(setAddress(ctx, mistyped, wrongAddress)).To(beRefused)
+	})
+
+	It("takes one edit for the address of a shared connection", func(ctx context.Context) {
+		shared := &v1alpha1.ClusterHarborConnection{ObjectMeta: metav1.ObjectMeta{Name: env.namespace}}
+		shared.Spec.BaseURL = wrongAddress
+		shared.Spec.Credentials = &v1alpha1.Credentials{
+			Username:          fakeharbor.Admin,
+			PasswordSecretRef: v1alpha1.SecretReference{Name: "harbor", Namespace: env.namespace},
+		}
+		create(ctx, shared)
+		env.checkConnection(ctx, shared)
+
+		Expect(setAddress(ctx, shared, env.harbor.URL)).To(Succeed())
+		env.checkConnection(ctx, shared)
+
+		Expect(shared.Status.Authenticated).To(BeTrue(), "status.authenticated")
+		Expect(setAddress(ctx, shared, wrongAddress)).To(beRefused)
+	})
+
+	It("keeps the address of a connection that has logged in, also without its status", func(ctx context.Context) {
+		By("logging in once before an outage")
+		env.checkConnection(ctx, harborConnection)
+		env.harbor.Fail(outage)
+		env.checkConnection(ctx, harborConnection)
+		Expect(setAddress(ctx, harborConnection, wrongAddress)).To(beRefused)
+
+		By("losing the status")
+		eraseStatus(ctx, harborConnection)
+		Expect(setAddress(ctx, harborConnection, wrongAddress)).To(beRefused)
+
+		By("checking the connection again during the outage")
+		env.checkConnection(ctx, harborConnection)
+		Expect(setAddress(ctx, harborConnection, wrongAddress)).To(beRefused)
+	})
+
+	It("keeps the address of a connection that is restored from Git during an outage", func(ctx context.Context) {
+		env.createReady(ctx, env.project().object)
+		requestDeletion(ctx, harborConnection)
+		env.harbor.Fail(outage)
+
+		restored := env.addConnection(ctx, "harbor", env.harbor.URL)
+		env.checkConnection(ctx, restored)
+
+		Expect(setAddress(ctx, restored, wrongAddress)).To(beRefused)
+	})
+
+	It("lets a resource with nothing in Harbor follow another connection", func(ctx context.Context) {
+		mistyped := env.addConnection(ctx, "mistyped", wrongAddress)
+		env.checkConnection(ctx, mistyped)
+		project := withSpec(env.project().object, `"harborConnectionRef":{"name":"mistyped"}`)
+		env.createAndReconcile(ctx, project)
+
+		requestDeletion(ctx, mistyped)
+		env.checkConnection(ctx, mistyped)
+		Expect(mistyped.Status.Conditions).To(
+			ContainElement(HaveField("Message", ContainSubstring("name another connection"))))
+
+		env.followAdvice(ctx, project, `"harborConnectionRef":{"name":"harbor"}`)
+	})
+
+	It("keeps a resource with its connection if it lost its status during an outage", func(ctx context.Context) {
+		project := env.project().object
+		env.createReady(ctx, project)
+		env.harbor.Fail(outage)
+		eraseStatus(ctx, project)
+		env.reconcile(ctx, project)
+
+		env.addConnection(ctx, "other", fakeharbor.Start(GinkgoTB()).URL)
+		patchSpec(ctx, project, `"harborConnectionRef":{"name":"other"}`)
+
+		env.expectReason(ctx, project, v1alpha1.ReasonHarborConnectionChanged)
+	})
+
+	It("names the username as a cause of a 401", func(ctx context.Context) {
+		patchSpec(ctx, harborConnection, `"credentials":{"username":"admni"}`)
+		registry := env.registry().object
+		env.createAndReconcile(ctx, registry)
+		expectAdvice(registry, v1alpha1.ReasonUnauthorized, "check the username")
+
+		patchSpec(ctx, harborConnection, `"credentials":{"username":"admin"}`)
+		env.expectReady(ctx, registry)
+	})
+})
+
+// checkConnection reconciles a connection once, and reads it again.
+func (s *stage) checkConnection(ctx context.Context, resource client.Object) {
+	GinkgoHelper()
+
+	key := client.ObjectKeyFromObject(resource)
+	reconciler := &connection.Reconciler{Client: operator, Resolver: s.settings.Connections, Now: time.Now}
+	Expect(reconciler.Reconcile(ctx, ctrl.Request{NamespacedName: key})).Error().NotTo(HaveOccurred())
+	Expect(w.Live.Get(ctx, key, resource)).To(Succeed())
+}
+
+// setAddress returns the API server's answer to an edit of baseURL. It expects the webhook's CRD check to agree.
+func setAddress(ctx context.Context, resource client.Object, address string) error {
+	GinkgoHelper()
+
+	kind, err := w.Live.GroupVersionKindFor(resource)
+	Expect(err).NotTo(HaveOccurred())
+	stored := &unstructured.Unstructured{}
+	stored.SetGroupVersionKind(kind)
+	Expect(w.Live.Get(ctx, client.ObjectKeyFromObject(resource), stored)).To(Succeed())
+
+	edited := stored.DeepCopy()
+	Expect(unstructured.SetNestedField(edited.Object, address, "spec", "baseURL")).To(Succeed())
+
+	crds, err := definition.Load(crd.Harbor)
+	Expect(err).NotTo(HaveOccurred())
+	findings := crds.Check(ctx, edited, stored)
+
+	if err := w.Live.Update(ctx, edited); err != nil {
+		Expect(findings).To(ConsistOf(HaveField("Field", "spec.baseURL")))
+		return err
+	}
+	Expect(findings).To(BeEmpty())
+	return nil
+}
+
+// eraseStatus removes the whole status, as a restore from Git does.
+func eraseStatus(ctx context.Context, resource client.Object) {
+	GinkgoHelper()
+
+	erase := client.RawPatch(types.MergePatchType, []byte(`{"status":null}`))
+	Expect(w.Live.Status().Patch(ctx, resource, erase)).To(Succeed())
+}
