@@ -11,43 +11,29 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// refusedClient returns a client whose requests Harbor refuses.
-func refusedClient(t *testing.T, account string, status int, message string) *harborclient.Client {
-	t.Helper()
-
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.WriteHeader(status)
-		_, _ = fmt.Fprintf(w, `{"errors":[{"code":"REFUSED","message":%q}]}`, message)
-	}))
-	t.Cleanup(server.Close)
-
-	harbor, err := harborclient.New(harborclient.Options{BaseURL: server.URL, Username: account, Timeout: time.Minute})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return harbor
-}
-
-func TestRobotIsToldToAddAPermission(t *testing.T) {
+func TestForbiddenRobotIsAdvisedToAddAPermission(t *testing.T) {
 	harbor := refusedClient(t, "robot$ci", http.StatusForbidden, "robot$ci")
 
 	err := harbor.Get(t.Context(), "/registries", new([]struct{}))
-	if message := describeFailure(err); !strings.Contains(message, "add the permission") {
-		t.Errorf("got %q, want advice for a robot account", message)
+
+	const want = "add the permission"
+	if message := describeFailure(err); !strings.Contains(message, want) {
+		t.Errorf("describeFailure() = %q, want it to contain %q", message, want)
 	}
 }
 
 // An object is created only after it was not found, so adopting it would fail too.
-func TestRefusedCreationIsNotToldToAdopt(t *testing.T) {
+func TestConflictOnCreationGetsNoAdviceToAdopt(t *testing.T) {
 	harbor := refusedClient(t, "admin", http.StatusConflict, "rule 1 is conflict with rule 0")
 
 	_, err := harbor.Post(t.Context(), "/retentions", struct{}{}, nil)
+
 	if message := describeFailure(err); !strings.HasSuffix(message, "with rule 0") {
-		t.Errorf("got %q, want only Harbor's cause", message)
+		t.Errorf("describeFailure() = %q, want it to end with Harbor's own message", message)
 	}
 }
 
-func TestOnlyABareForbiddenIsToldToGiveRights(t *testing.T) {
+func TestForbiddenGetsAdviceOnRightsOnlyIfHarborNamesNoCause(t *testing.T) {
 	tests := []struct {
 		name, answer string
 		wantAdvice   bool
@@ -66,4 +52,21 @@ func TestOnlyABareForbiddenIsToldToGiveRights(t *testing.T) {
 			}
 		})
 	}
+}
+
+// refusedClient returns a client whose requests Harbor refuses.
+func refusedClient(t *testing.T, account string, status int, message string) *harborclient.Client {
+	t.Helper()
+
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(status)
+		_, _ = fmt.Fprintf(w, `{"errors":[{"code":"REFUSED","message":%q}]}`, message)
+	}))
+	t.Cleanup(server.Close)
+
+	harbor, err := harborclient.New(harborclient.Options{BaseURL: server.URL, Username: account, Timeout: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return harbor
 }

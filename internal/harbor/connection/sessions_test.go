@@ -15,79 +15,101 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-type answerWith func(*http.Request) int
-
-func (a answerWith) RoundTrip(r *http.Request) (*http.Response, error) {
-	return &http.Response{StatusCode: a(r), Body: io.NopCloser(strings.NewReader("[]"))}, nil
-}
-
-// request does what a reconcile does: it builds a client and reads through it.
-func request(ctx context.Context, s *sessions, uid, password string, harbor answerWith) error {
-	c, err := s.open(uid, harborclient.Options{BaseURL: "http://harbor.invalid", Username: "admin", Password: password, Transport: harbor, Timeout: time.Minute}, time.Now)
-	if err != nil {
-		return err
-	}
-	return c.Get(ctx, "/labels", new([]struct{}))
-}
-
 func TestReconcilesShareTheRequestLimitOfTheirConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var s sessions
+		var pool sessions
 		var inFlight atomic.Int64
 		release := make(chan struct{})
+		slowHarbor := func(r *http.Request) int {
+			if strings.HasSuffix(r.URL.Path, "/labels") {
+				inFlight.Add(1)
+				<-release
+			}
+			return http.StatusOK
+		}
+
+		// Start 40 reconciles, spread over two connections.
 		for i := range 40 {
 			go func() {
-				_ = request(t.Context(), &s, strconv.Itoa(i%2), "right", func(r *http.Request) int {
-					if strings.HasSuffix(r.URL.Path, "/labels") {
-						inFlight.Add(1)
-						<-release
-					}
-					return http.StatusOK
-				})
+				if err := readLabels(t.Context(), &pool, strconv.Itoa(i%2), "right", slowHarbor); err != nil {
+					t.Errorf("reconcile %d: error = %v", i, err)
+				}
 			}()
 		}
 		synctest.Wait()
+
 		if got := inFlight.Load(); got != 16 {
 			t.Errorf("two connections have %d requests in flight, want 8 each", got)
 		}
 		close(release)
+		synctest.Wait()
 	})
 }
 
+// Harbor locks an account after a failed login, so repeating a stale password would lock out its other users.
 func TestARefusedPasswordIsRarelyRepeatedAndANewOneIsTriedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var s sessions
-		var wrong atomic.Int64
+		var pool sessions
+		var refusedLogins atomic.Int64
 		accepted := "new"
 		harbor := func(r *http.Request) int {
 			if _, password, _ := r.BasicAuth(); password != accepted {
-				wrong.Add(1)
+				refusedLogins.Add(1)
 				return http.StatusUnauthorized
 			}
 			return http.StatusOK
 		}
+
+		// For an hour, 20 reconciles on three connections use a stale password every 30 seconds.
 		for range 120 {
 			var reconciles sync.WaitGroup
 			for i := range 20 {
 				reconciles.Go(func() {
-					if err := request(t.Context(), &s, strconv.Itoa(i%3), "stale", harbor); !harborclient.Is(err, harborclient.Unauthorized) {
-						t.Errorf("got %v, want Unauthorized", err)
+					err := readLabels(t.Context(), &pool, strconv.Itoa(i%3), "stale", harbor)
+					if !harborclient.Is(err, harborclient.Unauthorized) {
+						t.Errorf("with the stale password: error = %v, want Unauthorized", err)
 					}
 				})
 			}
 			reconciles.Wait()
 			time.Sleep(30 * time.Second)
 		}
-		if got := wrong.Load(); got > 16 {
+		if got := refusedLogins.Load(); got > 16 {
 			t.Errorf("2,400 reconciles in an hour sent the password %d times, want at most 16", got)
 		}
-		if err := request(t.Context(), &s, "0", "new", harbor); err != nil {
+
+		// A corrected Secret works without a pause.
+		if err := readLabels(t.Context(), &pool, "0", "new", harbor); err != nil {
 			t.Errorf("with a corrected Secret: %v", err)
 		}
+
+		// The refused password is tried again within five minutes.
 		accepted = "stale"
 		time.Sleep(5 * time.Minute)
-		if err := request(t.Context(), &s, "1", "stale", harbor); err != nil {
+		if err := readLabels(t.Context(), &pool, "1", "stale", harbor); err != nil {
 			t.Errorf("after the password was set in Harbor: %v", err)
 		}
 	})
+}
+
+// readLabels does what a reconcile does: it opens a client for the connection with a UID, and reads through it.
+func readLabels(ctx context.Context, pool *sessions, uid, password string, harbor answerWith) error {
+	session, err := pool.open(uid, harborclient.Options{
+		BaseURL:   "http://harbor.invalid",
+		Username:  "admin",
+		Password:  password,
+		Transport: harbor,
+		Timeout:   time.Minute,
+	}, time.Now)
+	if err != nil {
+		return err
+	}
+	return session.Get(ctx, "/labels", new([]struct{}))
+}
+
+// answerWith is a Harbor that answers each request with the function's status and an empty list.
+type answerWith func(*http.Request) int
+
+func (a answerWith) RoundTrip(r *http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: a(r), Body: io.NopCloser(strings.NewReader("[]"))}, nil
 }

@@ -8,33 +8,28 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
+// Harbor allows names that Kubernetes does not, and different names may look alike once they are made valid.
 func TestResourceNamesAreValidAndUnique(t *testing.T) {
-	random, taken, seen := rand.New(rand.NewPCG(1, 2)), nameSet{}, map[string]bool{}
+	random := rand.New(rand.NewPCG(1, 2))
+	taken := nameSet{}
+	seen := map[string]bool{}
 	pieces := []string{"a", "A", "-", "_", ".", " ", "@", "团", "7", strings.Repeat("x", 99)}
+
 	for range 2000 {
-		var written strings.Builder
+		var harborName strings.Builder
 		for range random.IntN(7) {
-			written.WriteString(pieces[random.IntN(len(pieces))])
+			harborName.WriteString(pieces[random.IntN(len(pieces))])
 		}
-		name := taken.reserve("Robot", written.String())
-		if problems := validation.IsDNS1123Subdomain(name + "-secret"); len(problems) > 0 || seen[name] {
-			t.Fatalf("%q becomes %q: taken %v, %v", written.String(), name, seen[name], problems)
+
+		name := taken.reserve("Robot", harborName.String())
+
+		// A Robot's Secret is named after it, so the name must leave room for that suffix.
+		if problems := validation.IsDNS1123Subdomain(name + "-secret"); len(problems) > 0 {
+			t.Fatalf("reserve(%q) = %q, want a valid name: %v", harborName.String(), name, problems)
+		}
+		if seen[name] {
+			t.Fatalf("reserve(%q) = %q, want a name that was not returned before", harborName.String(), name)
 		}
 		seen[name] = true
-	}
-}
-
-func TestOnlyPlainWebhookAddressesAreWritten(t *testing.T) {
-	for address, want := range map[string]bool{
-		"https://ci.example.com:8443/api/v1/harbor-events/": true,
-		"http://ci":                                    true,
-		"https://ci.example.com/hook?token=abc":        false,
-		"https://user:pass@ci.example.com":             false,
-		"https://chat.example.com/hooks/8fk2Jd":        false,
-		"https://chat.example.com/qwertzuiopasdfghjkl": false,
-	} {
-		if got := plainAddress.MatchString(address); got != want {
-			t.Errorf("%s: written = %v", address, got)
-		}
 	}
 }

@@ -5,14 +5,33 @@ import (
 	"testing"
 )
 
-func TestALoginIsNotBlamedIfHarborDoesNotSendIt(t *testing.T) {
-	for address, want := range map[string]string{
-		"https://images.example.com/":       "check the login",
-		"https://images.example.com/mirror": "an address without a path",
-	} {
-		registry := registryBody{Type: "docker-registry", URL: address, Credential: &registryCredential{AccessKey: "sync"}}
-		if advice := adviseOnUnhealthy(registry); !strings.Contains(advice, want) {
-			t.Errorf("%s: got %q, want %q", address, advice, want)
-		}
+// Harbor sends no login to a docker-registry whose URL has a path, so the login cannot be the cause there.
+func TestAdviceOnAnUnhealthyRegistryDependsOnThePathOfItsURL(t *testing.T) {
+	tests := []struct{ name, url, wantAdvice string }{
+		{
+			name:       "blames the login without a path",
+			url:        "https://images.example.com/",
+			wantAdvice: "check the login",
+		},
+		{
+			name:       "blames the path if there is one",
+			url:        "https://images.example.com/mirror",
+			wantAdvice: "an address without a path",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			registry := registryBody{
+				Type:       "docker-registry",
+				URL:        tt.url,
+				Credential: &registryCredential{AccessKey: "sync"},
+			}
+
+			advice := adviseOnUnhealthy(registry)
+
+			if !strings.Contains(advice, tt.wantAdvice) {
+				t.Errorf("adviseOnUnhealthy() = %q, want it to contain %q", advice, tt.wantAdvice)
+			}
+		})
 	}
 }

@@ -9,32 +9,47 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
-func TestAPreviewLeavesTheScheduleThatAProjectHas(t *testing.T) {
+const nightly = "0 0 0 * * *"
+
+// A resource may replace the default policy of a proxy cache without adopting it, but a dry run must not.
+func TestDryRunLeavesTheDefaultScheduleOfAProxyCache(t *testing.T) {
 	for _, fields := range []string{"dryRun: true", "dryRun: true, creationPolicy: Adopt"} {
 		t.Run(fields, func(t *testing.T) {
-			w := newWorld(t)
-			w.establish("Project", "old", "")
-			w.harbor.Change("projects", func(o fakeharbor.Object) { o["registry_id"] = 1.0 })
-			all := func(decoration string) []any {
-				return []any{fakeharbor.Object{"kind": "doublestar", "decoration": decoration, "pattern": "**"}}
-			}
-			// Harbor gives a proxy cache this policy, which a resource may replace without adopting it.
-			w.harbor.Add("retentions", fakeharbor.Object{
-				"project": 1.0, "algorithm": "or", "scope": fakeharbor.Object{"level": "project", "ref": 1.0},
-				"trigger": fakeharbor.Object{"kind": "Schedule", "settings": fakeharbor.Object{"cron": "0 0 0 * * *"}},
-				"rules": []any{fakeharbor.Object{
-					"action": "retain", "template": "nDaysSinceLastPull", "params": fakeharbor.Object{"nDaysSinceLastPull": 7.0},
-					"tag_selectors": all("matches"), "scope_selectors": fakeharbor.Object{"repository": all("repoMatches")},
-				}},
-			})
-			policy := w.apply("RetentionPolicy", "old", fields)
-			w.expect(policy, v1alpha1.ReasonDryRunRunning)
-			w.expect(policy, v1alpha1.ReasonReconciled)
-			w.delete(policy)
-			w.expect(policy, gone)
-			if stored := fmt.Sprint(w.harbor.Objects("retentions")); !strings.Contains(stored, "cron:0 0 0 * * *") {
-				t.Errorf("Harbor has %s", stored)
+			env := newWorld(t)
+			env.createReady("Project", oldNamespace)
+			env.harbor.Change("projects", func(o fakeharbor.Object) { o["registry_id"] = 1.0 })
+			env.harbor.Add("retentions", defaultProxyCachePolicy())
+
+			policy := env.apply("RetentionPolicy", oldNamespace, fields)
+			env.reconcileExpecting(policy, v1alpha1.ReasonDryRunRunning)
+			env.reconcileExpecting(policy, v1alpha1.ReasonReconciled)
+			env.delete(policy)
+			env.reconcileExpecting(policy, gone)
+
+			stored := fmt.Sprint(env.harbor.Objects("retentions"))
+			if !strings.Contains(stored, "cron:"+nightly) {
+				t.Errorf("policies in Harbor = %s, want one with the schedule %q", stored, nightly)
 			}
 		})
+	}
+}
+
+// defaultProxyCachePolicy returns the policy that Harbor gives a new proxy cache with the id 1.
+func defaultProxyCachePolicy() fakeharbor.Object {
+	all := func(decoration string) []any {
+		return []any{fakeharbor.Object{"kind": "doublestar", "decoration": decoration, "pattern": "**"}}
+	}
+	return fakeharbor.Object{
+		"project":   1.0,
+		"algorithm": "or",
+		"scope":     fakeharbor.Object{"level": "project", "ref": 1.0},
+		"trigger":   fakeharbor.Object{"kind": "Schedule", "settings": fakeharbor.Object{"cron": nightly}},
+		"rules": []any{fakeharbor.Object{
+			"action":          "retain",
+			"template":        "nDaysSinceLastPull",
+			"params":          fakeharbor.Object{"nDaysSinceLastPull": 7.0},
+			"tag_selectors":   all("matches"),
+			"scope_selectors": fakeharbor.Object{"repository": all("repoMatches")},
+		}},
 	}
 }

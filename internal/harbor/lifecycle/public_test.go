@@ -5,49 +5,80 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
-// withoutPublic reads an adopting Project as if it omitted spec.public. The cluster in memory stores Go types, which cannot omit it.
+// Other removed fields go back to their defaults. Doing that with spec.public would lock out a project's users.
+func TestPublicProjectStaysPublicWhenAnAdoptingSpecOmitsPublic(t *testing.T) {
+	tests := []struct {
+		name    string
+		renamed bool
+	}{
+		{name: "the same resource"},
+		{name: "a renamed resource", renamed: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			env := newWorld(t)
+			project := env.createReady("Project", oldNamespace)
+			env.patchSpec(project, `"public":true`)
+			env.reconcileExpecting(project, v1alpha1.ReasonReconciled)
+			env.settings.Client = withoutPublic{env.cluster}
+			if tt.renamed {
+				project = renameProject(env, project, "store")
+			}
+
+			// Through withoutPublic, the operator sees this edit as the removal of spec.public.
+			env.patchSpec(project, `"public":false,"creationPolicy":"Adopt"`)
+			for range 2 {
+				env.reconcileExpecting(project, v1alpha1.ReasonReconciled)
+			}
+
+			metadata, _ := env.objects("Project")[0]["metadata"].(fakeharbor.Object)
+			if metadata["public"] != "true" {
+				t.Errorf("metadata.public in Harbor = %v, want true", metadata["public"])
+			}
+		})
+	}
+}
+
+// renameProject replaces a Project by an adopting one with another metadata.name, and returns that.
+func renameProject(env *world, project resource, name string) resource {
+	env.t.Helper()
+
+	manifest := env.manifest("Project", oldNamespace, "name: shop")
+	manifest.SetName(name)
+	manifest.SetUID(types.UID(name))
+	manifest.SetGeneration(1)
+	env.must(env.cluster.Create(env.t.Context(), manifest))
+	successor := resource{kind: "Project", namespace: oldNamespace, name: name}
+	env.patchSpec(successor, `"creationPolicy":"Adopt"`)
+
+	env.delete(project)
+	env.reconcile(project)
+	return successor
+}
+
+// withoutPublic reads an adopting Project as if it omitted spec.public. The cluster in memory stores Go types, which
+// cannot omit it.
 type withoutPublic struct{ client.Client }
 
-func (c withoutPublic) Get(ctx context.Context, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
+func (c withoutPublic) Get(
+	ctx context.Context,
+	key client.ObjectKey,
+	o client.Object,
+	options ...client.GetOption,
+) error {
 	err := c.Client.Get(ctx, key, o, options...)
-	if u, ok := o.(*unstructured.Unstructured); ok {
-		if policy, _, _ := unstructured.NestedString(u.Object, "spec", "creationPolicy"); policy == string(v1alpha1.CreationAdopt) {
-			unstructured.RemoveNestedField(u.Object, "spec", "public")
+	if manifest, ok := o.(*unstructured.Unstructured); ok {
+		policy, _, _ := unstructured.NestedString(manifest.Object, "spec", "creationPolicy")
+		if policy == string(v1alpha1.CreationAdopt) {
+			unstructured.RemoveNestedField(manifest.Object, "spec", "public")
 		}
 	}
 	return err
-}
-
-func TestAProjectWithoutPublicStaysPublic(t *testing.T) {
-	for _, renamed := range []bool{false, true} {
-		w := newWorld(t)
-		project := w.establish("Project", "old", "")
-		w.edit(project, `"public":true`)
-		w.expect(project, v1alpha1.ReasonReconciled)
-		w.settings.Client = withoutPublic{w.cluster}
-		if renamed {
-			u := w.manifest("Project", "old", "name: shop")
-			u.SetName("store")
-			u.SetUID("store")
-			u.SetGeneration(1)
-			w.must(w.cluster.Create(t.Context(), u))
-			w.edit(resource{"Project", "old", "store"}, `"creationPolicy":"Adopt"`)
-			w.delete(project)
-			w.reconcile(project)
-			project.name = "store"
-		}
-		w.edit(project, `"public":false,"creationPolicy":"Adopt"`)
-		for range 2 {
-			w.expect(project, v1alpha1.ReasonReconciled)
-		}
-		if metadata, _ := w.objects("Project")[0]["metadata"].(fakeharbor.Object); metadata["public"] != "true" {
-			t.Errorf("renamed %t: Harbor has %v", renamed, metadata)
-		}
-	}
 }

@@ -6,22 +6,41 @@ import (
 	"time"
 )
 
+// Without its Project, a policy cannot apply its spec, so Harbor keeps the schedule that the spec has dropped. The
+// operator must still enforce spec.maxDeletions. All times count from the scheduled run.
 func TestRemovingTheTriggerDoesNotSwitchTheLimitOff(t *testing.T) {
-	noProject := []removal{{-2 * time.Hour, never, "Project"}}
-	for name, n := range map[string]night{
-		"without a Project": {removals: noProject},
-		"an adopted policy": {removals: noProject, adopted: true},
-		"during an outage":  {removals: noProject, outages: []outage{{-59 * time.Minute, -8 * second, "", 503}}},
-	} {
-		t.Run(name, func(t *testing.T) {
+	noProject := []removal{{from: -2 * time.Hour, to: forever, of: "Project"}}
+	tests := []struct {
+		name    string
+		adopted bool
+		outages []outage
+	}{
+		{name: "a created policy"},
+		{name: "an adopted policy", adopted: true},
+		{
+			name:    "during an outage",
+			outages: []outage{{from: -59 * time.Minute, to: -8 * time.Second, status: unavailable}},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				n.pushed = -130 * second
-				s := newScheduler(t, n)
-				s.edit(s.policy, `"trigger":null`)
+				env := newScheduler(t, scenario{
+					burstAt:  -130 * time.Second, // These pushes exceed the limit.
+					removals: noProject,
+					adopted:  tt.adopted,
+					outages:  tt.outages,
+				})
+
+				env.patchSpec(env.policy, `"trigger":null`)
 				time.Sleep(time.Minute)
-				if s.operate(0); s.deleted != 0 || s.cron() != "" || s.status().Schedule != "" {
-					t.Errorf("the run deleted %d; Harbor has the schedule %q, and the status %q", s.deleted, s.cron(), s.status().Schedule)
+				env.operateUntil(0)
+
+				if env.deleted != 0 {
+					t.Errorf("the run deleted %d artifacts, want none", env.deleted)
 				}
+				env.expectHarborSchedule(noSchedule)
+				env.expectStatusSchedule(noSchedule)
 			})
 		})
 	}
@@ -29,12 +48,17 @@ func TestRemovingTheTriggerDoesNotSwitchTheLimitOff(t *testing.T) {
 
 func TestTheLimitLeavesAScheduleThatTheSpecNeverHad(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newScheduler(t, night{removals: []removal{{-2 * time.Hour, never, "Project"}}})
-		s.delete(s.policy)
-		s.expect(s.policy, gone)
-		s.establish("RetentionPolicy", "old", adopting+", maxDeletions: 5")
-		if s.operate(-second); s.cron() != hourly {
-			t.Errorf("Harbor has the schedule %q", s.cron())
-		}
+		env := newScheduler(t, scenario{
+			removals: []removal{{from: -2 * time.Hour, to: forever, of: "Project"}},
+		})
+
+		// Orphan the hourly policy, and adopt it with a resource that has a limit but no trigger.
+		env.delete(env.policy)
+		env.reconcileExpecting(env.policy, gone)
+		env.createReady("RetentionPolicy", oldNamespace, adopting, "maxDeletions: 5")
+
+		env.operateUntil(-time.Second)
+
+		env.expectHarborSchedule(hourly)
 	})
 }

@@ -9,50 +9,56 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
-func TestAStorageLimitInAnotherUnitIsToldItsBytes(t *testing.T) {
-	reviewer, err := rules.NewReviewer()
-	if err != nil {
-		t.Fatal(err)
-	}
+func TestStorageLimitInAnotherUnitIsReportedWithItsValueInBytes(t *testing.T) {
 	specs := map[string]string{
 		"Project": "{public: false, storage_limit: %s}",
 		"Quota":   "{projectRef: {name: shop}, hard: {storage: %s}}",
 	}
-	const general = "write a number of bytes"
-	for _, tc := range []struct {
-		limit, remedy string
-		refused       bool
+	const generalRemedy = "write a number of bytes"
+
+	tests := []struct {
+		limit       string
+		wantRemedy  string // Empty for no finding.
+		wantRefused bool
 	}{
-		{"-1", "", false},
-		{"1048576", "", false},
-		{"10", "for 10 GiB, write 10737418240", false},
-		{"10737418240", "", false},
-		{"1048575", "write 1125898833100800", false},
-		{"1125898833100800", "", false},
-		{"10Gi", "in bytes: 10737418240", true},
-		{"1.5 GiB", "in bytes: 1610612736", true},
-		{"10GB", "in bytes: 10000000000", true},
-		{"'10'", general, true},
-		{"500m", general, true},
-		{"2Pi", general, true},
-		{"'1e999999999'", general, true},
-		{"unlimited", general, true},
-	} {
+		// No limit, or at least one MiB.
+		{limit: "-1"},
+		{limit: "1048576"},
+		{limit: "10737418240"},
+		{limit: "1125898833100800"},
+
+		// A smaller number was probably meant as GiB, and gets a warning.
+		{limit: "10", wantRemedy: "for 10 GiB, write 10737418240"},
+		{limit: "1048575", wantRemedy: "write 1125898833100800"},
+
+		// A size with a unit is converted.
+		{limit: "10Gi", wantRemedy: "in bytes: 10737418240", wantRefused: true},
+		{limit: "1.5 GiB", wantRemedy: "in bytes: 1610612736", wantRefused: true},
+		{limit: "10GB", wantRemedy: "in bytes: 10000000000", wantRefused: true},
+
+		// Other strings have no sensible value in bytes.
+		{limit: "'10'", wantRemedy: generalRemedy, wantRefused: true},
+		{limit: "500m", wantRemedy: generalRemedy, wantRefused: true},
+		{limit: "2Pi", wantRemedy: generalRemedy, wantRefused: true},
+		{limit: "'1e999999999'", wantRemedy: generalRemedy, wantRefused: true},
+		{limit: "unlimited", wantRemedy: generalRemedy, wantRefused: true},
+	}
+	for _, tt := range tests {
 		for kind, spec := range specs {
-			t.Run(kind+" "+tc.limit, func(t *testing.T) {
-				verdict, err := reviewer.Verdict(t.Context(), resource(t, kind, fmt.Sprintf(spec, tc.limit)), nil)
-				if err != nil {
-					t.Fatal(err)
-				}
-				found := verdict.Faults
-				if tc.remedy == "" {
-					if len(found) > 0 {
-						t.Errorf("got %+v, want no finding", found)
+			t.Run(kind+" "+tt.limit, func(t *testing.T) {
+				verdict := review(t, resource(t, kind, fmt.Sprintf(spec, tt.limit)), nil)
+
+				if tt.wantRemedy == "" {
+					if len(verdict.Faults) > 0 {
+						t.Errorf("findings = %+v, want none", verdict.Faults)
 					}
 					return
 				}
-				if len(found) != 1 || verdict.Refused() != tc.refused || !strings.Contains(found[0].Remedy, tc.remedy) {
-					t.Errorf("got %+v, want one finding with the remedy %q, refused: %t", found, tc.remedy, tc.refused)
+				if got := onlyFinding(t, verdict.Faults).Remedy; !strings.Contains(got, tt.wantRemedy) {
+					t.Errorf("remedy = %q, want it to contain %q", got, tt.wantRemedy)
+				}
+				if got := verdict.Refused(); got != tt.wantRefused {
+					t.Errorf("refused = %t, want %t", got, tt.wantRefused)
 				}
 			})
 		}
@@ -61,10 +67,13 @@ func TestAStorageLimitInAnotherUnitIsToldItsBytes(t *testing.T) {
 
 func TestAStoredLimitOfAFewBytesIsReported(t *testing.T) {
 	project := &v1alpha1.Project{Spec: v1alpha1.ProjectSpec{StorageLimit: new(int64(10))}}
+	if got := rules.Misread(project); len(got) != 1 {
+		t.Errorf("Misread(Project) = %+v, want one finding", got)
+	}
+
 	quota := &v1alpha1.Quota{}
 	quota.Spec.Hard.Storage = 10
-	found := append(rules.Misread(project), rules.Misread(quota)...)
-	if len(found) != 2 {
-		t.Errorf("got %+v, want one finding for each", found)
+	if got := rules.Misread(quota); len(got) != 1 {
+		t.Errorf("Misread(Quota) = %+v, want one finding", got)
 	}
 }

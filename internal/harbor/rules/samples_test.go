@@ -11,36 +11,63 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-const samples = "../../../config/samples/harbor/"
+const samplesDir = "../../../config/samples/harbor/"
 
 func TestEveryKindHasASample(t *testing.T) {
 	for _, gvk := range v1alpha1.Kinds() {
-		found := testfile.Objects(t, samples+strings.ToLower(gvk.Kind)+".yaml")
-		if !slices.ContainsFunc(found, func(u *unstructured.Unstructured) bool { return u.GetKind() == gvk.Kind }) {
-			t.Errorf("%s has no sample", gvk.Kind)
-		}
+		t.Run(gvk.Kind, func(t *testing.T) {
+			file := samplesDir + strings.ToLower(gvk.Kind) + ".yaml"
+
+			var kinds []string
+			for _, sample := range testfile.Objects(t, file) {
+				kinds = append(kinds, sample.GetKind())
+			}
+
+			if !slices.Contains(kinds, gvk.Kind) {
+				t.Errorf("%s has the kinds %q, want a %s", file, kinds, gvk.Kind)
+			}
+		})
 	}
 }
 
+// People apply the samples to a Harbor that is in use.
 func TestSamplesAdoptAndDeleteNothing(t *testing.T) {
-	guards := map[string]map[string]any{
+	// The spec fields that make each dangerous kind harmless. A nil value means that the field is absent.
+	safeValues := map[string]map[string]any{
 		"RetentionPolicy":    {"dryRun": true, "trigger": nil},
 		"GCSchedule":         {"parameters.dry_run": true},
 		"PurgeAuditSchedule": {"parameters.dryRun": true},
 		"ReplicationPolicy":  {"enabled": false, "override": false},
 		"WebhookPolicy":      {"enabled": false},
 	}
-	for _, u := range testfile.Objects(t, samples+"*.yaml") {
-		expectField := func(field string, want any) {
-			if got, _, _ := unstructured.NestedFieldNoCopy(u.Object, strings.Split("spec."+field, ".")...); got != want {
-				t.Errorf("%s %s: spec.%s is %v, want %v", u.GetKind(), u.GetName(), field, got, want)
+	all := testfile.Objects(t, samplesDir+"*.yaml")
+	if len(all) == 0 {
+		t.Fatalf("found no samples in %s", samplesDir)
+	}
+
+	for _, sample := range all {
+		t.Run(sample.GetKind()+"/"+sample.GetName(), func(t *testing.T) {
+			for field, want := range safeValues[sample.GetKind()] {
+				expectSpecField(t, sample, field, want)
 			}
-		}
-		for field, want := range guards[u.GetKind()] {
-			expectField(field, want)
-		}
-		if u.GetKind() != "UserGroupClaim" && !strings.HasSuffix(u.GetKind(), "Connection") {
-			expectField("creationPolicy", "Create") // The operator's default may be to adopt.
-		}
+
+			canAdopt := sample.GetKind() != "UserGroupClaim" && !strings.HasSuffix(sample.GetKind(), "Connection")
+			if canAdopt {
+				expectSpecField(t, sample, "creationPolicy", "Create") // The operator's default may be to adopt.
+			}
+		})
+	}
+}
+
+// expectSpecField expects the value at a dotted path below spec.
+func expectSpecField(t *testing.T, sample *unstructured.Unstructured, field string, want any) {
+	t.Helper()
+
+	got, _, err := unstructured.NestedFieldNoCopy(sample.Object, strings.Split("spec."+field, ".")...)
+	if err != nil {
+		t.Fatalf("reading spec.%s: %v", field, err)
+	}
+	if got != want {
+		t.Errorf("spec.%s = %v, want %v", field, got, want)
 	}
 }

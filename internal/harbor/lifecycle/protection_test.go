@@ -1,0 +1,161 @@
+package lifecycle_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+)
+
+// When a Project and its ImmutableTagRule are deleted together, images that stay in Harbor must stay protected. Each
+// case starts with both resources and one image, and ends when the rule's resource is gone.
+func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing.T) {
+	tests := []struct {
+		name     string
+		steps    func(env *world, project, rule resource)
+		wantKept bool
+	}{
+		{
+			name:  "only the rule is deleted",
+			steps: func(env *world, _, rule resource) { env.delete(rule) },
+		},
+		{
+			name: "only the rule is deleted, and the project has Orphan",
+			steps: func(env *world, project, rule resource) {
+				env.patchSpec(project, setOrphan)
+				env.delete(rule)
+			},
+		},
+		{
+			name: "the project is orphaned",
+			steps: func(env *world, project, rule resource) {
+				env.patchSpec(project, setOrphan)
+				env.delete(project, rule)
+			},
+			wantKept: true,
+		},
+		{
+			name: "the orphaned project is gone before the rule",
+			steps: func(env *world, project, rule resource) {
+				env.patchSpec(project, setOrphan)
+				env.delete(project, rule)
+				env.reconcileExpecting(project, gone)
+			},
+			wantKept: true,
+		},
+		{
+			name: "the orphaned project has no images",
+			steps: func(env *world, project, rule resource) {
+				env.patchSpec(project, setOrphan)
+				env.harbor.Remove("artifacts")
+				env.delete(project, rule)
+			},
+		},
+		{
+			name: "the project is suspended",
+			steps: func(env *world, project, rule resource) {
+				env.patchSpec(project, `"suspend":true`)
+				env.delete(project, rule)
+			},
+			wantKept: true,
+		},
+		{
+			name: "the orphaned project is about to be adopted again",
+			steps: func(env *world, project, rule resource) {
+				env.patchSpec(project, setOrphan)
+				env.delete(project, rule)
+				env.reconcileExpecting(project, gone)
+				env.apply("Project", oldNamespace, adopting)
+			},
+		},
+		{
+			name: "the orphaned project comes back in Conflict",
+			steps: func(env *world, project, rule resource) {
+				env.patchSpec(project, setOrphan)
+				env.delete(project, rule)
+				env.reconcileExpecting(project, gone)
+				env.reconcileExpecting(env.apply("Project", oldNamespace), v1alpha1.ReasonConflict)
+			},
+			wantKept: true,
+		},
+		{
+			name: "the images are deleted later",
+			steps: func(env *world, project, rule resource) {
+				deleteBothAndExpectBlocked(env, project, rule)
+				env.harbor.Remove("artifacts")
+			},
+		},
+		{
+			name: "the rule is disabled in Harbor, as advised",
+			steps: func(env *world, project, rule resource) {
+				deleteBothAndExpectBlocked(env, project, rule)
+				const advice = "disable the rule in Harbor"
+				if message := env.ready(rule).Message; !strings.Contains(message, advice) {
+					env.t.Errorf("Ready message = %q, want it to contain %q", message, advice)
+				}
+				env.harbor.Change("tagrules", func(o map[string]any) { o["disabled"] = true })
+			},
+		},
+		{
+			name: "the project is orphaned later",
+			steps: func(env *world, project, rule resource) {
+				deleteBothAndExpectBlocked(env, project, rule)
+				env.patchSpec(project, setOrphan)
+				env.reconcileExpecting(project, gone)
+			},
+			wantKept: true,
+		},
+		{
+			name: "another namespace adopts the project first",
+			steps: func(env *world, project, rule resource) {
+				env.delete(project, rule)
+				env.createReady("Project", newNamespace, adopting)
+				env.reconcileExpecting(project, gone)
+			},
+			wantKept: true,
+		},
+		{
+			name: "the namespace is deleted, and the wait times out",
+			steps: func(env *world, _, rule resource) {
+				namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: oldNamespace}}
+				env.must(env.cluster.Delete(env.t.Context(), namespace))
+				env.delete(rule)
+				env.reconcileExpecting(rule, deletionBlocked)
+				env.clockAhead = 3 * time.Minute
+			},
+			wantKept: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			env := newWorld(t)
+			project := env.createReady("Project", oldNamespace)
+			rule := env.createReady("ImmutableTagRule", oldNamespace)
+			env.pushImage()
+
+			tt.steps(env, project, rule)
+			env.reconcileExpecting(rule, gone)
+
+			if tt.wantKept {
+				env.expectCountInHarbor("ImmutableTagRule", 1)
+				env.expectEvent(v1alpha1.EventLeftInHarbor)
+			} else {
+				env.expectCountInHarbor("ImmutableTagRule", 0)
+			}
+		})
+	}
+}
+
+// deleteBothAndExpectBlocked deletes a project with an image and its rule, and expects both to wait.
+func deleteBothAndExpectBlocked(env *world, project, rule resource) {
+	env.t.Helper()
+
+	env.delete(project, rule)
+	env.reconcileExpecting(rule, deletionBlocked)
+	env.reconcileExpecting(project, deletionBlocked)
+	env.expectCountInHarbor("ImmutableTagRule", 1)
+}
