@@ -90,7 +90,7 @@ var _ = Describe("Somebody else's value", func() {
 		Expect(i.told.all(v2alpha1.EventSecretGenerated)).To(BeEmpty())
 	})
 
-	It("wins when it comes between the last look and the write, to a missing and to an existing Secret", func(ctx context.Context) {
+	It("wins when it comes between the last look and the write, to a missing and to an existing Secret", Label("guard"), func(ctx context.Context) {
 		for _, exists := range []bool{false, true} {
 			i := create(ctx, entry("token", random("token", 32), random("second", 32)))
 			if exists {
