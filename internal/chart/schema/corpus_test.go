@@ -24,12 +24,12 @@ type corpusChart struct {
 	chart    *chart.Chart
 }
 
-// corpus reads the charts of the folder SCHEMA_CORPUS names, or of the place beside the checkout where they usually lie.
+// corpus reads the charts of the folder SCHEMA_CORPUS names.
 func corpus(tb testing.TB) []corpusChart {
 	tb.Helper()
 	root := os.Getenv("SCHEMA_CORPUS")
 	if root == "" {
-		root = filepath.Join("..", "..", "..", "..", "shared", "data", "schemas")
+		tb.Skip("SCHEMA_CORPUS is not set: it names a folder that holds <chart>/values.schema.json and values.yaml")
 	}
 	found, err := fs.Glob(os.DirFS(root), "*/values.schema.json")
 	if err != nil || len(found) == 0 {
