@@ -2,7 +2,6 @@ package chart_test
 
 import (
 	"errors"
-	"fmt"
 	"path"
 	"strings"
 	"testing"
@@ -10,21 +9,86 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 )
 
-// aliased returns YAML whose aliases stand for about so many MiB.
-func aliased(mebibytes int) string {
-	return "text: &text " + strings.Repeat("x", 1<<16) + "\ncopies: [" + strings.Repeat("*text, ", 16*mebibytes) + "]\n"
+// chartFiles has the content of a chart's files by their path.
+type chartFiles map[string]string
+
+func TestAliasesAreBoundedInEveryFileThatHelmParses(t *testing.T) {
+	inArchive := func(sub chartFiles) chartFiles {
+		return chartWith("parent", "charts/sub-1.0.0.tgz", string(archiveOf(t, sub)))
+	}
+	places := []struct {
+		name string
+		wrap func(chartFiles) chartFiles
+	}{
+		{name: "the chart itself", wrap: func(own chartFiles) chartFiles { return own }},
+		{name: "a subchart folder", wrap: inFolder},
+		{name: "a subchart archive", wrap: inArchive},
+		{name: "an archive in a folder", wrap: func(sub chartFiles) chartFiles { return inFolder(inArchive(sub)) }},
+		{name: "a folder in an archive", wrap: func(sub chartFiles) chartFiles { return inArchive(inFolder(sub)) }},
+	}
+	parsedFiles := []string{"values.yaml", "Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock"}
+	tooManyAliases := aliasesOfMiB(20)
+	oneAlias := aliasesOfMiB(0) + "copy: *text\n"
+
+	for _, place := range places {
+		for _, file := range parsedFiles {
+			t.Run(place.name+"/refuses many aliases in "+file, func(t *testing.T) {
+				files := place.wrap(chartWith("web", file, tooManyAliases))
+				expectLoadProblem(t, files, file+" is too large once its YAML aliases")
+			})
+			t.Run(place.name+"/accepts one alias in "+file, func(t *testing.T) {
+				expectLoads(t, place.wrap(chartWith("web", file, oneAlias)))
+			})
+		}
+		t.Run(place.name+"/accepts many aliases in a file that Helm does not parse", func(t *testing.T) {
+			expectLoads(t, place.wrap(chartWith("web", "files/values.yaml", tooManyAliases)))
+		})
+	}
 }
 
+func TestAliasesOfAllSubchartsCountTogether(t *testing.T) {
+	files := chartWith("parent", "values.yaml", "{}\n")
+	for _, name := range []string{"sub0", "sub1", "sub2"} {
+		files["charts/"+name+"/Chart.yaml"] = metadata(name)
+		files["charts/"+name+"/values.yaml"] = aliasesOfMiB(3)
+	}
+
+	expectLoadProblem(t, files, "aliases")
+}
+
+func TestAliasesInALaterDocumentCount(t *testing.T) {
+	files := chartWith("web", "values.yaml", "a: b\n---\n"+aliasesOfMiB(20))
+
+	expectLoadProblem(t, files, "aliases")
+}
+
+// aliasesOfMiB returns YAML with the anchor "text", whose aliases expand to about so many MiB.
+func aliasesOfMiB(mebibytes int) string {
+	return "text: &text " + strings.Repeat("x", 1<<16) + "\n" +
+		"copies: [" + strings.Repeat("*text, ", 16*mebibytes) + "]\n"
+}
+
+// metadata returns a Chart.yaml.
 func metadata(name string) string { return "apiVersion: v1\nname: " + name + "\nversion: 1.0.0\n" }
 
 // chartWith returns the files of a chart, one of which ends with a text.
-func chartWith(name, file, text string) map[string]string {
-	files := map[string]string{"Chart.yaml": metadata(name)}
+func chartWith(name, file, text string) chartFiles {
+	files := chartFiles{"Chart.yaml": metadata(name)}
 	files[file] += text
 	return files
 }
 
-func archiveOf(tb testing.TB, files map[string]string) []byte {
+// inFolder returns a chart that has sub as an unpacked subchart.
+func inFolder(sub chartFiles) chartFiles {
+	files := chartFiles{"Chart.yaml": metadata("parent")}
+	for name, text := range sub {
+		files[path.Join("charts/sub", name)] = text
+	}
+	return files
+}
+
+// archiveOf packs a chart.
+func archiveOf(tb testing.TB, files chartFiles) []byte {
 	tb.Helper()
 	entries := make([]entry, 0, len(files))
 	for name, text := range files {
@@ -33,68 +97,43 @@ func archiveOf(tb testing.TB, files map[string]string) []byte {
 	return tgz(tb, entries...)
 }
 
-// loadErrors loads a chart from files and from an archive.
-func loadErrors(tb testing.TB, files map[string]string) []error {
+// expectLoads requires that both loaders accept a chart.
+func expectLoads(t *testing.T, files chartFiles) {
+	t.Helper()
+	for loader, err := range loadErrors(t, files) {
+		if err != nil {
+			t.Errorf("%s() error = %v, want none", loader, err)
+		}
+	}
+}
+
+// expectLoadProblem requires that both loaders refuse a chart with the text.
+func expectLoadProblem(t *testing.T, files chartFiles, want string) {
+	t.Helper()
+	for loader, err := range loadErrors(t, files) {
+		problem, ok := errors.AsType[*chart.Problem](err)
+		if !ok || !strings.Contains(problem.Sentence, want) {
+			t.Errorf("%s() error = %v, want a Problem with %q", loader, err, want)
+		}
+	}
+}
+
+// loadErrors loads a chart from files and from an archive, and returns the error of each loader.
+func loadErrors(tb testing.TB, files chartFiles) map[string]error {
 	tb.Helper()
 	list := make([]chart.File, 0, len(files))
 	for name, text := range files {
 		list = append(list, chart.File{Name: name, Data: []byte(text)})
 	}
+
 	load := func(c *chart.Chart, err error) error {
 		if err == nil {
 			_, err = c.Helm()
 		}
 		return err
 	}
-	return []error{load(chart.FromFiles(list, chart.DefaultLimits())), load(chart.FromArchive(archiveOf(tb, files), chart.DefaultLimits()))}
-}
-
-func TestAliasesAreBoundedInEveryFileThatHelmParses(t *testing.T) {
-	unpacked := func(sub map[string]string) map[string]string {
-		files := map[string]string{"Chart.yaml": metadata("parent")}
-		for name, text := range sub {
-			files[path.Join("charts/sub", name)] = text
-		}
-		return files
-	}
-	packed := func(sub map[string]string) map[string]string {
-		return chartWith("parent", "charts/sub-1.0.0.tgz", string(archiveOf(t, sub)))
-	}
-	places := map[string]func(map[string]string) map[string]string{
-		"the chart": func(own map[string]string) map[string]string { return own }, "a folder": unpacked, "an archive": packed,
-		"an archive in a folder": func(sub map[string]string) map[string]string { return unpacked(packed(sub)) },
-		"a folder in an archive": func(sub map[string]string) map[string]string { return packed(unpacked(sub)) },
-	}
-	for place, put := range places {
-		for _, file := range []string{"values.yaml", "Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock"} {
-			for _, err := range loadErrors(t, put(chartWith("web", file, aliased(20)))) {
-				if problem, ok := errors.AsType[*chart.Problem](err); !ok || !strings.Contains(problem.Sentence, file+" is too large once its YAML aliases") {
-					t.Errorf("%s in %s: got %v", file, place, err)
-				}
-			}
-			if err := errors.Join(loadErrors(t, put(chartWith("web", file, aliased(0)+"copy: *text\n")))...); err != nil {
-				t.Errorf("%s in %s with one alias: %v", file, place, err)
-			}
-		}
-		if err := errors.Join(loadErrors(t, put(chartWith("web", "files/values.yaml", aliased(20))))...); err != nil {
-			t.Errorf("a file in %s that Helm does not parse: %v", place, err)
-		}
-	}
-}
-
-func TestTheAliasesOfAChartCountTogether(t *testing.T) {
-	subcharts := chartWith("parent", "values.yaml", "{}\n")
-	for i := range 3 {
-		name := fmt.Sprint("sub", i)
-		subcharts["charts/"+name+"/Chart.yaml"], subcharts["charts/"+name+"/values.yaml"] = metadata(name), aliased(3)
-	}
-	for name, files := range map[string]map[string]string{
-		"three subcharts": subcharts, "a later document": chartWith("web", "values.yaml", "a: b\n---\n"+aliased(20)),
-	} {
-		for _, err := range loadErrors(t, files) {
-			if err == nil || !strings.Contains(err.Error(), "aliases") {
-				t.Errorf("%s: got %v", name, err)
-			}
-		}
+	return map[string]error{
+		"FromFiles":   load(chart.FromFiles(list, chart.DefaultLimits())),
+		"FromArchive": load(chart.FromArchive(archiveOf(tb, files), chart.DefaultLimits())),
 	}
 }

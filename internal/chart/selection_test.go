@@ -10,29 +10,40 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 )
 
-func TestEachSelectionIsProcessedOnce(t *testing.T) {
-	selections := chart.NewSelections[int](&helmchart.Chart{Metadata: &helmchart.Metadata{
-		Name: "app", Dependencies: []*helmchart.Dependency{{Name: "db", Condition: "db.enabled"}},
-	}}, 16)
+// Selections caches a result by the values that select subcharts: here by db.enabled, and not by replicas.
+func TestConcurrentCallersProcessEachSelectionOfSubchartsOnce(t *testing.T) {
+	const callers, capacity = 20, 16
+	app := &helmchart.Chart{Metadata: &helmchart.Metadata{
+		Name:         "app",
+		Dependencies: []*helmchart.Dependency{{Name: "db", Condition: "db.enabled"}},
+	}}
+	selections := chart.NewSelections[int](app, capacity)
 	settings := []any{true, false, nil, "text", map[string]any{}, map[string]any{"enabled": true}}
+
 	var processed atomic.Int64
 	var all sync.WaitGroup
-	for caller := range 20 {
+	for caller := range callers {
 		all.Go(func() {
 			for i, setting := range settings {
 				values := map[string]any{"db": map[string]any{"enabled": setting}, "replicas": caller}
-				got, err := selections.Get(values, func(map[string]any) (int, error) {
+				process := func(map[string]any) (int, error) {
 					processed.Add(1)
 					return i, nil
-				})
-				if got != i || err != nil {
-					t.Errorf("db.enabled %v got the selection of %v, %v", setting, settings[got], err)
+				}
+
+				got, err := selections.Get(values, process)
+				if err != nil {
+					t.Errorf("Get() with db.enabled=%v: error = %v", setting, err)
+				}
+				if got != i {
+					t.Errorf("Get() with db.enabled=%v returned the result for %v", setting, settings[got])
 				}
 			}
 		})
 	}
 	all.Wait()
+
 	if got := processed.Load(); got != int64(len(settings)) {
-		t.Errorf("processed %d times for %d selections", got, len(settings))
+		t.Errorf("processed %d times, want %d: once for each setting", got, len(settings))
 	}
 }

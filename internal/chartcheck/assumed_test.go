@@ -12,36 +12,44 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
-func TestATrialRenderThatDoesNotFinishChangesNoCapabilities(t *testing.T) {
+// If a chart fails under capabilities that were only assumed, Fitted renders it again with others.
+func TestFittedKeepsTheCapabilitiesIfTheTrialRenderFailsAlikeOrDoesNotFinish(t *testing.T) {
 	release := chartcheck.Release{
 		Chart:        refusing(t, "{}", "{{ fail .Capabilities.KubeVersion.Version }}"),
 		Capabilities: render.Capabilities{KubeVersion: "v1.10.0", APIVersions: []string{"v1"}},
 	}
 	failure := &render.Error{Kind: render.Failed, Text: "unsupported", APIs: []string{"monitoring.coreos.com/v1"}}
 
-	assumptions := map[string]chartcheck.Assumed{"APIs": {APIs: true}, "version": {KubeVersion: true}}
-	trials := map[string]struct {
-		err        error
+	assumptions := map[string]chartcheck.Assumed{
+		"assumed APIs":    {APIs: true},
+		"assumed version": {KubeVersion: true},
+	}
+	tests := []struct {
+		name       string
+		trialErr   error
 		wantFitted bool
 	}{
-		"success":          {wantFitted: true},
-		"same failure":     {err: failure},
-		"canceled":         {err: &render.Error{Kind: render.Canceled, Text: "canceled"}},
-		"unexpected error": {err: errors.New("no render process is free")},
+		{name: "the trial succeeds", wantFitted: true},
+		{name: "the trial fails in the same way", trialErr: failure},
+		{name: "the trial is canceled", trialErr: &render.Error{Kind: render.Canceled, Text: "canceled"}},
+		{name: "the trial cannot start", trialErr: errors.New("no render process is free")},
 	}
 
 	for assumption, assumed := range assumptions {
-		for name, trial := range trials {
-			t.Run(assumption+"/"+name, func(t *testing.T) {
+		for _, tt := range tests {
+			t.Run(assumption+"/"+tt.name, func(t *testing.T) {
 				tools := build.Tools(func(context.Context, render.Request) (render.Result, error) {
-					return render.Result{}, trial.err
+					return render.Result{}, tt.trialErr
 				})
 
 				got, fitted := release.Fitted(t.Context(), tools, assumed, failure)
 
+				if fitted != tt.wantFitted {
+					t.Errorf("fitted = %t, want %t", fitted, tt.wantFitted)
+				}
 				changed := !cmp.Equal(got.Capabilities, release.Capabilities)
-				if fitted != trial.wantFitted || changed != trial.wantFitted {
-					t.Errorf("fitted = %t with %+v, want %t", fitted, got.Capabilities, trial.wantFitted)
+				if changed != tt.wantFitted {
+					t.Errorf("capabilities = %+v, want them changed: %t", got.Capabilities, tt.wantFitted)
 				}
 			})
 		}

@@ -109,8 +109,11 @@ func refusalOfItems(t *testing.T, checkItem, valuesText string) finding.Fault {
 		Capabilities: render.Capabilities{KubeVersion: "1.34.0", APIVersions: []string{"v1"}},
 	}
 
-	_, faults, _ := release.Render(t.Context(), build.Tools(render.Render))
+	_, faults, err := release.Render(t.Context(), build.Tools(render.Render))
 
+	if err == nil {
+		t.Fatal("Render() succeeded, want the chart to refuse the values")
+	}
 	if len(faults) != 1 {
 		t.Fatalf("findings = %v, want one", faults)
 	}

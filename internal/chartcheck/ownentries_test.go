@@ -18,6 +18,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// podTemplate sets an annotation and a variable of its own, which the user's annotations and env can repeat.
 const podTemplate = `apiVersion: v1
 kind: Pod
 metadata:
@@ -38,6 +39,88 @@ spec:
         {{- end }}
 `
 
+func TestTheAdviceForARepeatedEntryKeepsItsValue(t *testing.T) {
+	advisedKey := regexp.MustCompile(`put its value into (\w+)`)
+	tests := []struct {
+		name      string
+		values    string
+		pathInPod values.Path
+	}{
+		{
+			name:      "an environment variable",
+			values:    "env: {TZ: mine}",
+			pathInPod: values.Path{"spec", "containers", "0", "env", "0", "value"},
+		},
+		{
+			name:      "an annotation",
+			values:    "annotations: {example.com/size: mine}",
+			pathInPod: values.Path{"metadata", "annotations", "example.com/size"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tools := build.Tools(render.Render)
+			_, faults, err := podRelease(t, 2, tt.values).Render(t.Context(), tools)
+			if err != nil {
+				t.Fatalf("Render() error = %v", err)
+			}
+			if len(faults) != 1 {
+				t.Fatalf("findings = %v, want one", faults)
+			}
+			advised := advisedKey.FindStringSubmatch(faults[0].RemedyText())
+			if advised == nil {
+				t.Fatalf("remedy = %q, want it to match %q", faults[0].RemedyText(), advisedKey)
+			}
+
+			rendered, faults, err := podRelease(t, 2, advised[1]+": mine").Render(t.Context(), tools)
+			if err != nil {
+				t.Fatalf("Render() after the advice: error = %v", err)
+			}
+			if len(faults) > 0 {
+				t.Errorf("findings after the advice = %v, want none", faults)
+			}
+			if got := values.At(rendered.Objects[0].Object, tt.pathInPod...); got != "mine" {
+				t.Errorf("%s after the advice = %v, want mine", tt.pathInPod, got)
+			}
+		})
+	}
+}
+
+func TestARepeatedEntryInManyPodsIsOneFindingEvenAfterTheDeadline(t *testing.T) {
+	const pods = 20
+	expired, cancel := context.WithCancel(t.Context())
+	cancel()
+
+	tests := []struct{ name, values, wantField string }{
+		{name: "at the key if it is spelled like the variable", values: "env: {TZ: mine}", wantField: "values.env.TZ"},
+		{name: "at the spec if only another render could find the key", values: "env: {tz: mine}", wantField: "spec"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			release := podRelease(t, pods, tt.values)
+			rendered, err := render.Render(t.Context(), release.Request())
+			if err != nil {
+				t.Fatal(err)
+			}
+			check := func(obj *unstructured.Unstructured) []objectcheck.Problem {
+				return objectcheck.Check(t.Context(), obj, release.ObjectTarget())
+			}
+
+			faults := release.CheckObjects(expired, build.Tools(render.Render), rendered, check)
+
+			if len(faults) != 1 {
+				t.Fatalf("findings = %v, want one", faults)
+			}
+			if got := faults[0].Field; got != tt.wantField {
+				t.Errorf("field = %s, want %s", got, tt.wantField)
+			}
+			if got := faults[0].Others; got != pods-1 {
+				t.Errorf("other objects with the finding = %d, want %d", got, pods-1)
+			}
+		})
+	}
+}
+
 // podRelease returns a release of a chart that has one template for each of its pods.
 func podRelease(t *testing.T, pods int, valuesText string) chartcheck.Release {
 	t.Helper()
@@ -47,7 +130,8 @@ func podRelease(t *testing.T, pods int, valuesText string) chartcheck.Release {
 	}
 	for i := range pods {
 		name := "pod" + strconv.Itoa(i)
-		files = append(files, chart.File{Name: "templates/" + name + ".yaml", Data: []byte(strings.Replace(podTemplate, "NAME", name, 1))})
+		template := strings.Replace(podTemplate, "NAME", name, 1)
+		files = append(files, chart.File{Name: "templates/" + name + ".yaml", Data: []byte(template)})
 	}
 	podChart, err := chart.FromFiles(files, chart.DefaultLimits())
 	if err != nil {
@@ -64,52 +148,5 @@ func podRelease(t *testing.T, pods int, valuesText string) chartcheck.Release {
 		Effective:    values.Merge(values.Tree(values.FreeForm, "values", written)),
 		Capabilities: render.Capabilities{KubeVersion: "1.34.0", APIVersions: []string{"v1"}},
 		Fields:       chartcheck.Fields{Spec: "spec"},
-	}
-}
-
-func TestTheAdviceForARepeatedEntryKeepsItsValue(t *testing.T) {
-	for mistake, entry := range map[string]values.Path{
-		"env: {TZ: mine}":                       {"spec", "containers", "0", "env", "0", "value"},
-		"annotations: {example.com/size: mine}": {"metadata", "annotations", "example.com/size"},
-	} {
-		tools := build.Tools(render.Render)
-		_, faults, err := podRelease(t, 2, mistake).Render(t.Context(), tools)
-		if err != nil || len(faults) != 1 {
-			t.Fatalf("%s: got %v, %v", mistake, faults, err)
-		}
-		advised := regexp.MustCompile(`put its value into (\w+)`).FindStringSubmatch(faults[0].RemedyText())
-		if advised == nil {
-			t.Fatalf("%s: no key in %q", mistake, faults[0].Text())
-		}
-
-		rendered, faults, err := podRelease(t, 2, advised[1]+": mine").Render(t.Context(), tools)
-		if err != nil || len(faults) > 0 {
-			t.Fatalf("%s: the advice gives %v, %v", mistake, faults, err)
-		}
-		if got := values.At(rendered.Objects[0].Object, entry...); got != "mine" {
-			t.Errorf("%s: the entry is %v", mistake, got)
-		}
-	}
-}
-
-func TestOneMistakeIsOneErrorWithoutTimeToTraceIt(t *testing.T) {
-	const pods = 20
-	expired, cancel := context.WithCancel(t.Context())
-	cancel()
-
-	// Only a render can show that the key in lower case is the cause.
-	for mistake, field := range map[string]string{"env: {TZ: mine}": "values.env.TZ", "env: {tz: mine}": "spec"} {
-		release := podRelease(t, pods, mistake)
-		rendered, err := render.Render(t.Context(), release.Request())
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		faults := release.CheckObjects(expired, build.Tools(render.Render), rendered, func(obj *unstructured.Unstructured) []objectcheck.Problem {
-			return objectcheck.Check(t.Context(), obj, release.ObjectTarget())
-		})
-		if len(faults) != 1 || faults[0].Field != field || faults[0].Others != pods-1 {
-			t.Errorf("%s: want one error at %s for %d pods, got %v", mistake, field, pods, faults)
-		}
 	}
 }

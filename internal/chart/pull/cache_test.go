@@ -9,66 +9,99 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
-// ticking returns a clock that is a second later at each call. It is ahead of the times of new files.
-func ticking() func() time.Time {
-	now := time.Now().Add(time.Hour)
-	return func() time.Time { now = now.Add(time.Second); return now }
-}
-
 func TestWhichChartsAFullCacheKeeps(t *testing.T) {
-	for name, c := range map[string]struct {
-		cache *Cache
-		want  []string
-		err   error
+	const chartSize = 10
+	tests := []struct {
+		name     string
+		cache    *Cache
+		wantKept []string
+		wantErr  error
 	}{
-		"by number":              {&Cache{MaxCharts: 2, MaxBytes: 100}, []string{"a", "c"}, nil},
-		"by size":                {&Cache{MaxCharts: 100, MaxBytes: 29}, []string{"a", "c"}, nil},
-		"with room":              {&Cache{MaxCharts: 3, MaxBytes: 30}, []string{"a", "b", "c"}, nil},
-		"the old ones by number": {&Cache{MaxCharts: 2, MaxBytes: 100, KeepOld: true}, []string{"a", "b"}, ErrFull},
-		"the old ones by size":   {&Cache{MaxCharts: 100, MaxBytes: 29, KeepOld: true}, []string{"a", "b"}, ErrFull},
-	} {
-		t.Run(name, func(t *testing.T) {
-			c.cache.Now = ticking()
+		{
+			name:     "evicts the least recently used chart at MaxCharts",
+			cache:    &Cache{MaxCharts: 2, MaxBytes: 100},
+			wantKept: []string{"a", "c"},
+		},
+		{
+			name:     "evicts the least recently used chart at MaxBytes",
+			cache:    &Cache{MaxCharts: 100, MaxBytes: 3*chartSize - 1},
+			wantKept: []string{"a", "c"},
+		},
+		{
+			name:     "keeps all charts that fit exactly",
+			cache:    &Cache{MaxCharts: 3, MaxBytes: 3 * chartSize},
+			wantKept: []string{"a", "b", "c"},
+		},
+		{
+			name:     "refuses the new chart at MaxCharts with KeepOld",
+			cache:    &Cache{MaxCharts: 2, MaxBytes: 100, KeepOld: true},
+			wantKept: []string{"a", "b"},
+			wantErr:  ErrFull,
+		},
+		{
+			name:     "refuses the new chart at MaxBytes with KeepOld",
+			cache:    &Cache{MaxCharts: 100, MaxBytes: 3*chartSize - 1, KeepOld: true},
+			wantKept: []string{"a", "b"},
+			wantErr:  ErrFull,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			// Chart b counts once although it is added twice, and a is used last.
+			tt.cache.Now = tickingClock()
 			for _, key := range []string{"a", "b", "b"} {
-				must(t, c.cache.Add(key, &chart.Chart{}, 10))
+				must(t, tt.cache.Add(key, &chart.Chart{}, chartSize))
 			}
-			_, err := c.cache.Get("a")
+			_, err := tt.cache.Get("a")
 			must(t, err)
-			if err := c.cache.Add("c", &chart.Chart{}, 10); !errors.Is(err, c.err) {
-				t.Errorf("got %v, want %v", err, c.err)
+
+			err = tt.cache.Add("c", &chart.Chart{}, chartSize)
+
+			if !errors.Is(err, tt.wantErr) {
+				t.Errorf("Add() error = %v, want %v", err, tt.wantErr)
 			}
-			if diff := cmp.Diff(c.want, slices.Sorted(maps.Keys(c.cache.Charts()))); diff != "" {
-				t.Error(diff)
+			if got := slices.Sorted(maps.Keys(tt.cache.Charts())); !slices.Equal(got, tt.wantKept) {
+				t.Errorf("kept charts = %q, want %q", got, tt.wantKept)
 			}
 		})
 	}
 }
 
-func TestTheBoundsAndUsesOfAFolderSpanProcesses(t *testing.T) {
-	folder, now := t.TempDir(), ticking()
-	process := func() *Cache {
+func TestProcessesThatShareAFolderEvictItsLeastRecentlyUsedChart(t *testing.T) {
+	folder, now := t.TempDir(), tickingClock()
+	newProcess := func() *Cache {
 		return &Cache{Folder: folder, Limits: chart.DefaultLimits(), MaxCharts: 2, MaxBytes: 1 << 20, Now: now}
 	}
 	put := func(version string) string {
 		archive := build.Packed(t, version, "")
-		_, err := process().Put(Digest(archive), archive, nil)
+		_, err := newProcess().Put(Digest(archive), archive, nil)
 		must(t, err)
 		return Digest(archive)
 	}
 	must(t, os.WriteFile(filepath.Join(folder, "notes.txt"), nil, 0o600))
+
 	used, unused := put("1.0.0"), put("2.0.0")
-	_, err := process().Get(used)
+	_, err := newProcess().Get(used)
 	must(t, err)
 	last := put("3.0.0")
-	for key, want := range map[string]error{used: nil, last: nil, unused: chart.ErrNotCached, "../" + used: chart.ErrNotCached} {
-		if _, err := process().Get(key); !errors.Is(err, want) {
-			t.Errorf("%s: got %v, want %v", key, err, want)
+
+	tests := []struct {
+		name    string
+		key     string
+		wantErr error
+	}{
+		{name: "the chart that was read", key: used},
+		{name: "the newest chart", key: last},
+		{name: "the chart that was not read", key: unused, wantErr: chart.ErrNotCached},
+		{name: "a key that leaves the folder", key: "../" + used, wantErr: chart.ErrNotCached},
+	}
+	for _, tt := range tests {
+		if _, err := newProcess().Get(tt.key); !errors.Is(err, tt.wantErr) {
+			t.Errorf("%s: Get() error = %v, want %v", tt.name, err, tt.wantErr)
 		}
 	}
 	if _, err := os.Stat(filepath.Join(folder, "notes.txt")); err != nil {
@@ -76,33 +109,89 @@ func TestTheBoundsAndUsesOfAFolderSpanProcesses(t *testing.T) {
 	}
 }
 
-func TestAnArchiveMustBeWhatItsKeySays(t *testing.T) {
-	archive := build.Packed(t, "1.0.0", "")
-	for _, c := range []struct {
-		chart, key string
-		want       error
+// The keys of a cache are digests, or versions if the cache is for one named chart.
+func TestPutStoresOnlyAnArchiveThatMatchesItsKey(t *testing.T) {
+	archive := build.Packed(t, "1.0.0", "") // The chart is named web.
+	tests := []struct {
+		name      string
+		chart     string
+		key       string
+		wantErr   error
+		wantFiles int
 	}{
-		{"", Digest(archive), nil}, {"", Digest(nil), ErrOtherChart},
-		{"web", "1.0.0", nil}, {"web", "2.0.0", ErrOtherChart}, {"db", "1.0.0", ErrOtherChart}, {"web", Digest(archive), ErrOtherChart},
-	} {
-		cache := &Cache{Folder: t.TempDir(), Chart: c.chart, Limits: chart.DefaultLimits(), MaxCharts: 1, MaxBytes: 1 << 20, Now: ticking()}
-		_, err := cache.Put(c.key, archive, nil)
-		left, _ := os.ReadDir(cache.Folder)
-		if !errors.Is(err, c.want) || (len(left) == 1) != (c.want == nil) {
-			t.Errorf("chart %q, key %s: got %v and the files %v, want %v", c.chart, c.key, err, left, c.want)
-		}
+		{name: "its digest", key: Digest(archive), wantFiles: 1},
+		{name: "another digest", key: Digest(nil), wantErr: ErrOtherChart},
+		{name: "its name and version", chart: "web", key: "1.0.0", wantFiles: 1},
+		{name: "another version", chart: "web", key: "2.0.0", wantErr: ErrOtherChart},
+		{name: "another name", chart: "db", key: "1.0.0", wantErr: ErrOtherChart},
+		{name: "a digest in place of the version", chart: "web", key: Digest(archive), wantErr: ErrOtherChart},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cache := cacheOfOneChart(t.TempDir(), tt.chart)
+
+			_, err := cache.Put(tt.key, archive, nil)
+
+			if !errors.Is(err, tt.wantErr) {
+				t.Errorf("Put() error = %v, want %v", err, tt.wantErr)
+			}
+			files, err := os.ReadDir(cache.Folder)
+			must(t, err)
+			if len(files) != tt.wantFiles {
+				t.Errorf("files = %v, want %d", files, tt.wantFiles)
+			}
+		})
 	}
 }
 
-func TestAFolderThatCannotBeWrittenOnlyStopsVerification(t *testing.T) {
-	file, key := filepath.Join(t.TempDir(), "file"), newKey(t)
-	must(t, os.WriteFile(file, nil, 0o600))
+func TestPutNeedsAWritableFolderOnlyToVerifyASignature(t *testing.T) {
+	notAFolder := filepath.Join(t.TempDir(), "file")
+	must(t, os.WriteFile(notAFolder, nil, 0o600))
+	key := newKey(t)
 	archive, signature := packed(t, key, "10.5.0", "")
-	for _, keys := range []*Keyring{nil, keyring(t, key)} {
-		cache := &Cache{Folder: file, Chart: PulledChart, Keyring: keys, Limits: chart.DefaultLimits(), MaxCharts: 1, MaxBytes: 1 << 20, Now: ticking()}
-		_, err := cache.Put("10.5.0", archive, signature)
-		if _, held := cache.Charts()["10.5.0"]; (err == nil) != (keys == nil) || held != (keys == nil) {
-			t.Errorf("with keyring %v: held %t, error %v", keys, held, err)
-		}
+
+	tests := []struct {
+		name       string
+		keyring    *Keyring
+		wantCached bool
+	}{
+		{name: "keeps the chart in memory without a keyring", wantCached: true},
+		{name: "fails with a keyring", keyring: keyring(t, key)},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cache := cacheOfOneChart(notAFolder, PulledChart)
+			cache.Keyring = tt.keyring
+
+			_, err := cache.Put("10.5.0", archive, signature)
+
+			if (err == nil) != tt.wantCached {
+				t.Errorf("Put() error = %v, want success: %t", err, tt.wantCached)
+			}
+			if _, cached := cache.Charts()["10.5.0"]; cached != tt.wantCached {
+				t.Errorf("cached = %t, want %t", cached, tt.wantCached)
+			}
+		})
+	}
+}
+
+// cacheOfOneChart returns a cache with room for one archive.
+func cacheOfOneChart(folder, chartName string) *Cache {
+	return &Cache{
+		Folder:    folder,
+		Chart:     chartName,
+		Limits:    chart.DefaultLimits(),
+		MaxCharts: 1,
+		MaxBytes:  1 << 20,
+		Now:       tickingClock(),
+	}
+}
+
+// tickingClock returns a clock that is a second later at each call. It is ahead of the times of new files.
+func tickingClock() func() time.Time {
+	now := time.Now().Add(time.Hour)
+	return func() time.Time {
+		now = now.Add(time.Second)
+		return now
 	}
 }

@@ -14,64 +14,26 @@ import (
 	"time"
 )
 
-// started runs the workers of a Shelf until the test ends.
-func started(t *testing.T, s *Shelf) {
-	t.Helper()
-	ctx, stop := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	running.Go(func() { _ = s.Start(ctx) })
-	t.Cleanup(func() {
-		stop()
-		running.Wait()
-	})
-}
+// A Shelf pulls charts for three callers. A reconcile needs its chart. The pulls of admission reviews (Fetch) and
+// of Prefetch are optional, and have quotas. In these tests "a", "b" and so on are the namespaces of reviews.
 
-// request does what a review does that has no time to wait, and then what the workers do. It returns the number of pulls.
-func request(t *testing.T, s *Shelf, namespace string, versions ...string) int {
-	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	s.Fetch(ctx, namespace, versions)
-	return pullOptional(t, s)
-}
-
-func pullOptional(t *testing.T, s *Shelf) int {
-	t.Helper()
-	n := len(s.optional)
-	for range n {
-		s.pull(t.Context(), <-s.optional)
-	}
-	return n
-}
-
-func has(s *Shelf, version string) bool {
-	_, err := s.ForReviews().Open(gitlab(version))
-	return err == nil
-}
-
-func patches(n int) []string {
-	versions := make([]string, n)
-	for i := range versions {
-		versions[i] = fmt.Sprintf("10.4.%d", i)
-	}
-	return versions
-}
-
-func TestReviewsWaitForOnePull(t *testing.T) {
+func TestConcurrentReviewsShareOnePull(t *testing.T) {
 	server := serve(t, "10.5.0")
 	s, _ := shelf(t, server, nil)
-	started(t, s)
+	startWorkers(t, s)
+
 	var reviews sync.WaitGroup
 	for range 20 {
 		reviews.Go(func() {
-			if s.Fetch(t.Context(), "a", []string{"v10.5.0", "10.9.9", "latest"}); !has(s, "10.5.0") {
-				t.Error("the review goes on without the chart")
-			}
+			s.Fetch(t.Context(), "a", []string{"v10.5.0", "10.9.9", "latest"})
+			expectCached(t, s, "10.5.0")
 		})
 	}
 	reviews.Wait()
-	if asked := server.requests(); asked["/charts/gitlab-10.5.0.tgz"] != 1 || len(asked) != 3 {
-		t.Errorf("the requests were %v", asked)
+
+	expectOneRequest(t, server, "/charts/gitlab-10.5.0.tgz")
+	if got := server.requests(); len(got) != 3 {
+		t.Errorf("requests = %v, want only the index, the archive and its signature", got)
 	}
 }
 
@@ -85,42 +47,50 @@ func TestAPullOutlivesTheReviewThatStartedIt(t *testing.T) {
 		<-answer
 		return false
 	}
-	started(t, s)
+	startWorkers(t, s)
+
 	changed := s.Fetch(review, "a", []string{"10.5.0"})
 	close(answer)
 	if changed {
-		t.Error("the review waited for a repository that did not answer")
+		t.Error("Fetch() = true before the repository answered, want false")
 	}
-	if s.Fetch(t.Context(), "a", []string{"10.5.0"}); !has(s, "10.5.0") || server.requests()["/charts/gitlab-10.5.0.tgz"] != 1 {
-		t.Errorf("the second review has no chart after the requests %v", server.requests())
-	}
+
+	s.Fetch(t.Context(), "a", []string{"10.5.0"})
+	expectCached(t, s, "10.5.0")
+	expectOneRequest(t, server, "/charts/gitlab-10.5.0.tgz")
 }
 
 func TestAReviewFindsAVersionThatIsNewerThanTheIndex(t *testing.T) {
 	server := serve(t, "10.4.1")
 	s, clock := shelf(t, server, nil)
 	server.publish(t, "10.5.0")
-	started(t, s)
-	if s.Fetch(t.Context(), "a", []string{"10.5.0"}) || server.requests()["/charts/index.yaml"] != 1 {
-		t.Errorf("an index that was just read is read again: %v", server.requests())
+	startWorkers(t, s)
+
+	if s.Fetch(t.Context(), "a", []string{"10.5.0"}) {
+		t.Error("Fetch() = true right after the index was read, want false")
 	}
+	expectOneRequest(t, server, "/charts/index.yaml")
+
 	clock.pass(indexPause)
-	if !s.Fetch(t.Context(), "a", []string{"10.5.0"}) || !has(s, "10.5.0") {
-		t.Errorf("the chart is not there after the requests %v", server.requests())
+	if !s.Fetch(t.Context(), "a", []string{"10.5.0"}) {
+		t.Error("Fetch() = false after indexPause, want true")
 	}
+	expectCached(t, s, "10.5.0")
 }
 
 func TestAReviewPullsNothingThatIsNotTrusted(t *testing.T) {
 	server := serve(t, "10.5.0")
 	keys := keyring(t)
 	s, _ := shelf(t, server, func(o *Options) { o.Keyring = keys })
-	if n := request(t, s, "a", "10.5.0"); n != 0 {
-		t.Errorf("%d pulls without a key", n)
+
+	if n := reviewAndPull(t, s, "a", "10.5.0"); n != 0 {
+		t.Errorf("pulls without a key = %d, want 0", n)
 	}
+
 	trust(t, keys, newKey(t))
-	request(t, s, "a", "10.5.0")
+	reviewAndPull(t, s, "a", "10.5.0")
 	if err := pending(t, s.ForReviews(), "10.5.0"); !errors.Is(err, ErrUntrusted) {
-		t.Errorf("a chart with another signature: %v", err)
+		t.Errorf("error with another key = %v, want %v", err, ErrUntrusted)
 	}
 }
 
@@ -128,23 +98,28 @@ func TestReviewsHaveAQuota(t *testing.T) {
 	versions := patches(maxReviewPulls + 2)
 	s, clock := shelf(t, serve(t, versions...), nil)
 	s.SetRunning(nil)
-	if n := request(t, s, "a", versions...); n != maxNamespacePulls {
-		t.Errorf("one namespace started %d pulls", n)
+
+	if n := reviewAndPull(t, s, "a", versions...); n != maxNamespacePulls {
+		t.Errorf("pulls of one namespace = %d, want %d", n, maxNamespacePulls)
 	}
+
 	total := maxNamespacePulls
 	for _, namespace := range []string{"b", "c", "d", "e"} {
-		total += request(t, s, namespace, versions...)
+		total += reviewAndPull(t, s, namespace, versions...)
 	}
 	if total != maxReviewPulls {
-		t.Errorf("all namespaces started %d pulls", total)
+		t.Errorf("pulls of all namespaces = %d, want %d", total, maxReviewPulls)
 	}
+
+	// The quota does not apply to a reconcile.
 	last := versions[len(versions)-1]
-	_ = pending(t, s.ForReconciles(), last)
-	if pullNext(t, s); !has(s, last) {
-		t.Error("the quota keeps a reconcile from its chart")
-	}
-	if clock.pass(quotaWindow); request(t, s, "a", versions...) == 0 {
-		t.Error("the quota does not come back")
+	must(t, pending(t, s.ForReconciles(), last))
+	pullNext(t, s)
+	expectCached(t, s, last)
+
+	clock.pass(quotaWindow)
+	if n := reviewAndPull(t, s, "a", versions...); n == 0 {
+		t.Error("pulls after quotaWindow = 0, want some")
 	}
 }
 
@@ -155,71 +130,97 @@ func TestAFailedOptionalPullDelaysNoReconcile(t *testing.T) {
 		w.WriteHeader(http.StatusForbidden)
 		return true
 	}
-	if first, again := request(t, s, "a", "10.5.0"), request(t, s, "a", "10.5.0"); first != 1 || again != 0 {
-		t.Errorf("%d pulls, and %d right after the failure", first, again)
+
+	if n := reviewAndPull(t, s, "a", "10.5.0"); n != 1 {
+		t.Errorf("pulls of the first review = %d, want 1", n)
 	}
+	if n := reviewAndPull(t, s, "a", "10.5.0"); n != 0 {
+		t.Errorf("pulls right after the failure = %d, want 0", n)
+	}
+
 	clock.pass(reviewPause)
-	if s.Prefetch([]string{"10.5.0"}); len(s.optional) != 0 || request(t, s, "a", "10.5.0") != 1 {
-		t.Error("a prefetch tries again early, or a review does not")
+	s.Prefetch([]string{"10.5.0"})
+	if n := len(s.optional); n != 0 {
+		t.Errorf("prefetches after reviewPause = %d, want 0", n)
 	}
-	server.handle = nil
+	if n := reviewAndPull(t, s, "a", "10.5.0"); n != 1 {
+		t.Errorf("pulls of a review after reviewPause = %d, want 1", n)
+	}
+
+	server.handle = nil // The repository recovers.
 	if err := pending(t, s.ForReconciles(), "10.5.0"); err != nil {
 		t.Errorf("a reconcile reports a pull that it did not ask for: %v", err)
 	}
-	if pullNext(t, s); !has(s, "10.5.0") {
-		t.Error("the chart is not there")
-	}
+	pullNext(t, s)
+	expectCached(t, s, "10.5.0")
 }
 
 func TestPrefetchPullsOneAtATimeAndKeepsTheCharts(t *testing.T) {
 	versions := patches(maxPrefetched + 1)
 	s, clock := shelf(t, serve(t, versions...), nil)
+
 	for i := range len(versions) + 1 {
+		want := 1
+		if i >= maxPrefetched {
+			want = 0
+		}
 		s.Prefetch(versions)
-		if n := pullOptional(t, s); n > 1 || (n == 1) != (i < maxPrefetched) {
-			t.Fatalf("call %d started %d pulls", i, n)
+		if n := pullOptional(t, s); n != want {
+			t.Fatalf("pulls of call %d = %d, want %d", i, n, want)
 		}
 	}
+
+	// For an hour, only the first version is still wanted.
 	for range 3 {
 		clock.pass(20 * time.Minute)
 		s.Prefetch(versions[:1])
 		s.look(t.Context())
 	}
-	if !has(s, versions[0]) || has(s, versions[1]) || len(s.optional) != 0 {
-		t.Errorf("the cache has %v", s.Refs())
+	expectCached(t, s, versions[0])
+	if isCached(s, versions[1]) {
+		t.Errorf("cached charts = %v, want %s to have expired", s.Refs(), versions[1])
+	}
+	if n := len(s.optional); n != 0 {
+		t.Errorf("queued pulls = %d, want 0", n)
 	}
 }
 
-// TestNoRequestEvictsAChartThatRuns asks for random versions by every way in. The charts that run are the least recently used ones.
+// Random callers ask for random versions. The running charts are the least recently used, so they would go first.
 func TestNoRequestEvictsAChartThatRuns(t *testing.T) {
+	const byReview, byPrefetch, byReconcile = 0, 1, 2
 	versions := patches(10)
 	server := serve(t, versions...)
+
 	for seed := range uint64(3) {
-		r := rand.New(rand.NewPCG(seed, 0))
+		random := rand.New(rand.NewPCG(seed, 0))
 		s, clock := shelf(t, server, nil)
 		s.cache.MaxCharts = 4
-		running := versions[:1+seed]
+		running, others, spare := versions[:1+seed], versions[1+seed:8], versions[8:]
 		s.SetRunning(running)
-		request(t, s, "a", running...)
+		reviewAndPull(t, s, "a", running...)
+
 		for step := range 40 {
-			clock.pass(time.Duration(r.IntN(300)) * time.Second)
-			switch version := versions[len(running)+r.IntN(len(versions)-len(running)-2)]; r.IntN(3) {
-			case 0:
-				request(t, s, "a", version)
-			case 1:
+			clock.pass(time.Duration(random.IntN(300)) * time.Second)
+			version := others[random.IntN(len(others))]
+			switch random.IntN(3) {
+			case byReview:
+				reviewAndPull(t, s, "a", version)
+			case byPrefetch:
 				s.Prefetch([]string{version})
 				pullOptional(t, s)
-			case 2:
+			case byReconcile:
 				if _, err := s.ForReconciles().Open(gitlab(version)); err != nil {
 					pullNext(t, s)
 				}
-				if request(t, s, "b", versions[len(versions)-2:]...); !has(s, version) {
+				reviewAndPull(t, s, "b", spare...)
+				if !isCached(s, version) {
 					t.Fatalf("seed %d, step %d: a review evicted %s, which a reconcile needs", seed, step, version)
 				}
 			}
+
 			for _, version := range running {
-				if !has(s, version) {
-					t.Fatalf("seed %d, step %d: %s is evicted", seed, step, version)
+				if !isCached(s, version) {
+					t.Fatalf("seed %d, step %d: the running chart %s was evicted", seed, step, version)
 				}
 			}
 		}
@@ -228,24 +229,92 @@ func TestNoRequestEvictsAChartThatRuns(t *testing.T) {
 
 func TestTheBundledKeyCountsUntilThereIsAKeyring(t *testing.T) {
 	server := serve(t, "10.4.1", "10.5.0")
-	own, bundled := Keyring(filepath.Join(t.TempDir(), "keyring")), keyring(t, server.key)
+	own := Keyring(filepath.Join(t.TempDir(), "keyring"))
+	bundled := keyring(t, server.key)
 	s, _ := shelf(t, server, func(o *Options) {
 		o.Keyring = &own
 		o.DefaultKeyring = *bundled
 		o.KeyAdvice = "add one"
 	})
-	if request(t, s, "a", "10.4.1"); !has(s, "10.4.1") {
-		t.Errorf("the bundled key is not trusted: %v", pending(t, s.ForReviews(), "10.4.1"))
-	}
+
+	reviewAndPull(t, s, "a", "10.4.1")
+	expectCached(t, s, "10.4.1")
+
 	trust(t, &own, newKey(t))
-	if request(t, s, "a", "10.5.0"); !errors.Is(pending(t, s.ForReviews(), "10.5.0"), ErrUntrusted) {
-		t.Error("the keyring does not replace the bundled key")
+	reviewAndPull(t, s, "a", "10.5.0")
+	if err := pending(t, s.ForReviews(), "10.5.0"); !errors.Is(err, ErrUntrusted) {
+		t.Errorf("error with a keyring of another key = %v, want %v", err, ErrUntrusted)
 	}
-	if trust(t, &own); !errors.Is(s.CheckKeyring(), ErrNoKeyring) {
-		t.Error("an empty keyring falls back to the bundled key")
+
+	trust(t, &own)
+	if err := s.CheckKeyring(); !errors.Is(err, ErrNoKeyring) {
+		t.Errorf("CheckKeyring() with an empty keyring = %v, want %v", err, ErrNoKeyring)
 	}
-	must(t, errors.Join(os.Remove(string(own)), os.Remove(string(*bundled))))
-	if err := s.CheckKeyring(); err == nil || !strings.HasSuffix(err.Error(), string(own)+" does not exist; add one") {
-		t.Errorf("without any key: %v", err)
+
+	must(t, os.Remove(string(own)))
+	must(t, os.Remove(string(*bundled)))
+	want := string(own) + " does not exist; add one"
+	if err := s.CheckKeyring(); err == nil || !strings.HasSuffix(err.Error(), want) {
+		t.Errorf("CheckKeyring() without any keyring = %v, want it to end with %q", err, want)
 	}
+}
+
+// startWorkers runs the workers of a Shelf until the test ends.
+func startWorkers(t *testing.T, s *Shelf) {
+	t.Helper()
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { _ = s.Start(ctx) })
+	t.Cleanup(func() {
+		stop()
+		running.Wait()
+	})
+}
+
+// reviewAndPull asks as a review that does not wait, runs the queued pulls, and returns their number.
+func reviewAndPull(t *testing.T, s *Shelf, namespace string, versions ...string) int {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	s.Fetch(ctx, namespace, versions)
+	return pullOptional(t, s)
+}
+
+// pullOptional runs the queued pulls of reviews and prefetches, and returns their number.
+func pullOptional(t *testing.T, s *Shelf) int {
+	t.Helper()
+	n := len(s.optional)
+	for range n {
+		s.pull(t.Context(), <-s.optional)
+	}
+	return n
+}
+
+// isCached reports whether a review can open a version.
+func isCached(s *Shelf, version string) bool {
+	_, err := s.ForReviews().Open(gitlab(version))
+	return err == nil
+}
+
+func expectCached(t *testing.T, s *Shelf, version string) {
+	t.Helper()
+	if _, err := s.ForReviews().Open(gitlab(version)); err != nil {
+		t.Errorf("Open(%s) error = %v, want the cached chart", version, err)
+	}
+}
+
+func expectOneRequest(t *testing.T, repository *server, path string) {
+	t.Helper()
+	if got := repository.requests()[path]; got != 1 {
+		t.Errorf("requests for %s = %d, want 1", path, got)
+	}
+}
+
+// patches returns n versions from 10.4.0 on.
+func patches(n int) []string {
+	versions := make([]string, n)
+	for i := range versions {
+		versions[i] = fmt.Sprintf("10.4.%d", i)
+	}
+	return versions
 }

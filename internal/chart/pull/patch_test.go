@@ -19,11 +19,32 @@ func TestTheNewerPatchIsTheNewestReleaseOfTheMinor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for version, want := range map[string]chart.Patch{
-		"10.3.0": {Version: "10.3.10", AppVersion: "19.3.6"}, "10.3.10": {}, "10.3.12": {}, "10.2.0": {Version: "10.2.1"}, "10.1.0": {}, "": {},
-	} {
-		if got := index.NewerPatch(version); got != want {
-			t.Errorf("%q: got %+v, want %+v", version, got, want)
-		}
+
+	tests := []struct {
+		name    string
+		version string
+		want    chart.Patch
+	}{
+		{
+			name:    "orders patches by number and skips a prerelease",
+			version: "10.3.0",
+			want:    chart.Patch{Version: "10.3.10", AppVersion: "19.3.6"},
+		},
+		{
+			name:    "drops an appVersion that is not a version",
+			version: "10.2.0",
+			want:    chart.Patch{Version: "10.2.1"},
+		},
+		{name: "finds none for the newest patch", version: "10.3.10"},
+		{name: "finds none for a patch that is newer than the index", version: "10.3.12"},
+		{name: "finds none for an unlisted minor", version: "10.1.0"},
+		{name: "finds none without a version"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := index.NewerPatch(tt.version); got != tt.want {
+				t.Errorf("NewerPatch(%q) = %+v, want %+v", tt.version, got, tt.want)
+			}
+		})
 	}
 }

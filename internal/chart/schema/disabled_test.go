@@ -16,11 +16,17 @@ import (
 func shopWithStats(t *testing.T) made {
 	t.Helper()
 	stats := readingChart(t, "stats", "{image: s, retention: 1, global: {scrapeInterval: 1, proxy: {port: 1}}}",
-		"{{ .Values.global.region }}{{ .Values.global.zone }}{{ toYaml .Values.global.tls }}{{ toYaml .Values.global.mail }}")
+		"{{ .Values.global.region }}{{ .Values.global.zone }}"+
+			"{{ toYaml .Values.global.tls }}{{ toYaml .Values.global.mail }}")
 	stats.charts = []made{readingChart(t, "agent", "{image: a, global: {token: a, db: {user: a}}}", "")}
 	logs := readingChart(t, "logs", "{image: l}", "{{ .Values.global.zone }}")
 
-	shop := readingChart(t, "shop", "{image: s, stats: {install: false}, tags: {logging: false}, global: {region: a, mail: {from: a}}}",
+	const shopDefaults = `
+image: s
+stats: {install: false}
+tags: {logging: false}
+global: {region: a, mail: {from: a}}`
+	shop := readingChart(t, "shop", shopDefaults,
 		"{{ toYaml .Values.global.tls }}{{ range .Values.global.proxy }}{{ . }}{{ end }}")
 	shop.charts = []made{stats, logs}
 	shop.deps = []*helmchart.Dependency{
@@ -38,16 +44,36 @@ func TestAGlobalThatOnlyDisabledSubchartsReadIsReported(t *testing.T) {
 		unknown    values.UnknownSources
 		wantKeys   []string
 	}{
-		{name: "reports a declared global", values: "global: {scrapeInterval: 2}", wantKeys: []string{"global.scrapeInterval"}},
+		{
+			name:     "reports a declared global",
+			values:   "global: {scrapeInterval: 2}",
+			wantKeys: []string{"global.scrapeInterval"},
+		},
 		{name: "reports an undeclared global", values: "global: {zone: b}", wantKeys: []string{"global.zone"}},
-		{name: "reports a global of a nested subchart", values: "global: {token: b}", wantKeys: []string{"global.token"}},
-		{name: "reports a key of a map that only the subchart prints", values: "global: {mail: {to: b}}", wantKeys: []string{"global.mail.to"}},
+		{
+			name:     "reports a global of a nested subchart",
+			values:   "global: {token: b}",
+			wantKeys: []string{"global.token"},
+		},
+		{
+			name:     "reports a key of a map that only the subchart prints",
+			values:   "global: {mail: {to: b}}",
+			wantKeys: []string{"global.mail.to"},
+		},
 		{name: "reports a map once", values: "global: {db: {user: b}}", wantKeys: []string{"global.db"}},
 		{name: "keeps a typo's field", values: "global: {db: {usre: b}}", wantKeys: []string{"global.db.usre"}},
 		{name: "accepts it if a condition enables the subchart", values: "{global: {zone: b}, stats: {install: true}}"},
 		{name: "accepts it if a tag enables another reader", values: "{global: {zone: b}, tags: {logging: true}}"},
-		{name: "accepts it if a referenced object enables the subchart", values: "global: {zone: b}", referenced: "stats: {install: true}"},
-		{name: "accepts it if an unreadable file can enable the subchart", values: "global: {zone: b}", unknown: values.UnknownSources{{}}},
+		{
+			name:       "accepts it if a referenced object enables the subchart",
+			values:     "global: {zone: b}",
+			referenced: "stats: {install: true}",
+		},
+		{
+			name:    "accepts it if an unreadable file can enable the subchart",
+			values:  "global: {zone: b}",
+			unknown: values.UnknownSources{{}},
+		},
 		{
 			name:     "reports it if an unreadable source sets another value",
 			values:   "global: {zone: b}",
@@ -57,7 +83,10 @@ func TestAGlobalThatOnlyDisabledSubchartsReadIsReported(t *testing.T) {
 		{name: "accepts a global that the chart reads by name too", values: "global: {region: b}"},
 		{name: "accepts a global that the chart prints too", values: "global: {tls: {mode: b}}"},
 		{name: "accepts a global that the chart loops over", values: "global: {proxy: {port: 2}}"},
-		{name: "accepts a global that the user's template reads", values: "{global: {zone: b}, image: '{{ .Values.global.zone }}'}"},
+		{
+			name:   "accepts a global that the user's template reads",
+			values: "{global: {zone: b}, image: '{{ .Values.global.zone }}'}",
+		},
 		{name: "accepts an unchanged default", values: "global: {scrapeInterval: 1}"},
 		{name: "accepts a key below the subchart's name", values: "stats: {retention: 2}"},
 	}
@@ -66,7 +95,8 @@ func TestAGlobalThatOnlyDisabledSubchartsReadIsReported(t *testing.T) {
 	checker := NewChecker() // All cases share one analysis of the chart.
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			referenced := values.ReferenceTree("spec.chart.valuesFrom[0]", "ConfigMap c", false, decode(t, "{"+tt.referenced+"}"))
+			configMap := decode(t, "{"+tt.referenced+"}")
+			referenced := values.ReferenceTree("spec.chart.valuesFrom[0]", "ConfigMap c", false, configMap)
 			effective := values.Merge(referenced, freeForm(t, tt.values))
 
 			warnings, err := checker.Unknown(t.Context(), shop, effective, nil, tt.unknown...)
@@ -99,11 +129,12 @@ func TestAGlobalOfOneEnabledSubchartAmongManyIsAccepted(t *testing.T) {
 			t.Fatalf("Unknown() error = %v", err)
 		}
 		if len(warnings) > 0 {
-			t.Errorf("warnings = %q, want none", lines(warnings))
+			t.Errorf("warnings with %s enabled = %q, want none", part.name, lines(warnings))
 		}
 	}
 }
 
+// reportedKeys returns the path of each warning within the values.
 func reportedKeys(warnings []finding.Fault) []string {
 	var keys []string
 	for _, warning := range warnings {

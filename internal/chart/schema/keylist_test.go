@@ -11,11 +11,19 @@ func TestAWrongKeyGetsASafeSuggestionOrTheKeysOfItsMap(t *testing.T) {
 		`{{ .Values.smtp.domain }}{{ if .Values.smtp.workerPool }}{{ fail "removed" }}{{ end }}`)
 	mailer.values["smtp"].(map[string]any)["neverRead"] = "a"
 
-	worker := readingChart(t, "worker", `{image: w, global: {image: {registry: a}}, logFormat: {style: a}, probe: {periodSeconds: 1},
-		init: {logFormat: a, probe: {periodSeconds: 1, failureThreshold: 1}}}`, "{{ if .Values.global.app.site_agent.enabled }}{{ end }}")
+	const workerDefaults = `
+image: w
+global: {image: {registry: a}}
+logFormat: {style: a}
+probe: {periodSeconds: 1}
+init:
+  logFormat: a
+  probe: {periodSeconds: 1, failureThreshold: 1}`
+	worker := readingChart(t, "worker", workerDefaults, "{{ if .Values.global.app.site_agent.enabled }}{{ end }}")
 	site := readingChart(t, "site", "{global: {app: {site_agent: {secret: a}}, image: {pullPolicy: a}}}", "")
 	site.charts = []made{{name: "suite", charts: []made{worker}}}
 
+	// A warning lists the "known keys" if it has no suggestion.
 	tests := []struct {
 		name     string
 		chart    made
@@ -79,7 +87,9 @@ func TestAWrongKeyGetsASafeSuggestionOrTheKeysOfItsMap(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			warnings, err := NewChecker().Unknown(t.Context(), tt.chart.chart(t), freeFormValues(decode(t, tt.values)), nil)
+			written := freeFormValues(decode(t, tt.values))
+
+			warnings, err := NewChecker().Unknown(t.Context(), tt.chart.chart(t), written, nil)
 			if err != nil {
 				t.Fatalf("Unknown() error = %v", err)
 			}

@@ -1,7 +1,6 @@
 package schema
 
 import (
-	"encoding/json"
 	"flag"
 	"maps"
 	"slices"
@@ -16,50 +15,70 @@ import (
 
 var randomCharts = flag.Int("random-charts", 200, "how many seeded charts are compared with Helm")
 
-// Templates write to their values, so it counts as well which maps a chart shares with its subcharts.
+// ProcessDependencies and Coalesce are faster versions of Helm's functions, and must give the same results.
 func TestTemplatesGetTheValuesThatHelmWouldGiveThem(t *testing.T) {
 	quiet(t)
 	compared := 0
 	for seed := range uint64(*randomCharts) {
-		r := source(seed)
-		made := randomChart(r, func() string { return "" })
-		if seed%4 > 0 {
-			for _, d := range slices.Concat(made.deps, made.charts[0].deps) {
-				d.ImportValues = nil
-			}
+		if compareCoalescingWithHelm(t, seed) {
+			compared++
 		}
-		p, err := NewChecker().plan(made.chart(t))
-		if err != nil {
-			t.Fatal(err)
-		}
-		given := withGlobals(r, randomTree(r, 3))
-		ours, helms := p.root.fresh(), p.root.fresh()
-		err, helmErr := chart.ProcessDependencies(ours, given), chartutil.ProcessDependenciesWithMerge(helms, given)
-		if (err == nil) != (helmErr == nil) {
-			t.Fatalf("seed %d: Helm says %v, we say %v", seed, helmErr, err)
-		} else if err != nil {
-			continue
-		}
-		got, ok := Coalesce(ours, given)
-		want, err := chartutil.CoalesceValues(helms, given)
-		if ok != (err == nil) {
-			t.Fatalf("seed %d: Helm says %v, we say %t", seed, err, ok)
-		} else if !ok {
-			continue
-		}
-		stamp(got, "")
-		stamp(want.AsMap(), "")
-		if diff := cmp.Diff([]any{want.AsMap(), describe(helms)}, []any{got, describe(ours)}); diff != "" {
-			t.Fatalf("seed %d: Helm (-) and we (+) differ for %s:\n%s", seed, jsonText(given), diff)
-		}
-		compared++
 	}
-	if compared < *randomCharts/10 {
-		t.Errorf("only %d charts were compared", compared)
+
+	if want := *randomCharts / 10; compared < want {
+		t.Errorf("compared %d charts, want at least %d that Helm accepts", compared, want)
 	}
 }
 
-// stamp writes into every map and list the last path that leads to it.
+// compareCoalescingWithHelm compares the results for a random chart and values. It returns false if both refuse them.
+func compareCoalescingWithHelm(t *testing.T, seed uint64) bool {
+	t.Helper()
+	random := source(seed)
+	noSchema := func() string { return "" }
+	generated := randomChart(random, noSchema)
+	if seed%4 > 0 { // Only every fourth chart keeps its import-values.
+		for _, dependency := range slices.Concat(generated.deps, generated.charts[0].deps) {
+			dependency.ImportValues = nil
+		}
+	}
+	planned, err := NewChecker().plan(generated.chart(t))
+	if err != nil {
+		t.Fatalf("seed %d: plan() error = %v", seed, err)
+	}
+	given := withGlobals(random, randomTree(random, 3))
+	ourChart, helmChart := planned.root.fresh(), planned.root.fresh()
+
+	err = chart.ProcessDependencies(ourChart, given)
+	helmErr := chartutil.ProcessDependenciesWithMerge(helmChart, given)
+	if (err == nil) != (helmErr == nil) {
+		t.Fatalf("seed %d: ProcessDependencies() error = %v, but Helm's = %v", seed, err, helmErr)
+	}
+	if err != nil {
+		return false
+	}
+
+	got, ok := Coalesce(ourChart, given)
+	want, helmErr := chartutil.CoalesceValues(helmChart, given)
+	if ok != (helmErr == nil) {
+		t.Fatalf("seed %d: Coalesce() ok = %t, but Helm's error = %v", seed, ok, helmErr)
+	}
+	if !ok {
+		return false
+	}
+
+	// Templates write to their values, so it also matters which maps a chart shares with its subcharts.
+	stamp(got, "")
+	stamp(want.AsMap(), "")
+	if diff := cmp.Diff(want.AsMap(), got); diff != "" {
+		t.Fatalf("seed %d: values for %s (-Helm +ours):\n%s", seed, jsonText(given), diff)
+	}
+	if diff := cmp.Diff(metadataAndDefaults(helmChart), metadataAndDefaults(ourChart)); diff != "" {
+		t.Fatalf("seed %d: charts for %s (-Helm +ours):\n%s", seed, jsonText(given), diff)
+	}
+	return true
+}
+
+// stamp writes into every map and list the last path that leads to it, so that a diff shows which are shared.
 func stamp(value any, path string) {
 	switch v := value.(type) {
 	case map[string]any:
@@ -72,11 +91,11 @@ func stamp(value any, path string) {
 	}
 }
 
-func describe(c *helmchart.Chart) []any {
-	text, _ := json.Marshal([]any{c.Metadata, c.Values})
-	out := []any{string(text)}
+// metadataAndDefaults returns a comparable form of a chart and its subcharts.
+func metadataAndDefaults(c *helmchart.Chart) []any {
+	out := []any{jsonText([]any{c.Metadata, c.Values})}
 	for _, sub := range c.Dependencies() {
-		out = append(out, describe(sub))
+		out = append(out, metadataAndDefaults(sub))
 	}
 	return out
 }

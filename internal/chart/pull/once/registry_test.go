@@ -4,11 +4,9 @@ import (
 	"io"
 	"log"
 	"net/http/httptest"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/registry"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
@@ -22,88 +20,128 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
-const helmLayer = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
-
-// newRegistry returns the address of an empty registry, and a function that pushes the chart web and returns its digest.
-func newRegistry(t *testing.T) (string, func(tag, version string, layer types.MediaType) string) {
-	t.Helper()
-	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
-	t.Cleanup(server.Close)
-	address := strings.TrimPrefix(server.URL, "http://") + "/charts"
-	return "oci://" + address, func(tag, version string, layer types.MediaType) string {
-		image, err := mutate.AppendLayers(mutate.MediaType(empty.Image, types.OCIManifestSchema1), static.NewLayer(build.Packed(t, version, ""), layer))
-		if err != nil {
-			t.Fatal(err)
-		}
-		ref, err := name.NewTag(address + "/web:" + tag)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := remote.Write(ref, image); err != nil {
-			t.Fatal(err)
-		}
-		digest, _ := image.Digest()
-		return digest.String()
-	}
-}
+const (
+	helmLayer = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
+	fluxLayer = "application/vnd.cncf.flux.content.v1.tar+gzip"
+)
 
 func TestARegistryIsAskedByVersionTagAndDigest(t *testing.T) {
-	address, push := newRegistry(t)
-	digest := push("1.0.0", "1.0.0", "application/tar+gzip")
-	push("1.1.0-rc.1", "1.1.0-rc.1", "application/vnd.cncf.flux.content.v1.tar+gzip")
-	push("1.2.0_b", "1.2.0+b", helmLayer)
-	push("latest", "0.1.0", helmLayer)
-	push("20240101", "0.2.0", "application/x-own")
+	address := startRegistry(t)
+	digest := push(t, address, artifact{tag: "1.0.0", version: "1.0.0", layer: "application/tar+gzip"})
+	push(t, address, artifact{tag: "1.1.0-rc.1", version: "1.1.0-rc.1", layer: fluxLayer})
+	push(t, address, artifact{tag: "1.2.0_b", version: "1.2.0+b", layer: helmLayer})
+	push(t, address, artifact{tag: "latest", version: "0.1.0", layer: helmLayer})
+	push(t, address, artifact{tag: "20240101", version: "0.2.0", layer: "application/x-own"})
 	options := plainOptions(t)
-	for q, want := range map[chart.Query]string{
-		{}: "1.2.0+b", {Version: "1.2.0"}: "1.2.0+b", {Version: "1.2.0+b"}: "1.2.0+b", {Tag: "1.2.0_b"}: "1.2.0+b", {Tag: "latest"}: "0.1.0",
-		{Version: "latest"}: "0.1.0", {Digest: digest, Tag: "latest"}: "1.0.0", {Version: ">=1.0.0-0", TagFilter: "-rc"}: "1.1.0-rc.1",
-		{Tag: "20240101", LayerType: "application/x-own"}: "0.2.0",
-	} {
-		q.Repository, q.Name = address, "web"
-		finds(t, options, q, want)
+
+	tests := []struct {
+		name        string
+		query       chart.Query
+		wantVersion string // Empty if the chart is unavailable.
+	}{
+		{name: "the newest release by default", wantVersion: "1.2.0+b"},
+		{name: "a version without its build", query: chart.Query{Version: "1.2.0"}, wantVersion: "1.2.0+b"},
+		{name: "a version with its build", query: chart.Query{Version: "1.2.0+b"}, wantVersion: "1.2.0+b"},
+		{name: "a tag with a build", query: chart.Query{Tag: "1.2.0_b"}, wantVersion: "1.2.0+b"},
+		{name: "a tag that is no version", query: chart.Query{Tag: "latest"}, wantVersion: "0.1.0"},
+		{name: "a tag given as the version", query: chart.Query{Version: "latest"}, wantVersion: "0.1.0"},
+		{name: "a digest wins over a tag", query: chart.Query{Digest: digest, Tag: "latest"}, wantVersion: "1.0.0"},
+		{
+			name:        "a range with a filter for tags",
+			query:       chart.Query{Version: ">=1.0.0-0", TagFilter: "-rc"},
+			wantVersion: "1.1.0-rc.1",
+		},
+		{
+			name:        "a layer of a custom media type",
+			query:       chart.Query{Tag: "20240101", LayerType: "application/x-own"},
+			wantVersion: "0.2.0",
+		},
+		{name: "a missing version", query: chart.Query{Version: "9.0.0"}},
+		{name: "a range without a match", query: chart.Query{Version: "9.x"}},
+		{name: "a tag with an extra v", query: chart.Query{Tag: "v1.0.0"}},
+		{name: "an invalid filter", query: chart.Query{TagFilter: "("}},
+		{name: "a missing digest", query: chart.Query{Digest: "sha256:" + pull.Digest(nil)}},
 	}
-	for _, q := range []chart.Query{{Version: "9.0.0"}, {Version: "9.x"}, {Tag: "v1.0.0"}, {TagFilter: "("}, {Digest: "sha256:" + pull.Digest(nil)}} {
-		q.Repository, q.Name = address, "web"
-		fails(t, options, q, chart.ErrUnavailable)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tt.query.Repository = address
+			tt.query.Name = "web"
+
+			if tt.wantVersion == "" {
+				fails(t, options, tt.query, chart.ErrUnavailable)
+			} else {
+				finds(t, options, tt.query, tt.wantVersion)
+			}
+		})
 	}
-	fails(t, Options{}, web(address, "1.0.0"), pull.ErrPlainHTTP)
+
+	t.Run("plain HTTP is refused by default", func(t *testing.T) {
+		fails(t, Options{}, web(address, "1.0.0"), pull.ErrPlainHTTP)
+	})
 }
 
 func TestATagThatIsPushedAgainReplacesTheCachedChart(t *testing.T) {
-	address, push := newRegistry(t)
-	options := plainOptions(t)
+	address := startRegistry(t)
+	online := plainOptions(t)
+	offline := online
+	offline.Offline = true
+
 	for _, version := range []string{"1.0.0", "1.0.1"} {
-		push("1.0.0", version, helmLayer)
-		for _, options.Offline = range []bool{false, true} {
-			finds(t, options, web(address, "1.0.0"), version)
-		}
+		push(t, address, artifact{tag: "1.0.0", version: version, layer: helmLayer})
+
+		finds(t, online, web(address, "1.0.0"), version)
+		finds(t, offline, web(address, "1.0.0"), version)
 	}
 }
 
 func TestAnIndexMayPointToARegistryExceptForFlux(t *testing.T) {
-	address, push := newRegistry(t)
-	push("1.0.0", "1.0.0", helmLayer)
-	q, options := web(newSite(t, address, "1.0.0").serve(t), "1.x"), plainOptions(t)
-	finds(t, options, q, "1.0.0")
-	q.Flux = true
-	fails(t, options, q, chart.ErrUnavailable)
+	address := startRegistry(t)
+	push(t, address, artifact{tag: "1.0.0", version: "1.0.0", layer: helmLayer})
+	indexURL := newSite(t, address, "1.0.0").serve(t)
+	query := web(indexURL, "1.x")
+	options := plainOptions(t)
+
+	finds(t, options, query, "1.0.0")
+
+	query.Flux = true
+	fails(t, options, query, chart.ErrUnavailable)
 }
 
-func TestStoredLoginsAreFound(t *testing.T) {
-	const hub, broken = `{"auths": {"https://index.docker.io/v1/": {"auth": "bWU6cHc="}}}`, `{"credsStore": "not-installed"}`
-	for _, c := range []struct{ helm, docker, host, user string }{
-		{hub, "{}", "registry-1.docker.io", "me"}, {broken, hub, "registry-1.docker.io", "me"}, {hub, "{}", "index.docker.io", "me"},
-		{hub, hub, "registry.example.com", ""}, {broken, broken, "registry.example.com", ""}, {"{", "{", "registry.example.com", ""},
-	} {
-		t.Setenv("DOCKER_CONFIG", filepath.Dir(stored(t, []byte(c.docker))))
-		logins := Logins{HelmFile: stored(t, []byte(c.helm)), Docker: authn.DefaultKeychain, Logf: t.Logf}
-		login, err := logins.Resolve(server(c.host))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if config, err := login.Authorization(); err != nil || config.Username != c.user {
-			t.Errorf("%+v: got %+v (%v)", c, config, err)
-		}
+// startRegistry returns the oci:// address of an empty registry.
+func startRegistry(t *testing.T) string {
+	t.Helper()
+	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
+	t.Cleanup(server.Close)
+	return "oci://" + server.Listener.Addr().String() + "/charts"
+}
+
+// artifact is a version of the chart web under a tag.
+type artifact struct {
+	tag     string
+	version string
+	layer   types.MediaType
+}
+
+// push uploads an artifact and returns its digest.
+func push(t *testing.T, address string, a artifact) string {
+	t.Helper()
+	layer := static.NewLayer(build.Packed(t, a.version, ""), a.layer)
+	image, err := mutate.AppendLayers(mutate.MediaType(empty.Image, types.OCIManifestSchema1), layer)
+	if err != nil {
+		t.Fatal(err)
 	}
+
+	ref, err := name.NewTag(strings.TrimPrefix(address, "oci://") + "/web:" + a.tag)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := remote.Write(ref, image); err != nil {
+		t.Fatal(err)
+	}
+
+	digest, err := image.Digest()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return digest.String()
 }

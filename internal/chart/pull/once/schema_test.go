@@ -8,21 +8,48 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 )
 
-func TestAPullReplacesAStoredSchema(t *testing.T) {
-	const schema = `{"type": "object"}`
-	s := &site{files: map[string][]byte{"/a%2Fb/schema.json": []byte(schema)}}
-	address, online := s.serve(t)+"/schema.json", plainOptions(t)
-	offline := online
-	offline.Offline = true
-	name := "schemas/" + pull.Digest([]byte(address)) + ".json"
-	answers(online.Folder).write(name, []byte(`{"type": `))
-	if _, err := New(offline).File(t.Context(), address, true); !errors.Is(err, chart.ErrNotCached) {
-		t.Errorf("a truncated copy gives %v", err)
+func TestATruncatedSchemaInTheCacheCountsAsMissing(t *testing.T) {
+	address := serveSchema(t, `{"type": "object"}`)
+	options := plainOptions(t)
+	options.Offline = true
+	cacheSchema(options, address, `{"type": `)
+
+	_, err := New(options).File(t.Context(), address, true)
+
+	if !errors.Is(err, chart.ErrNotCached) {
+		t.Errorf("File() error = %v, want %v", err, chart.ErrNotCached)
 	}
-	answers(online.Folder).write(name, []byte(`{"type": "array"}`))
-	for _, options := range []Options{online, offline} {
-		if text, err := New(options).File(t.Context(), address, true); string(text) != schema {
-			t.Errorf("offline %t: got %s (%v)", options.Offline, text, err)
+}
+
+func TestAPullReplacesAStoredSchema(t *testing.T) {
+	const published = `{"type": "object"}`
+	address := serveSchema(t, published)
+	options := plainOptions(t)
+	cacheSchema(options, address, `{"type": "array"}`)
+
+	// The offline run reads what the online run has left in the cache.
+	for _, offline := range []bool{false, true} {
+		options.Offline = offline
+
+		got, err := New(options).File(t.Context(), address, true)
+		if err != nil {
+			t.Fatalf("offline %t: File() error = %v", offline, err)
+		}
+		if string(got) != published {
+			t.Errorf("offline %t: File() = %s, want %s", offline, got, published)
 		}
 	}
+}
+
+// serveSchema returns the URL of a schema on a local server.
+func serveSchema(t *testing.T, schema string) string {
+	t.Helper()
+	s := &site{files: map[string][]byte{"/a%2Fb/schema.json": []byte(schema)}}
+	return s.serve(t) + "/schema.json"
+}
+
+// cacheSchema stores a text as if an earlier run had downloaded it from the address.
+func cacheSchema(options Options, address, text string) {
+	name := "schemas/" + pull.Digest([]byte(address)) + ".json"
+	answers(options.Folder).write(name, []byte(text))
 }

@@ -23,6 +23,133 @@ const (
 	exampleRegistry   = "oci://registry.example.com/charts"
 )
 
+func TestEveryPageOfTagsIsReadOverTLS(t *testing.T) {
+	for _, host := range []string{"registry.example.com", "localhost:5000"} {
+		for _, linkOrigin := range []string{"", "https://" + host} {
+			t.Run(fmt.Sprintf("%s with the link origin %q", host, linkOrigin), func(t *testing.T) {
+				options := optionsWith(tlsRegistry{linkOrigin: linkOrigin}.transport(t))
+				query := web("oci://"+host+"/charts", "1.x")
+				finds(t, options, query, "1.2.0")
+
+				options.AllowHTTP = true
+				finds(t, options, query, "1.2.0")
+			})
+		}
+	}
+}
+
+func TestAPageOnAnotherHostIsNotRead(t *testing.T) {
+	options := optionsWith(tlsRegistry{linkOrigin: "https://other.example.com"}.transport(t))
+	options.AllowHTTP = true
+	expectRemedy(t, options, web(exampleRegistry, "1.x"), "--charts")
+}
+
+func TestAnArchiveIsRequestedWithHelmsAcceptHeader(t *testing.T) {
+	repository := newSite(t, ".", "1.2.0")
+	options := optionsWith(inMemory(func(w http.ResponseWriter, r *http.Request) {
+		isIndex := strings.HasSuffix(r.URL.Path, "index.yaml")
+		acceptsArchive := strings.Contains(r.Header.Get("Accept"), "application/octet-stream")
+		if isIndex || acceptsArchive {
+			repository.ServeHTTP(w, r)
+		}
+	}))
+
+	finds(t, options, web(exampleRepository, "1.2.0"), "1.2.0")
+}
+
+func TestOnlyHelmsTimeoutWaitsForASlowRepository(t *testing.T) {
+	repository := newSite(t, ".", "1.2.0")
+	query := web(exampleRepository, "1.2.0")
+
+	synctest.Test(t, func(t *testing.T) {
+		options := optionsWith(inMemory(func(w http.ResponseWriter, r *http.Request) {
+			time.Sleep(119 * time.Second) // Helm waits for two minutes.
+			repository.ServeHTTP(w, r)
+		}))
+		expectRemedy(t, options, query, "check the connection")
+
+		options.Timeout = pull.HelmTimeout
+		finds(t, options, query, "1.2.0")
+	})
+}
+
+func TestFollowingEachRemedyGetsTheChartFromARepository(t *testing.T) {
+	repository := newSite(t, ".", "1.2.0")
+	repository.password = "hunter2"
+	repository.files["/a%2Fb/web:1.2.0"] = build.Packed(t, "1.2.1", "") // The archive does not match the index.
+	options := optionsWith(inMemory(repository.ServeHTTP))
+
+	const address = "http://charts.example.com/a%2Fb"
+	query := web(address, "1.2.0")
+
+	expectRemedy(t, options, query, "use --plain-http")
+	options.AllowHTTP = true
+
+	repository.busy.Store(100) // The server is busy for more requests than are retried.
+	expectRemedy(t, options, query, "try again later")
+	repository.busy.Store(0)
+
+	expectRemedy(t, options, query, "helm repo add")
+	options.Repositories = []Repository{{URL: address, Username: "user", Password: "hunter2"}}
+
+	expectRemedy(t, options, query, "rebuild the index")
+	repository.files = newSite(t, ".", "1.2.0").files
+
+	finds(t, options, query, "1.2.0")
+}
+
+func TestARegistryMustRedirectToItsStorageByName(t *testing.T) {
+	query := web(exampleRegistry, "1.2.0")
+	byAddress := optionsWith(tlsRegistry{storage: "https://127.0.0.1"}.transport(t))
+
+	expectRemedy(t, byAddress, query, "redirect to a host name, or use --charts")
+	finds(t, optionsWith(tlsRegistry{storage: "https://storage.example.com"}.transport(t)), query, "1.2.0")
+
+	query.Tag = "latest"
+	if remedy := expectRemedy(t, byAddress, query, "host name"); strings.Contains(remedy, "--charts") {
+		t.Errorf("advises a folder, which cannot provide a tag: %s", remedy)
+	}
+}
+
+func TestARepositoryMustRedirectWithTLS(t *testing.T) {
+	repository := newSite(t, ".", "1.2.0")
+	mirror := "http://mirror.example.com"
+	options := optionsWith(inMemory(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Host == "mirror.example.com" {
+			repository.ServeHTTP(w, r)
+			return
+		}
+		http.Redirect(w, r, mirror+r.URL.EscapedPath(), http.StatusFound)
+	}))
+	options.AllowHTTP = true
+	query := web(exampleRepository, "1.2.0")
+
+	expectRemedy(t, options, query, "redirect to an https:// address")
+	mirror = "https://mirror.example.com"
+	finds(t, options, query, "1.2.0")
+}
+
+func TestAnUnknownCAIsNamedAlsoWherePlainHTTPIsAllowed(t *testing.T) {
+	registry := tlsRegistry{}.transport(t)
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.URL.Scheme = "https"
+		registry(w, r)
+	}))
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	defer server.Close()
+
+	transport := server.Client().Transport.(*http.Transport).Clone()
+	transport.TLSClientConfig.RootCAs = x509.NewCertPool()
+	options := optionsWith(transport)
+	options.AllowHTTP = true
+	query := web("oci://"+server.Listener.Addr().String()+"/charts", "1.x")
+
+	expectRemedy(t, options, query, "add the server's CA")
+	transport.TLSClientConfig.RootCAs.AddCert(server.Certificate())
+	finds(t, options, query, "1.2.0")
+}
+
 // inMemory is a transport that answers the requests for every host without a network.
 type inMemory http.HandlerFunc
 
@@ -38,6 +165,7 @@ func (handle inMemory) RoundTrip(request *http.Request) (*http.Response, error) 
 	return response, nil
 }
 
+// optionsWith returns options without a cache, whose requests all go to the transport.
 func optionsWith(transport http.RoundTripper) Options {
 	return Options{Transport: transport, Limits: chart.DefaultLimits(), Now: time.Now}
 }
@@ -76,8 +204,8 @@ func (s tlsRegistry) transport(t *testing.T) inMemory {
 	}
 }
 
-// advises checks that a download fails with a remedy, and returns the whole remedy.
-func advises(t *testing.T, options Options, query chart.Query, want string) string {
+// expectRemedy checks that a download fails with a remedy, and returns the whole remedy.
+func expectRemedy(t *testing.T, options Options, query chart.Query, want string) string {
 	t.Helper()
 	_, err := New(options).Find(t.Context(), query)
 
@@ -90,127 +218,4 @@ func advises(t *testing.T, options Options, query chart.Query, want string) stri
 	}
 
 	return failure.Remedy
-}
-
-func TestEveryPageOfTagsIsReadOverTLS(t *testing.T) {
-	for _, host := range []string{"registry.example.com", "localhost:5000"} {
-		for _, linkOrigin := range []string{"", "https://" + host} {
-			options := optionsWith(tlsRegistry{linkOrigin: linkOrigin}.transport(t))
-			query := web("oci://"+host+"/charts", "1.x")
-			finds(t, options, query, "1.2.0")
-
-			options.AllowHTTP = true
-			finds(t, options, query, "1.2.0")
-		}
-	}
-}
-
-func TestAPageOnAnotherHostIsNotRead(t *testing.T) {
-	options := optionsWith(tlsRegistry{linkOrigin: "https://other.example.com"}.transport(t))
-	options.AllowHTTP = true
-	advises(t, options, web(exampleRegistry, "1.x"), "--charts")
-}
-
-func TestAnArchiveIsRequestedWithHelmsAcceptHeader(t *testing.T) {
-	repository := newSite(t, ".", "1.2.0")
-	options := optionsWith(inMemory(func(w http.ResponseWriter, r *http.Request) {
-		if strings.HasSuffix(r.URL.Path, "index.yaml") || strings.Contains(r.Header.Get("Accept"), "application/octet-stream") {
-			repository.ServeHTTP(w, r)
-		}
-	}))
-
-	finds(t, options, web(exampleRepository, "1.2.0"), "1.2.0")
-}
-
-func TestOnlyHelmsTimeoutWaitsForASlowRepository(t *testing.T) {
-	repository := newSite(t, ".", "1.2.0")
-	query := web(exampleRepository, "1.2.0")
-
-	synctest.Test(t, func(t *testing.T) {
-		options := optionsWith(inMemory(func(w http.ResponseWriter, r *http.Request) {
-			time.Sleep(119 * time.Second)
-			repository.ServeHTTP(w, r)
-		}))
-		advises(t, options, query, "check the connection")
-
-		options.Timeout = pull.HelmTimeout
-		finds(t, options, query, "1.2.0")
-	})
-}
-
-func TestFollowingEachRemedyGetsTheChartFromARepository(t *testing.T) {
-	repository := newSite(t, ".", "1.2.0")
-	repository.password = "hunter2"
-	repository.files["/a%2Fb/web:1.2.0"] = build.Packed(t, "1.2.1", "")
-	options := optionsWith(inMemory(repository.ServeHTTP))
-
-	const address = "http://charts.example.com/a%2Fb"
-	query := web(address, "1.2.0")
-
-	advises(t, options, query, "use --plain-http")
-	options.AllowHTTP = true
-
-	repository.busy.Store(100)
-	advises(t, options, query, "try again later")
-	repository.busy.Store(0)
-
-	advises(t, options, query, "helm repo add")
-	options.Repositories = []Repository{{URL: address, Username: "user", Password: "hunter2"}}
-
-	advises(t, options, query, "rebuild the index")
-	repository.files = newSite(t, ".", "1.2.0").files
-
-	finds(t, options, query, "1.2.0")
-}
-
-func TestARegistryMustRedirectToItsStorageByName(t *testing.T) {
-	query := web(exampleRegistry, "1.2.0")
-	byAddress := optionsWith(tlsRegistry{storage: "https://127.0.0.1"}.transport(t))
-
-	advises(t, byAddress, query, "redirect to a host name, or use --charts")
-	finds(t, optionsWith(tlsRegistry{storage: "https://storage.example.com"}.transport(t)), query, "1.2.0")
-
-	query.Tag = "latest"
-	if remedy := advises(t, byAddress, query, "host name"); strings.Contains(remedy, "--charts") {
-		t.Errorf("advises a folder, which cannot provide a tag: %s", remedy)
-	}
-}
-
-func TestARepositoryMustRedirectWithTLS(t *testing.T) {
-	repository := newSite(t, ".", "1.2.0")
-	mirror := "http://mirror.example.com"
-	options := optionsWith(inMemory(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Host == "mirror.example.com" {
-			repository.ServeHTTP(w, r)
-			return
-		}
-		http.Redirect(w, r, mirror+r.URL.EscapedPath(), http.StatusFound)
-	}))
-	options.AllowHTTP = true
-	query := web(exampleRepository, "1.2.0")
-
-	advises(t, options, query, "redirect to an https:// address")
-	mirror = "https://mirror.example.com"
-	finds(t, options, query, "1.2.0")
-}
-
-func TestAnUnknownCAIsNamedAlsoWherePlainHTTPIsAllowed(t *testing.T) {
-	registry := tlsRegistry{}.transport(t)
-	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r.URL.Scheme = "https"
-		registry(w, r)
-	}))
-	server.Config.ErrorLog = log.New(io.Discard, "", 0)
-	server.StartTLS()
-	defer server.Close()
-
-	transport := server.Client().Transport.(*http.Transport).Clone()
-	transport.TLSClientConfig.RootCAs = x509.NewCertPool()
-	options := optionsWith(transport)
-	options.AllowHTTP = true
-	query := web("oci://"+server.Listener.Addr().String()+"/charts", "1.x")
-
-	advises(t, options, query, "add the server's CA")
-	transport.TLSClientConfig.RootCAs.AddCert(server.Certificate())
-	finds(t, options, query, "1.2.0")
 }

@@ -1,10 +1,59 @@
 package reads
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"testing"
 )
+
+func TestAStoredTreeIsRestoredWhole(t *testing.T) {
+	type testCase struct {
+		name string
+		tree *Tree
+	}
+	tests := []testCase{
+		{name: "the zero tree", tree: &Tree{}},
+		{name: "an empty root", tree: &Tree{root: &read{}, words: map[string]bool{}}},
+		{name: "the tree of a chart", tree: Of(chartWith("{{ toYaml .Values.a.b }}"))},
+	}
+	for seed := range uint64(200) {
+		tests = append(tests, testCase{name: fmt.Sprintf("seed %d", seed), tree: randomTree(seed)})
+	}
+
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			encoded, err := tt.tree.MarshalBinary()
+			if err != nil {
+				t.Fatalf("MarshalBinary() error = %v", err)
+			}
+
+			restored := &Tree{}
+			if err := restored.UnmarshalBinary(encoded); err != nil {
+				t.Fatalf("UnmarshalBinary() error = %v", err)
+			}
+			if !reflect.DeepEqual(tt.tree, restored) {
+				t.Errorf("restored %+v with root %+v, want %+v with root %+v",
+					restored, restored.root, tt.tree, tt.tree.root)
+			}
+
+			if err := restored.UnmarshalBinary(encoded[:len(encoded)-1]); err == nil {
+				t.Error("UnmarshalBinary() without the last byte succeeded, want an error")
+			}
+		})
+	}
+}
+
+func TestEveryFieldIsStored(t *testing.T) {
+	if reflect.TypeFor[read]().NumField() != reflect.TypeFor[storedRead]().NumField() {
+		t.Error("add the new field of read to storedRead and to randomTree")
+	}
+
+	const listOfNodes = 1
+	if reflect.TypeFor[Tree]().NumField()+listOfNodes != reflect.TypeFor[storedTree]().NumField() {
+		t.Error("add the new field of Tree to storedTree and to randomTree")
+	}
+}
 
 // randomTree has shared nodes, cycles, and keys that are not valid UTF-8.
 func randomTree(seed uint64) *Tree {
@@ -29,40 +78,4 @@ func randomTree(seed uint64) *Tree {
 		}
 	}
 	return &Tree{root: nodes[0], words: map[string]bool{"Values": true}, optionalCharts: [][]string{{"db", "metrics"}}}
-}
-
-func TestAStoredTreeIsRestoredWhole(t *testing.T) {
-	trees := []*Tree{{}, {root: &read{}, words: map[string]bool{}}, Of(chartWith("{{ toYaml .Values.a.b }}"))}
-	for seed := range uint64(200) {
-		trees = append(trees, randomTree(seed))
-	}
-
-	for i, tree := range trees {
-		encoded, err := tree.MarshalBinary()
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		restored := &Tree{}
-		if err := restored.UnmarshalBinary(encoded); err != nil {
-			t.Fatal(err)
-		}
-		if !reflect.DeepEqual(tree, restored) {
-			t.Errorf("tree %d has changed", i)
-		}
-		if restored.UnmarshalBinary(encoded[:len(encoded)-1]) == nil {
-			t.Errorf("tree %d is accepted without its last byte", i)
-		}
-	}
-}
-
-func TestEveryFieldIsStored(t *testing.T) {
-	if reflect.TypeFor[read]().NumField() != reflect.TypeFor[storedRead]().NumField() {
-		t.Error("add the new field of read to storedRead and to randomTree")
-	}
-
-	const listOfNodes = 1
-	if reflect.TypeFor[Tree]().NumField()+listOfNodes != reflect.TypeFor[storedTree]().NumField() {
-		t.Error("add the new field of Tree to storedTree and to randomTree")
-	}
 }
