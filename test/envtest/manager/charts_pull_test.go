@@ -3,17 +3,17 @@
 package manager_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	. "github.com/onsi/gomega"
 	batchv1 "k8s.io/api/batch/v1"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/types"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -25,88 +25,106 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-const (
-	wrongClass = `{"global":{"ingress":{"enabled":true,"class":"NGINX"}}}`
-	noVolume   = `{"gitlab":{"gitaly":{"persistence":{"enabled":false}}}}`
-	// withoutChart is a part of every answer that was given without the chart of the version.
-	withoutChart = "the chart of this version is not available yet"
-)
+// withoutChart is a part of every answer that was given without the chart of the version.
+const withoutChart = "the chart of this version is not available yet"
 
-// TestAnInstanceRunsAChartFromARepository goes through the life of an installation that bundles only chart 10.2.1, and has no
-// ConfigMap with keys. Each step builds on those before it.
+// The installation bundles only chart 10.2.1, and has no ConfigMap with keys. Each step builds on those before it.
 func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 	if !world.InOwnProcess(t) {
 		return
 	}
-	repository := serve(t, []string{"10.3.0", "10.4.1", "10.5.0"}, []string{"10.2.4", "10.4.0"})
+	const (
+		wrongClass = `{"global":{"ingress":{"enabled":true,"class":"NGINX"}}}`
+		noVolume   = `{"gitlab":{"gitaly":{"persistence":{"enabled":false}}}}`
+	)
+	g := NewWithT(t)
+	g.SetDefaultEventuallyTimeout(patience)
+	g.SetDefaultEventuallyPollingInterval(300 * time.Millisecond)
+	ctx := t.Context()
+
+	repository := serveCharts(t, listedCharts{
+		signed:  []string{"10.3.0", "10.4.1", "10.5.0"},
+		missing: []string{"10.2.4", "10.4.0"},
+	})
 	bundledKey := filepath.Join(t.TempDir(), "keyring.gpg")
 	installed := managers.Install(t, build.Archives(t, charts.GitLab(), "10.2.1"), func(o *operator.Options) {
 		o.ChartPull = operator.ChartPull{
-			Repository: repository.address, AllowHTTP: true, CacheFolder: t.TempDir(), CacheTTL: time.Hour,
-			Keyring: filepath.Join(t.TempDir(), "keyring"), DefaultKeyring: bundledKey,
+			Repository:     repository.address,
+			AllowHTTP:      true,
+			CacheFolder:    t.TempDir(),
+			CacheTTL:       time.Hour,
+			Keyring:        filepath.Join(t.TempDir(), "keyring"),
+			DefaultKeyring: bundledKey,
 		}
 	})
-	ctx := t.Context()
-	u := newUser(t, installed)
+	user := newDryRunClient(t, installed)
 	core := build.GitLabCore(func(c *v2alpha1.GitLabCore) {
 		c.Namespace = installed.Namespace(ctx, t)
 		c.Spec.Version.Version = "10.2.1"
 		c.Spec.Chart = &v2alpha1.Chart{Values: build.Values(build.MinimalValues)}
 	})
-	create := func(version, values string) string {
-		other := core.DeepCopy()
-		other.Spec.Version.Version = version
-		other.Spec.Chart.Values = build.Values(values)
-		return u.answer(u.Create(ctx, other, client.DryRunAll))
-	}
-	update := func(version, values string) string {
-		patch := fmt.Appendf(nil, `{"spec":{"version":{"version":%q},"chart":{"values":%s}}}`, version, values)
-		return u.answer(u.Patch(ctx, core.DeepCopy(), client.RawPatch(types.MergePatchType, patch), client.DryRunAll))
-	}
+	readyStatus := func(g Gomega) v2alpha1.GitLabCoreStatus { return statusAfterRollout(ctx, g, installed.Live, core) }
 
 	t.Log("without any key, the answer has the command that adds one")
-	await(t, core, func() bool {
-		return strings.Contains(create("10.3.0", build.MinimalValues), "kubectl -n portcullis-system create configmap portcullis-chart-keys")
-	})
+	g.Eventually(func() string { return user.tryCreate(ctx, core, "10.3.0", build.MinimalValues) }).
+		Should(ContainSubstring("kubectl -n portcullis-system create configmap portcullis-chart-keys"))
 	must(t, os.Rename(repository.keyring, bundledKey))
 
 	t.Log("the first request for a version is checked against its chart")
-	firstAnswer(t, repository, "10.3.0", func() string { return create("10.3.0", wrongClass) }, "refused", "spec.chart.values.global.ingress.class")
-	must(t, u.Create(ctx, core))
-	awaitReady(t, installed, core, func() bool { return true })
-	firstAnswer(t, repository, "10.4.1", func() string { return update("10.4.1", noVolume) }, "refused", "gitaly.persistence.enabled")
+	expectFirstAnswer(t, repository, "10.3.0",
+		func(version string) string { return user.tryCreate(ctx, core, version, wrongClass) },
+		ContainSubstring("refused"),
+		ContainSubstring("spec.chart.values.global.ingress.class"),
+		Not(ContainSubstring(withoutChart)),
+	)
 
-	t.Log("where the chart cannot be had, the running one checks the values")
-	firstAnswer(t, repository, "10.4.0", func() string { return update("10.4.0", noVolume) },
-		"refused", "gitaly.persistence.enabled [DataDetached]\n  with the running chart 10.2.1",
-		"10.4.0 cannot be pulled", withoutChart)
+	t.Log("so is the first update of a running instance")
+	must(t, user.Create(ctx, core))
+	g.Eventually(readyStatus).Should(HaveField("Version", "10.2.1"))
+	removeVolume := func(version string) string { return user.tryUpdate(ctx, core, version, noVolume) }
+	expectFirstAnswer(t, repository, "10.4.1", removeVolume,
+		ContainSubstring("refused"),
+		ContainSubstring("gitaly.persistence.enabled"),
+		Not(ContainSubstring(withoutChart)),
+	)
 
-	t.Log("the version that the instance can go to is pulled before anything asks for it")
-	await(t, core, func() bool { return repository.pulled("10.2.4") })
+	t.Log("if the chart cannot be pulled, the running chart checks the values")
+	expectFirstAnswer(t, repository, "10.4.0", removeVolume,
+		ContainSubstring("refused"),
+		ContainSubstring("gitaly.persistence.enabled [DataDetached]\n  with the running chart 10.2.1"),
+		ContainSubstring("10.4.0 cannot be pulled"),
+		ContainSubstring(withoutChart),
+	)
 
-	t.Log("a fixed version is told of its newer patch, and one that follows patches is not")
-	if answer := create("10.2.1", build.MinimalValues); !strings.Contains(answer, "chart 10.2.1 has the newer patch 10.2.4 (GitLab 19.2.3)") {
-		t.Errorf("no warning of the patch: %s", answer)
-	}
-	awaitReady(t, installed, core, func() bool {
-		return core.Status.NewerPatch != nil && *core.Status.NewerPatch == v2alpha1.NewerPatch{Version: "10.2.4", GitLabVersion: "19.2.3"}
-	})
+	t.Log("the newer patch is pulled before anything asks for it")
+	g.Eventually(repository.pulled).WithArguments("10.2.4").Should(BeTrue(), "chart 10.2.4 was not prefetched")
 
-	t.Log("beside 10.5, that minor is no longer maintained")
-	if answer := create("10.2.1", build.MinimalValues); !strings.Contains(answer, "no more security patches") {
-		t.Errorf("no warning of the minor: %s", answer)
-	}
-	awaitReady(t, installed, core, func() bool {
-		return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionPatchesStopped)
-	})
+	t.Log("a static version is warned of its newer patch")
+	answer := user.tryCreate(ctx, core, "10.2.1", build.MinimalValues)
+	g.Expect(answer).To(ContainSubstring("chart 10.2.1 has the newer patch 10.2.4 (GitLab 19.2.3)"))
+	wantPatch := &v2alpha1.NewerPatch{Version: "10.2.4", GitLabVersion: "19.2.3"}
+	g.Eventually(readyStatus).Should(HaveField("NewerPatch", wantPatch))
 
-	t.Log("a newer release that cannot be pulled does not count against what runs")
+	t.Log("10.2 is no longer maintained, because the repository has 10.5")
+	answer = user.tryCreate(ctx, core, "10.2.1", build.MinimalValues)
+	g.Expect(answer).To(ContainSubstring("no more security patches"))
+	patchesStopped := And(
+		HaveField("Type", v2alpha1.ConditionPatchesStopped),
+		HaveField("Status", metav1.ConditionTrue),
+	)
+	g.Eventually(readyStatus).Should(HaveField("Conditions", ContainElement(patchesStopped)))
+
+	t.Log("an instance that follows patches stays Ready if the patch cannot be pulled")
 	follow := `{"spec":{"version":{"type":"Patch","minor":"10.2","version":null}}}`
-	must(t, u.Patch(ctx, core, client.RawPatch(types.MergePatchType, []byte(follow))))
-	awaitReady(t, installed, core, func() bool {
-		c := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionUpgradeable)
-		return c != nil && c.Reason == v2alpha1.ReasonChartPullFailed && core.Status.NewerPatch == nil
-	})
+	must(t, user.Patch(ctx, core, jsonMergePatch(follow)))
+	pullFailed := And(
+		HaveField("Type", v2alpha1.ConditionUpgradeable),
+		HaveField("Reason", v2alpha1.ReasonChartPullFailed),
+	)
+	g.Eventually(readyStatus).Should(And(
+		HaveField("Conditions", ContainElement(pullFailed)),
+		HaveField("NewerPatch", BeNil()),
+	))
 
 	t.Log("an instance that follows releases gets the newest one")
 	latest := build.GitLabCore(func(c *v2alpha1.GitLabCore) {
@@ -114,32 +132,48 @@ func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 		c.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}
 		c.Spec.Chart = &v2alpha1.Chart{Values: build.Values(build.MinimalValues)}
 	})
-	must(t, u.Create(ctx, latest))
-	await(t, latest, func() bool {
-		return u.Get(ctx, client.ObjectKeyFromObject(latest), latest) == nil && latest.Status.Version == "10.5.0"
-	})
+	must(t, user.Create(ctx, latest))
+	g.Eventually(func(g Gomega) {
+		g.Expect(user.Get(ctx, client.ObjectKeyFromObject(latest), latest)).To(Succeed())
+		g.Expect(latest.Status.Version).To(Equal("10.5.0"), "status: %+v", latest.Status)
+	}).Should(Succeed())
 }
 
-// user is a client that keeps its warnings.
-type user struct {
+// dryRunClient returns the answer to a dry run as text: the warnings, and then "admitted" or "refused: ...".
+type dryRunClient struct {
 	client.Client
 	warnings strings.Builder
 }
 
-func newUser(t *testing.T, installed *managers.Installed) *user {
+func newDryRunClient(t *testing.T, installed *managers.Installed) *dryRunClient {
 	t.Helper()
-	u := &user{}
+	u := &dryRunClient{}
 	config := rest.CopyConfig(installed.Config)
 	config.WarningHandler = rest.NewWarningWriter(&u.warnings, rest.WarningWriterOptions{})
 	config.WarningHandlerWithContext = nil
+
 	var err error
 	u.Client, err = client.New(config, client.Options{Scheme: installed.Live.Scheme()})
 	must(t, err)
 	return u
 }
 
+// tryCreate returns the answer to the creation of core with another version and other values.
+func (u *dryRunClient) tryCreate(ctx context.Context, core *v2alpha1.GitLabCore, version, values string) string {
+	other := core.DeepCopy()
+	other.Spec.Version.Version = version
+	other.Spec.Chart.Values = build.Values(values)
+	return u.answer(u.Create(ctx, other, client.DryRunAll))
+}
+
+// tryUpdate returns the answer to an update of the version and the values of core.
+func (u *dryRunClient) tryUpdate(ctx context.Context, core *v2alpha1.GitLabCore, version, values string) string {
+	patch := fmt.Sprintf(`{"spec":{"version":{"version":%q},"chart":{"values":%s}}}`, version, values)
+	return u.answer(u.Patch(ctx, core.DeepCopy(), jsonMergePatch(patch), client.DryRunAll))
+}
+
 // answer is what kubectl would print for the last request.
-func (u *user) answer(err error) string {
+func (u *dryRunClient) answer(err error) string {
 	defer u.warnings.Reset()
 	if err != nil {
 		return u.warnings.String() + "refused: " + err.Error()
@@ -147,66 +181,59 @@ func (u *user) answer(err error) string {
 	return u.warnings.String() + "admitted"
 }
 
-// firstAnswer sends the first request that needs a version. Only a request that used up its wait, on a loaded machine, is repeated.
-func firstAnswer(t *testing.T, r *repository, version string, request func() string, want ...string) {
+// expectFirstAnswer sends the first request that needs a version.
+// It repeats only a request that used up its wait for the chart, as happens on a busy machine.
+func expectFirstAnswer(
+	t *testing.T,
+	repository *signedRepository,
+	version string,
+	request func(version string) string,
+	wantAll ...OmegaMatcher,
+) {
 	t.Helper()
-	if r.pulled(version) {
-		t.Fatalf("chart %s was pulled before", version)
+	if repository.pulled(version) {
+		t.Fatalf("chart %s was pulled before the first request", version)
 	}
+
+	want := And(wantAll...)
 	for range 10 {
 		began := time.Now()
-		answer := request()
-		if missing := strings.Contains(answer, withoutChart); containsAll(answer, want) && missing == slices.Contains(want, withoutChart) {
+		answer := request(version)
+
+		matches, err := want.Match(answer)
+		must(t, err)
+		if matches {
 			return
 		}
 		if time.Since(began) < 3*time.Second {
-			t.Fatalf("the answer for %s should have %q:\n%s", version, want, answer)
+			t.Fatalf("first answer for %s: %s", version, want.FailureMessage(answer))
 		}
 	}
 	t.Fatalf("no request for %s was answered in time", version)
 }
 
-func containsAll(text string, parts []string) bool {
-	for _, part := range parts {
-		if !strings.Contains(text, part) {
-			return false
+// statusAfterRollout completes the workloads and Jobs of core, and fails unless its present spec is Ready.
+func statusAfterRollout(
+	ctx context.Context,
+	g Gomega,
+	live client.Client,
+	core *v2alpha1.GitLabCore,
+) v2alpha1.GitLabCoreStatus {
+	// After a conflict with the manager, the caller's next poll writes again.
+	_ = world.RollOut(ctx, live, core.Namespace)
+	var jobs batchv1.JobList
+	g.Expect(live.List(ctx, &jobs, client.InNamespace(core.Namespace))).To(Succeed())
+	for _, job := range jobs.Items {
+		if job.Status.CompletionTime == nil {
+			_ = world.EndJob(ctx, live, client.ObjectKeyFromObject(&job), batchv1.JobComplete)
 		}
 	}
-	return true
-}
 
-// awaitReady plays the workload controllers until the present spec is Ready and something else holds.
-func awaitReady(t *testing.T, installed *managers.Installed, core *v2alpha1.GitLabCore, also func() bool) {
-	t.Helper()
-	ctx := t.Context()
-	await(t, core, func() bool {
-		_ = world.RollOut(ctx, installed.Live, core.Namespace) // A conflict is tried again.
-		var jobs batchv1.JobList
-		must(t, installed.Live.List(ctx, &jobs, client.InNamespace(core.Namespace)))
-		for _, job := range jobs.Items {
-			if job.Status.CompletionTime == nil {
-				_ = world.EndJob(ctx, installed.Live, client.ObjectKeyFromObject(&job), batchv1.JobComplete)
-			}
-		}
-		must(t, installed.Live.Get(ctx, client.ObjectKeyFromObject(core), core))
-		ready := apimeta.FindStatusCondition(core.Status.Conditions, "Ready")
-		return ready != nil && ready.Status == "True" && ready.ObservedGeneration == core.Generation && also()
-	})
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// await polls until something holds.
-func await(t *testing.T, core *v2alpha1.GitLabCore, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(patience); !holds(); time.Sleep(300 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("gave up waiting; the status is %+v", core.Status)
-		}
-	}
+	g.Expect(live.Get(ctx, client.ObjectKeyFromObject(core), core)).To(Succeed())
+	g.Expect(core.Status.Conditions).To(ContainElement(And(
+		HaveField("Type", "Ready"),
+		HaveField("Status", metav1.ConditionTrue),
+		HaveField("ObservedGeneration", core.Generation),
+	)))
+	return core.Status
 }

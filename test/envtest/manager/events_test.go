@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -59,7 +58,7 @@ func TestEachCorrectionOfDriftHasItsOwnEvent(t *testing.T) {
 	g.Expect(server.Live.Delete(ctx, second)).To(Succeed())
 	expectEvent("recreated after deletion: Service " + client.ObjectKeyFromObject(second).String())
 
-	edit := client.RawPatch(types.JSONPatchType, []byte(`[{"op": "replace", "path": "/spec/ports/0/targetPort", "value": 1}]`))
+	edit := jsonPatch(`[{"op": "replace", "path": "/spec/ports/0/targetPort", "value": 1}]`)
 	g.Expect(server.Live.Patch(ctx, second, edit)).To(Succeed())
 	expectEvent("reverted external change: Service " + client.ObjectKeyFromObject(second).String())
 }
@@ -74,6 +73,7 @@ func playUntilReady(t *testing.T, server *world.Server, instance client.Object) 
 
 		core := &v2alpha1.GitLabCore{}
 		g.Expect(server.Live.Get(ctx, client.ObjectKeyFromObject(instance), core)).To(Succeed())
-		g.Expect(core).To(expect.HaveCondition(v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded))
+		ready := expect.HaveCondition(v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
+		g.Expect(core).To(ready)
 	}, patience, poll).Should(Succeed())
 }

@@ -41,8 +41,8 @@ var (
 const (
 	// slowLoop makes a render long enough to be interrupted.
 	slowLoop = "{{ range 300000 }}{{ end }}"
-	// latestMoment is the most CPU time, in ticks of 10 ms, that the render processes use before an interruption.
-	latestMoment = 6
+	// maxTicks is the most CPU time, in ticks of 10 ms, that the render processes use before an interruption.
+	maxTicks = 6
 	// renderQueueLimit is the time after which a busy machine may leave a check without its render.
 	renderQueueLimit = 4 * time.Second
 )
@@ -66,8 +66,9 @@ type interruptedManager struct {
 	requests int
 }
 
-// Law G16: the answer to an interrupted request is the true one or "try again", and the next request gets the true one.
-func TestAnInterruptionNeverMakesAVerdict(t *testing.T) {
+// An interrupted request gets the correct verdict or "try again", and the next request gets the correct verdict.
+// An interrupted reconcile never blames the resource, and applies it in the end.
+func TestAnInterruptionOfARenderNeverChangesTheVerdict(t *testing.T) {
 	t.Parallel()
 	m := &interruptedManager{Server: world.Start(t, world.Own(t), world.Routing(t)), warned: &warned{}}
 	config := rest.CopyConfig(m.Config)
@@ -79,21 +80,21 @@ func TestAnInterruptionNeverMakesAVerdict(t *testing.T) {
 	for seed := *firstInterruption; seed < *firstInterruption+*interruptionSeeds; seed++ {
 		random := rand.New(rand.NewPCG(seed, 0))
 
-		for _, what := range []interruption{killOnce, killAll, terminate} {
-			for _, isRight := range []bool{false, true} {
-				moment := 1 + random.IntN(latestMoment)
-				t.Logf("seed %d: a request (right: %t), and after %d ticks %s", seed, isRight, moment, what)
-				m.interruptRequest(t, what, moment, isRight)
+		for _, kind := range []interruption{killOnce, killAll, terminate} {
+			for _, isValid := range []bool{false, true} {
+				afterTicks := 1 + random.IntN(maxTicks)
+				t.Logf("seed %d: a request (valid: %t), and after %d ticks %s", seed, isValid, afterTicks, kind)
+				m.interruptRequest(t, kind, afterTicks, isValid)
 			}
 		}
 
 		core := m.resource(t, true)
 		NewWithT(t).Expect(m.Live.Create(t.Context(), core)).To(Succeed())
 		playUntilReady(t, m.Server, core)
-		for _, what := range []interruption{killOnce, killAll} {
-			moment := 1 + random.IntN(latestMoment)
-			t.Logf("seed %d: a reconcile, and after %d ticks %s", seed, moment, what)
-			m.interruptReconcile(t, what, moment, core)
+		for _, kind := range []interruption{killOnce, killAll} {
+			afterTicks := 1 + random.IntN(maxTicks)
+			t.Logf("seed %d: a reconcile, and after %d ticks %s", seed, afterTicks, kind)
+			m.interruptReconcile(t, kind, afterTicks, core)
 		}
 		m.suspend(t, core)
 	}
@@ -108,41 +109,43 @@ func (m *interruptedManager) start(t *testing.T) {
 	NewWithT(t).Eventually(dryRun, patience, poll).Should(Satisfy(apierrors.IsInvalid))
 }
 
-// resource returns a GitLabCore with a namespace and a database of its own. Only a render shows that a wrong one is wrong.
-func (m *interruptedManager) resource(t *testing.T, isRight bool) *unstructured.Unstructured {
+// resource returns a GitLabCore with its own namespace and database. Only a render finds the mistake of an invalid one.
+func (m *interruptedManager) resource(t *testing.T, isValid bool) *unstructured.Unstructured {
 	t.Helper()
 	namespace := m.Namespace(t.Context(), t)
 	example := testfile.Text(t, "../../../examples/gitlab.yaml")
 	example = strings.NewReplacer("example.com", namespace+".example.com", "example-gitlab", namespace).Replace(example)
-	if !isRight {
+	if !isValid {
 		example = strings.Replace(example, "class: nginx", "class: NGINX", 1)
 	}
 
 	core := testfile.Object(t, example)
 	core.SetNamespace(namespace)
-	err := unstructured.SetNestedField(core.Object, m.slowTemplate(), "spec", "chart", "values", "global", "extraEnvTpl")
+	field := []string{"spec", "chart", "values", "global", "extraEnvTpl"}
+	err := unstructured.SetNestedField(core.Object, m.slowTemplate(), field...)
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	return core
 }
 
+// slowTemplate returns a template that is slow to render, and differs from all earlier ones.
 func (m *interruptedManager) slowTemplate() string {
 	m.requests++
 	return fmt.Sprintf("%s{{/* %d */}}", slowLoop, m.requests)
 }
 
-// interruptRequest interrupts a real write, which the webhook admits more readily than a dry run, and then repeats it.
-func (m *interruptedManager) interruptRequest(t *testing.T, what interruption, moment int, isRight bool) {
+// interruptRequest interrupts a real write, which the webhook admits more readily than a dry run, and repeats it.
+func (m *interruptedManager) interruptRequest(t *testing.T, kind interruption, afterTicks int, isValid bool) {
 	t.Helper()
 	g := NewWithT(t)
-	core := m.resource(t, isRight)
-	if isRight {
+	core := m.resource(t, isValid)
+	if isValid {
 		// The renders of its reconciles would be taken for those of the next request.
 		g.Expect(unstructured.SetNestedField(core.Object, true, "spec", "suspend")).To(Succeed())
 	}
 
 	m.warned.take()
 	begun := time.Now()
-	stop := m.interrupt(t.Context(), what, moment)
+	stop := m.interrupt(t.Context(), kind, afterTicks)
 	err := m.Live.Create(t.Context(), core.DeepCopy())
 	happened := stop()
 	isStarved := time.Since(begun) > renderQueueLimit
@@ -150,12 +153,12 @@ func (m *interruptedManager) interruptRequest(t *testing.T, what interruption, m
 
 	isTryAgain := apierrors.IsInternalError(err) && strings.Contains(err.Error(), "try again")
 	if isTryAgain {
-		g.Expect(what).NotTo(Equal(terminate), "a stopping webhook finishes its checks: %v", err)
+		g.Expect(kind).NotTo(Equal(terminate), "a stopping webhook finishes its checks: %v", err)
 	} else {
-		m.expectTrueAnswer(t, err, isRight, isStarved)
+		m.expectCorrectVerdict(t, err, isValid, isStarved)
 	}
 
-	if what == terminate && happened {
+	if kind == terminate && happened {
 		g.Expect(m.process.Ended()).To(Succeed())
 		m.start(t)
 	}
@@ -166,11 +169,11 @@ func (m *interruptedManager) interruptRequest(t *testing.T, what interruption, m
 		err = client.IgnoreAlreadyExists(m.Live.Create(t.Context(), core.DeepCopy(), client.DryRunAll))
 		return apierrors.IsTimeout(err)
 	}, patience, poll).Should(BeFalse(), "the machine is too busy to finish a dry run")
-	m.expectTrueAnswer(t, err, isRight, false)
+	m.expectCorrectVerdict(t, err, isValid, false)
 }
 
-// expectTrueAnswer requires the verdict of a complete check, unless the machine was too busy to finish the check.
-func (m *interruptedManager) expectTrueAnswer(t *testing.T, answer error, isRight, isStarved bool) {
+// expectCorrectVerdict requires the verdict of a complete check, unless the machine was too busy to finish the check.
+func (m *interruptedManager) expectCorrectVerdict(t *testing.T, answer error, isValid, isStarved bool) {
 	t.Helper()
 	g := NewWithT(t)
 	warnings := strings.Join(m.warned.take(), "\n")
@@ -180,15 +183,15 @@ func (m *interruptedManager) expectTrueAnswer(t *testing.T, answer error, isRigh
 	}
 
 	g.Expect(warnings).NotTo(ContainSubstring("[RenderSkipped]"))
-	if isRight {
+	if isValid {
 		g.Expect(answer).NotTo(HaveOccurred())
 		return
 	}
 	g.Expect(answer).To(MatchError(And(ContainSubstring("global.ingress.class"), ContainSubstring("[ObjectInvalid]"))))
 }
 
-// interruptReconcile makes a valid edit and interrupts its reconcile. No status may blame the edit, and it must get applied.
-func (m *interruptedManager) interruptReconcile(t *testing.T, what interruption, moment int, core client.Object) {
+// interruptReconcile interrupts the reconcile of a valid edit. No status may blame the edit, and it must get applied.
+func (m *interruptedManager) interruptReconcile(t *testing.T, kind interruption, afterTicks int, core client.Object) {
 	t.Helper()
 	g := NewWithT(t)
 	ctx := t.Context()
@@ -198,7 +201,7 @@ func (m *interruptedManager) interruptReconcile(t *testing.T, what interruption,
 
 	edit := fmt.Appendf(nil, `{"spec": {"chart": {"values": {"global": {"extraEnvTpl": %q}}}}}`, m.slowTemplate())
 	g.Expect(m.Live.Patch(ctx, core, client.RawPatch(types.MergePatchType, edit))).To(Succeed())
-	stop := m.interrupt(ctx, what, moment)
+	stop := m.interrupt(ctx, kind, afterTicks)
 	defer stop()
 
 	deadline := time.After(patience)
@@ -213,7 +216,8 @@ func (m *interruptedManager) interruptReconcile(t *testing.T, what interruption,
 		case event := <-statuses.ResultChan():
 			seen, ok := event.Object.(*v2alpha1.GitLabCore)
 			g.Expect(ok).To(BeTrue(), "the watch ended with %v", event.Object)
-			g.Expect(apimeta.IsStatusConditionTrue(seen.Status.Conditions, "Stalled")).To(BeFalse(), "%v", seen.Status.Conditions)
+			stalled := apimeta.IsStatusConditionTrue(seen.Status.Conditions, "Stalled")
+			g.Expect(stalled).To(BeFalse(), "the instance is stalled: %v", seen.Status.Conditions)
 			g.Expect(seen.Status.Conditions).NotTo(ContainElement(HaveField("Reason", v2alpha1.ReasonRenderFailed)))
 
 			ready := apimeta.FindStatusCondition(seen.Status.Conditions, v2alpha1.ConditionReady)
@@ -236,9 +240,9 @@ func (m *interruptedManager) suspend(t *testing.T, core client.Object) {
 	NewWithT(t).Expect(m.Live.Patch(t.Context(), core, patch)).To(Succeed())
 }
 
-// interrupt acts whenever a render process has used moment more ticks of CPU time; only killAll acts repeatedly.
+// interrupt acts whenever a render process has used afterTicks more ticks of CPU time; only killAll acts repeatedly.
 // stop ends that, and reports whether the interruption has happened.
-func (m *interruptedManager) interrupt(ctx context.Context, what interruption, moment int) (stop func() bool) {
+func (m *interruptedManager) interrupt(ctx context.Context, kind interruption, afterTicks int) (stop func() bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	manager := m.process.Pid
 	happened := false
@@ -249,17 +253,17 @@ func (m *interruptedManager) interrupt(ctx context.Context, what interruption, m
 		defer close(done)
 		for ; ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
 			for child, ticks := range childTicks(manager) {
-				if ticks-before[child] < moment {
+				if ticks-before[child] < afterTicks {
 					continue
 				}
 
 				happened = true
-				if what == terminate {
+				if kind == terminate {
 					_ = syscall.Kill(manager, syscall.SIGTERM)
 				} else {
 					_ = syscall.Kill(child, syscall.SIGKILL) // It may be gone already.
 				}
-				if what != killAll {
+				if kind != killAll {
 					return
 				}
 			}

@@ -3,6 +3,8 @@
 package manager_test
 
 import (
+	// With this import, a change of the package invalidates the cached result of the test.
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,7 +13,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/charts"
-	_ "github.com/portcullis-operator/portcullis/webhooktest" // A change of it must not be answered with a cached result.
+	_ "github.com/portcullis-operator/portcullis/webhooktest"
 )
 
 func TestAnotherModuleUsesTheWebhooks(t *testing.T) {
@@ -22,46 +24,50 @@ func TestAnotherModuleUsesTheWebhooks(t *testing.T) {
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		t.Skip("KUBEBUILDER_ASSETS is not set: this suite needs a real API server (task test:envtest)")
 	}
+
+	command := exec.CommandContext(t.Context(), "go", "test", "-tags", "bridge", "-vet=off", "-count=1", "-v", ".")
+	command.Dir = writeConsumerModule(t)
+	// A busy machine needs longer than envtest's default to start.
+	command.Env = append(os.Environ(), "KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=2m")
+
+	output, err := command.CombinedOutput()
+	if err != nil {
+		t.Fatalf("go test: %v\n%s", err, output)
+	}
+
+	for _, test := range []string{
+		"TestWithGinkgo",
+		"TestControllersAndWebhooksWorkAfterEachStart",
+		"TestAWrongGitLabIsRefused",
+		"TestStartNamesAMissingChartFolder",
+	} {
+		if !strings.Contains(string(output), "--- PASS: "+test) {
+			t.Errorf("%s did not pass:\n%s", test, output)
+		}
+	}
+}
+
+// writeConsumerModule returns the folder of a module that depends on this checkout.
+// It has the tests in testdata, the test that the manual links to, and the charts of both.
+func writeConsumerModule(t *testing.T) string {
+	t.Helper()
 	const module = "github.com/portcullis-operator/portcullis"
 	root, err := filepath.Abs("../../..")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
+	goMod := testfile.Text(t, "../../../go.mod")
+	goMod = strings.Replace(goMod, "module "+module, "module example.com/platform", 1)
+	goMod += fmt.Sprintf("\nrequire %[1]s v0.0.0\nreplace %[1]s => %[2]s\n", module, root)
+
 	folder := t.TempDir()
-	if err := os.CopyFS(folder, os.DirFS("testdata")); err != nil {
-		t.Fatal(err)
-	}
-	archive, err := charts.GitLab().Archive("10.5.0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	// The test that the manual links to runs too. A busy machine needs longer than envtest's default to start.
-	page := testfile.Text(t, "../../../examples/testdata/webhook_test.go")
-	if err := charts.WriteArchives(filepath.Join(folder, "testdata", "charts"), "10.3.0"); err != nil {
-		t.Fatal(err)
-	}
-	requirements := strings.Replace(testfile.Text(t, "../../../go.mod"), "module "+module, "module example.com/platform", 1)
+	must(t, os.CopyFS(folder, os.DirFS("testdata")))
+	must(t, charts.WriteArchives(filepath.Join(folder, "charts"), "10.5.0"))
+	must(t, charts.WriteArchives(filepath.Join(folder, "testdata", "charts"), "10.3.0"))
 	for name, content := range map[string]string{
-		"go.mod":                   requirements + "\nrequire " + module + " v0.0.0\nreplace " + module + " => " + root + "\n",
-		"page_test.go":             page,
-		"go.sum":                   testfile.Text(t, "../../../go.sum"),
-		"charts/gitlab-10.5.0.tgz": string(archive),
+		"go.mod":       goMod,
+		"go.sum":       testfile.Text(t, "../../../go.sum"),
+		"page_test.go": testfile.Text(t, "../../../examples/testdata/webhook_test.go"),
 	} {
-		file := filepath.Join(folder, name)
-		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(file, []byte(content), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(filepath.Join(folder, name), []byte(content), 0o644))
 	}
-	command := exec.CommandContext(t.Context(), "go", "test", "-tags", "bridge", "-vet=off", "-count=1", "-v", ".")
-	command.Dir = folder
-	command.Env = append(os.Environ(), "KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=2m")
-	output, err := command.CombinedOutput()
-	for _, want := range []string{"--- PASS: TestWithGinkgo", "--- PASS: TestWithTheControllers", "--- PASS: TestAWrongGitLabIsRefused", "--- PASS: TestAMissingFolderOfCharts"} {
-		if err != nil || !strings.Contains(string(output), want) {
-			t.Fatalf("no %q (%v):\n%s", want, err, output)
-		}
-	}
+	return folder
 }

@@ -8,11 +8,9 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -25,7 +23,7 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-// The manager is the built program here, and the resource is the manual's. Only the controllers of workloads are played.
+// The built manager gets the manual's example. Only the controllers of workloads are simulated.
 func TestTheManagerRefusesAWrongGitLabCoreAndRunsARightOne(t *testing.T) {
 	t.Parallel()
 	g := NewWithT(t)
@@ -41,40 +39,48 @@ func TestTheManagerRefusesAWrongGitLabCoreAndRunsARightOne(t *testing.T) {
 	maps.Copy(archives, build.Archives(t, charts.Orbit(), "4.1.0"))
 	managers.RunProgram(t, server, program.Manager(t), archives)
 
+	t.Log("a value that renders an invalid object is refused")
 	// Until the manager listens, the API server answers that it cannot reach the webhook.
-	g.Eventually(func() error { return server.Live.Create(ctx, wrong.DeepCopy(), client.DryRunAll) }, patience, poll).Should(Satisfy(apierrors.IsInvalid))
-	g.Expect(server.Live.Create(ctx, wrong)).To(MatchError(ContainSubstring("spec.chart.values.global.ingress.class")))
+	dryRun := func() error { return server.Live.Create(ctx, wrong.DeepCopy(), client.DryRunAll) }
+	g.Eventually(dryRun, patience, poll).Should(Satisfy(apierrors.IsInvalid))
+	err := server.Live.Create(ctx, wrong)
+	g.Expect(err).To(MatchError(ContainSubstring("spec.chart.values.global.ingress.class")))
 
+	t.Log("a value of the wrong type is refused")
 	mistyped := right.DeepCopy()
-	g.Expect(unstructured.SetNestedField(mistyped.Object, "two", "spec", "chart", "values", "gitlab", "webservice", "minReplicas")).To(Succeed())
-	g.Expect(server.Live.Create(ctx, mistyped)).To(MatchError(And(ContainSubstring("webservice.minReplicas"), ContainSubstring("[SchemaViolation]"))))
+	minReplicas := []string{"spec", "chart", "values", "gitlab", "webservice", "minReplicas"}
+	g.Expect(unstructured.SetNestedField(mistyped.Object, "two", minReplicas...)).To(Succeed())
+	err = server.Live.Create(ctx, mistyped)
+	g.Expect(err).To(MatchError(ContainSubstring("webservice.minReplicas")))
+	g.Expect(err).To(MatchError(ContainSubstring("[SchemaViolation]")))
 
-	orbit := testfile.Object(t, strings.Replace(testfile.Text(t, "../../demo/refused-orbit.yaml"), "port: 9000", "port: 8123", 1))
+	t.Log("the demo's Orbit is refused for two values, once its port is corrected")
+	demoOrbit := testfile.Text(t, "../../demo/refused-orbit.yaml")
+	orbit := testfile.Object(t, strings.Replace(demoOrbit, "port: 9000", "port: 8123", 1))
 	orbit.SetNamespace(namespace)
-	g.Expect(server.Live.Create(ctx, orbit)).To(MatchError(And(ContainSubstring("values.dashboards.enabled"), ContainSubstring("sdlc.keda.enabled"))))
+	err = server.Live.Create(ctx, orbit)
+	g.Expect(err).To(MatchError(ContainSubstring("values.dashboards.enabled")))
+	g.Expect(err).To(MatchError(ContainSubstring("sdlc.keda.enabled")))
 
+	t.Log("the unchanged example becomes Ready")
 	g.Expect(server.Live.Create(ctx, right)).To(Succeed())
-	g.Eventually(func(g Gomega) {
-		g.Expect(world.EndJobs(ctx, server.Live, namespace)).To(Succeed())
-		g.Expect(world.RollOut(ctx, server.Live, namespace)).To(Succeed())
-		core := &v2alpha1.GitLabCore{}
-		g.Expect(server.Live.Get(ctx, client.ObjectKeyFromObject(right), core)).To(Succeed())
-		g.Expect(core).To(expect.HaveCondition(v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded))
-	}, patience, poll).Should(Succeed())
+	playUntilReady(t, server, right)
 
-	downgrade := client.RawPatch(types.MergePatchType, []byte(`{"spec": {"version": {"type": "Static", "version": "10.2.1", "minor": null}}}`))
-	g.Expect(server.Live.Patch(ctx, right, downgrade)).To(MatchError(ContainSubstring("[VersionDowngrade]")))
+	t.Log("a downgrade is refused")
+	downgrade := jsonMergePatch(`{"spec": {"version": {"type": "Static", "version": "10.2.1", "minor": null}}}`)
+	err = server.Live.Patch(ctx, right, downgrade)
+	g.Expect(err).To(MatchError(ContainSubstring("[VersionDowngrade]")))
 
-	// The controller warns about the second value, and not about the stored default that the first one overrides.
+	t.Log("the status warns of installCertmanager, but not of a value that overrides the default of spec.edition")
 	overrides := `{"spec": {"chart": {"values": {"global": {"edition": "ce"}, "installCertmanager": true}}}}`
-	g.Expect(server.Live.Patch(ctx, right, client.RawPatch(types.MergePatchType, []byte(overrides)))).To(Succeed())
+	g.Expect(server.Live.Patch(ctx, right, jsonMergePatch(overrides))).To(Succeed())
 	core := &v2alpha1.GitLabCore{}
 	g.Eventually(func(g Gomega) {
 		g.Expect(server.Live.Get(ctx, client.ObjectKeyFromObject(right), core)).To(Succeed())
-		g.Expect(core.Status.Conditions).To(ContainElement(HaveField("Message", ContainSubstring("installCertmanager"))))
+		g.Expect(core.Status.Conditions).To(haveMessageWith("installCertmanager"))
 	}, patience, poll).Should(Succeed())
 	g.Expect(core.Spec.Edition).To(Equal(v2alpha1.EditionEE))
-	g.Expect(core.Status.Conditions).NotTo(ContainElement(HaveField("Message", ContainSubstring("spec.edition"))))
+	g.Expect(core.Status.Conditions).NotTo(haveMessageWith("spec.edition"))
 }
 
 // The value is in a Secret, so the webhook cannot refuse it. Only the whole manager also knows the cluster's CRDs.
@@ -85,10 +91,20 @@ func TestTheManagerLeavesAnInvalidGitLabSecretsToTheAPIServer(t *testing.T) {
 	server := world.Start(t, world.Own(t), world.Routing(t))
 	managers.RunProgram(t, server, program.Manager(t), build.Archives(t, charts.GitLab(), "10.5.0"))
 	namespace := server.Namespace(ctx, t)
-	g.Expect(server.Live.Create(ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "values", Annotations: map[string]string{"operator.gitlab.com/config-source": "true"}},
-		StringData: map[string]string{"values.yaml": "shared-secrets: {selfsign: {keyAlgorithm: ed25519}}"},
-	})).To(Succeed())
+
+	values := testfile.Object(t, `
+apiVersion: v1
+kind: Secret
+metadata:
+  name: values
+  annotations: {operator.gitlab.com/config-source: "true"}
+stringData:
+  values.yaml: "shared-secrets: {selfsign: {keyAlgorithm: ed25519}}"
+`)
+	values.SetNamespace(namespace)
+	g.Expect(server.Live.Create(ctx, values)).To(Succeed())
+
+	// Without a TLS Secret, chart 10.5 renders a GitLabSecrets that asks for a self-signed certificate.
 	written := testfile.Object(t, strings.NewReplacer(
 		`"10.3"`, `"10.5"`,
 		", tls: {secretName: gitlab-tls}", "",
@@ -97,11 +113,21 @@ func TestTheManagerLeavesAnInvalidGitLabSecretsToTheAPIServer(t *testing.T) {
 	written.SetNamespace(namespace)
 	g.Eventually(func() error { return server.Live.Create(ctx, written) }, patience, poll).Should(Succeed())
 
+	applyFailed := expect.HaveCondition(
+		v2alpha1.ConditionInitialized,
+		metav1.ConditionFalse,
+		v2alpha1.ReasonApplyFailed,
+	)
 	core := &v2alpha1.GitLabCore{}
 	g.Eventually(func(g Gomega) {
 		g.Expect(server.Live.Get(ctx, client.ObjectKeyFromObject(written), core)).To(Succeed())
-		g.Expect(core).To(expect.HaveCondition(v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed))
+		g.Expect(core).To(applyFailed)
 	}, patience, poll).Should(Succeed())
-	g.Expect(core.Status.Conditions).To(ContainElement(HaveField("Message", ContainSubstring("authority.algorithm: Unsupported value"))))
-	g.Expect(core.Status.Conditions).NotTo(ContainElement(HaveField("Message", ContainSubstring("ed25519"))))
+	g.Expect(core.Status.Conditions).To(haveMessageWith("authority.algorithm: Unsupported value"))
+	g.Expect(core.Status.Conditions).NotTo(haveMessageWith("ed25519"), "the status reveals a value of the Secret")
+}
+
+// haveMessageWith matches conditions of which one has the text in its message.
+func haveMessageWith(text string) OmegaMatcher {
+	return ContainElement(HaveField("Message", ContainSubstring(text)))
 }

@@ -3,6 +3,8 @@
 package manager_test
 
 import (
+	"fmt"
+
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -11,28 +13,58 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops/admission"
 )
 
-var _ = Describe("A HelmRelease that Flux writes", func() {
-	It("is not held to the chart of a source that the same commit may change", func(ctx SpecContext) {
-		in := namespace(ctx, admission.GateEnforce)
-		create := func(manifest, manager string, options ...client.CreateOption) error {
-			u := read(manifest)
-			u.SetNamespace(in)
-			return releaseWorld.Live.Create(ctx, u, append(options, client.FieldOwner(manager))...)
+var _ = Describe("A HelmRelease with values that the chart of its chartRef refuses", func() {
+	const (
+		asFlux    = client.FieldOwner("kustomize-controller")
+		asKubectl = client.FieldOwner("kubectl")
+	)
+	const helmChart = `
+apiVersion: source.toolkit.fluxcd.io/v1
+kind: HelmChart
+metadata: {name: web}
+spec:
+  interval: 10m
+  chart: web
+  version: 1.0.0
+  sourceRef: {kind: HelmRepository, name: acme}
+`
+
+	It("is admitted from Flux, because the same commit may change the HelmChart", func(ctx SpecContext) {
+		enforced := namespace(ctx, admission.GateEnforce)
+		create := func(manifest string, options ...client.CreateOption) error {
+			object := read(manifest)
+			object.SetNamespace(enforced)
+			return releaseWorld.Live.Create(ctx, object, options...)
 		}
-		referring := func(name string) string {
-			return "{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: " + name +
-				"}, spec: {interval: 10m, chartRef: {kind: HelmChart, name: web}, values: {replicas: many}}}"
-		}
-		Expect(create(`{apiVersion: source.toolkit.fluxcd.io/v1, kind: HelmChart, metadata: {name: web},
-			spec: {interval: 10m, chart: web, version: 1.0.0, sourceRef: {kind: HelmRepository, name: acme}}}`, "kubectl")).To(Succeed())
-		Expect(create(referring("first"), "kustomize-controller")).To(Succeed())
+		Expect(create(helmChart, asKubectl)).To(Succeed())
+		Expect(create(invalidReleaseWithChartRef("first"), asFlux)).To(Succeed())
+
+		By("refusing it from kubectl, once the webhook has the chart")
+		second := invalidReleaseWithChartRef("second")
 		Eventually(func() error {
-			return create(referring("second"), "kubectl", client.DryRunAll)
+			return create(second, asKubectl, client.DryRunAll)
 		}, chartPatience, chartPoll).Should(Satisfy(apierrors.IsInvalid))
 
-		Expect(create(referring("second"), "kustomize-controller", client.DryRunAll)).To(Succeed())
-		Expect(create(referring("second"), "kustomize-controller")).To(Succeed())
-		pinned := atVersion("1.0.0", release(in, "pinned", "many"))
-		Expect(releaseWorld.Live.Create(ctx, pinned, client.FieldOwner("kustomize-controller"), client.DryRunAll)).To(Satisfy(apierrors.IsInvalid))
+		By("admitting it from Flux")
+		Expect(create(second, asFlux, client.DryRunAll)).To(Succeed())
+		Expect(create(second, asFlux)).To(Succeed())
+
+		By("refusing the same values from Flux if the HelmRelease itself names the version")
+		pinned := atVersion("1.0.0", release(enforced, "pinned", "many"))
+		err := releaseWorld.Live.Create(ctx, pinned, asFlux, client.DryRunAll)
+		Expect(err).To(MatchError(apierrors.IsInvalid, "IsInvalid"))
 	})
 })
+
+// invalidReleaseWithChartRef returns a HelmRelease whose replicas are not a number.
+func invalidReleaseWithChartRef(name string) string {
+	return fmt.Sprintf(`
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: %s}
+spec:
+  interval: 10m
+  chartRef: {kind: HelmChart, name: web}
+  values: {replicas: many}
+`, name)
+}

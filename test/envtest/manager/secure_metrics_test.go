@@ -25,48 +25,81 @@ func TestSecureMetricsAreServedToAuthorizedAccountsOnly(t *testing.T) {
 	if !world.InOwnProcess(t) {
 		return
 	}
-	g, s := NewWithT(t), world.Start(t)
-	namespace, address := s.Namespace(t.Context(), t), fmt.Sprintf("127.0.0.1:%d", servers.FreePort(t))
-	token := func(name string) string {
-		account, request := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}, &authenticationv1.TokenRequest{}
-		g.Expect(s.Live.Create(t.Context(), account)).To(Succeed())
-		g.Expect(s.Live.SubResource("token").Create(t.Context(), account, request)).To(Succeed())
-		return request.Status.Token
-	}
-	reader := metav1.ObjectMeta{Name: "metrics-reader"}
-	g.Expect(s.Live.Create(t.Context(), &rbacv1.ClusterRole{
-		ObjectMeta: reader, Rules: []rbacv1.PolicyRule{{NonResourceURLs: []string{"/metrics"}, Verbs: []string{"get"}}},
-	})).To(Succeed())
-	g.Expect(s.Live.Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: reader, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: reader.Name},
-		Subjects: []rbacv1.Subject{{Kind: "ServiceAccount", Namespace: namespace, Name: "prometheus"}},
-	})).To(Succeed())
+	g := NewWithT(t)
+	server := world.Start(t)
+	namespace := server.Namespace(t.Context(), t)
+	authorized := newAccountToken(t, server, namespace, "prometheus")
+	unauthorized := newAccountToken(t, server, namespace, "other")
+	allowReadingMetrics(t, server, namespace, "prometheus")
 
+	address := fmt.Sprintf("127.0.0.1:%d", servers.FreePort(t))
+	runOperatorInProcess(t, server, operator.Options{
+		MetricsSecure:  true,
+		MetricsAddress: address,
+		HealthAddress:  "0",
+		Concurrency:    1,
+		Namespace:      namespace,
+		Now:            time.Now,
+	})
+	scrape := func(token string) (int, error) { return metricsStatusCode(t.Context(), address, token) }
+
+	g.Eventually(scrape, time.Minute, 200*time.Millisecond).WithArguments(authorized).
+		Should(Equal(http.StatusOK), "an account with the role")
+	g.Expect(scrape(unauthorized)).To(Equal(http.StatusForbidden), "an account without the role")
+	g.Expect(scrape("")).To(Equal(http.StatusUnauthorized), "no token")
+}
+
+// newAccountToken creates a ServiceAccount and returns a token for it.
+func newAccountToken(t *testing.T, server *world.Server, namespace, name string) string {
+	t.Helper()
+	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	must(t, server.Live.Create(t.Context(), account))
+
+	request := &authenticationv1.TokenRequest{}
+	must(t, server.Live.SubResource("token").Create(t.Context(), account, request))
+	return request.Status.Token
+}
+
+// allowReadingMetrics lets a ServiceAccount get /metrics.
+func allowReadingMetrics(t *testing.T, server *world.Server, namespace, account string) {
+	t.Helper()
+	reader := metav1.ObjectMeta{Name: "metrics-reader"}
+	must(t, server.Live.Create(t.Context(), &rbacv1.ClusterRole{
+		ObjectMeta: reader,
+		Rules:      []rbacv1.PolicyRule{{NonResourceURLs: []string{"/metrics"}, Verbs: []string{"get"}}},
+	}))
+	must(t, server.Live.Create(t.Context(), &rbacv1.ClusterRoleBinding{
+		ObjectMeta: reader,
+		RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: reader.Name},
+		Subjects:   []rbacv1.Subject{{Kind: "ServiceAccount", Namespace: namespace, Name: account}},
+	}))
+}
+
+// runOperatorInProcess runs the operator until the test ends, and requires that it stops without an error.
+func runOperatorInProcess(t *testing.T, server *world.Server, options operator.Options) {
+	t.Helper()
 	running, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() {
-		ended <- operator.Run(running, s.Config, operator.Options{
-			Concurrency: 1, HealthAddress: "0", MetricsAddress: address, MetricsSecure: true, Namespace: namespace, Now: time.Now,
-		})
-	}()
+	go func() { ended <- operator.Run(running, server.Config, options) }()
 	t.Cleanup(func() {
 		stop()
-		g.Expect(<-ended).To(Succeed())
+		must(t, <-ended)
 	})
+}
+
+// metricsStatusCode requests /metrics over TLS with a bearer token.
+func metricsStatusCode(ctx context.Context, address, token string) (int, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+address+"/metrics", http.NoBody)
+	if err != nil {
+		return 0, err
+	}
+	request.Header.Set("Authorization", "Bearer "+token)
 
 	unverified := &tls.Config{InsecureSkipVerify: true} // The certificate is self-signed.
 	scraper := &http.Client{Transport: &http.Transport{TLSClientConfig: unverified, DisableKeepAlives: true}}
-	scrape := func(token string) (int, error) {
-		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "https://"+address+"/metrics", http.NoBody)
-		g.Expect(err).NotTo(HaveOccurred())
-		request.Header.Set("Authorization", "Bearer "+token)
-		response, err := scraper.Do(request)
-		if err != nil {
-			return 0, err
-		}
-		return response.StatusCode, response.Body.Close()
+	response, err := scraper.Do(request)
+	if err != nil {
+		return 0, err
 	}
-	g.Eventually(scrape).WithArguments(token("prometheus")).WithTimeout(time.Minute).WithPolling(200 * time.Millisecond).Should(Equal(http.StatusOK))
-	g.Expect(scrape(token("other"))).To(Equal(http.StatusForbidden))
-	g.Expect(scrape("")).To(Equal(http.StatusUnauthorized))
+	return response.StatusCode, response.Body.Close()
 }

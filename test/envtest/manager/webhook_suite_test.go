@@ -1,5 +1,5 @@
-// The suite in the files webhook_* holds the webhooks to a real API server: a manager in this process serves them with the certificate it
-// keeps itself, and everything asked here goes through the API server, as kubectl's requests do.
+// The specs in the files webhook_* send their requests through a real API server, as kubectl does.
+// A manager in this process serves the webhooks, with a certificate that it issues itself.
 
 package manager_test
 
@@ -17,21 +17,24 @@ func TestWebhooks(t *testing.T) {
 	if !world.InOwnProcess(t) {
 		return
 	}
+
 	webhookSuite = start(t)
 	BeforeSuite(startWebhooks)
 	AfterSuite(stopWebhooks)
 	runSpecs(t, "webhook", "The webhooks behind a real API server")
 }
 
-// What was stored before the webhooks were there is stored first, since afterwards nobody could.
+// startWebhooks first stores the objects that the webhooks would refuse, and then installs the webhooks.
 func startWebhooks(ctx SpecContext) {
 	storeTheExamplesThatChange(ctx)
 	storeWhatWasValidYesterday(ctx)
+
 	webhookSuite.install(ctx)
 	webhookSuite.operator = webhookSuite.startOperator()
-	webhookSuite.refusesNonsense(ctx)
+	webhookSuite.refusesNonsense(ctx) // Wait until the API server calls them.
 }
 
+// stopWebhooks stops the manager, unless the set-up failed before it started.
 func stopWebhooks() {
 	if webhookSuite.operator != nil {
 		webhookSuite.operator.stop()

@@ -23,19 +23,26 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 })
 
 var _ = Describe("a GitLabCore", func() {
-	It("is admitted where it is right", func(ctx SpecContext) {
+	It("is admitted with the chart's default values", func(ctx SpecContext) {
+		dryRun := func() error { return k8s.Create(ctx, gitlab("right", `{}`), client.DryRunAll) }
+
 		// On a busy machine, a dry run is told to try again.
-		Eventually(func() error { return k8s.Create(ctx, gitlab("right", `{}`), client.DryRunAll) }, "1m", "1s").Should(Succeed())
+		Eventually(dryRun, "1m", "1s").Should(Succeed())
 	})
 
 	It("is refused at a value that the chart's schema refuses", func(ctx SpecContext) {
 		err := k8s.Create(ctx, gitlab("wrong", `{"global": {"hosts": {"https": "yes"}}}`))
-		Expect(err).To(MatchError(And(ContainSubstring("spec.chart.values.global.hosts.https"), ContainSubstring("[SchemaViolation]"))))
+
+		Expect(err).To(MatchError(ContainSubstring("spec.chart.values.global.hosts.https")))
+		Expect(err).To(MatchError(ContainSubstring("[SchemaViolation]")))
 	})
 
 	It("is told what to write for a field of the vendor's newer API", func(ctx SpecContext) {
 		core := gitlab("newer", `{}`)
 		core.Spec.Domain = "example.com"
-		Expect(k8s.Create(ctx, core, client.FieldValidation("Strict"))).To(MatchError(ContainSubstring("write spec.hostname: gitlab.DOMAIN instead")))
+
+		err := k8s.Create(ctx, core, client.FieldValidation("Strict"))
+
+		Expect(err).To(MatchError(ContainSubstring("write spec.hostname: gitlab.DOMAIN instead")))
 	})
 })

@@ -33,6 +33,7 @@ func TestMain(m *testing.M) {
 		log.Fatal(err)
 	}
 	defer env.Stop()
+
 	scheme := runtime.NewScheme()
 	if err = v2alpha1.AddToScheme(scheme); err == nil {
 		k8s, err = client.New(config, client.Options{Scheme: scheme})
@@ -43,6 +44,57 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
+// Two tests of one suite may each start and stop the operator.
+func TestControllersAndWebhooksWorkAfterEachStart(t *testing.T) {
+	options := webhooktest.Options{Charts: os.DirFS("charts"), Controllers: true}
+
+	for _, name := range []string{"first", "second"} {
+		stop, err := webhooktest.Start(t.Context(), env, options)
+		if err != nil {
+			t.Fatalf("%s Start() error = %v", name, err)
+		}
+
+		core := gitlab(name, `{"global": {"psql": {"database": "`+name+`"}}}`)
+		if err := k8s.Create(t.Context(), core); err != nil {
+			t.Fatal(err)
+		}
+		if err := waitForTargetVersion(t.Context(), core, "10.5.0"); err != nil {
+			t.Errorf("%s start: status.targetVersion = %q, want 10.5.0: %v", name, core.Status.TargetVersion, err)
+		}
+
+		toMissingChart := client.RawPatch(types.MergePatchType, []byte(`{"spec": {"version": {"version": "10.9.9"}}}`))
+		err = k8s.Patch(t.Context(), core, toMissingChart)
+		if err == nil || !strings.Contains(err.Error(), "[VersionUnavailable]") {
+			t.Errorf("%s start: Patch() error = %v, want VersionUnavailable", name, err)
+		}
+
+		if err := stop(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestStartNamesAMissingChartFolder(t *testing.T) {
+	_, err := webhooktest.Start(t.Context(), env, webhooktest.Options{Charts: os.DirFS("chrats")})
+
+	if !errors.Is(err, fs.ErrNotExist) {
+		t.Fatalf("Start() error = %v, want %v", err, fs.ErrNotExist)
+	}
+	if !strings.Contains(err.Error(), `"chrats"`) {
+		t.Errorf("Start() error = %v, want it to name the folder", err)
+	}
+}
+
+// waitForTargetVersion reads core until the controller reports the version.
+func waitForTargetVersion(ctx context.Context, core *v2alpha1.GitLabCore, version string) error {
+	isReported := func(ctx context.Context) (bool, error) {
+		err := k8s.Get(ctx, client.ObjectKeyFromObject(core), core)
+		return core.Status.TargetVersion == version, err
+	}
+	return wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, 2*time.Minute, true, isReported)
+}
+
+// gitlab returns a valid GitLabCore with the given chart values.
 func gitlab(name, values string) *v2alpha1.GitLabCore {
 	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}}
 	if err := yaml.Unmarshal([]byte(`
@@ -55,40 +107,4 @@ chart: {values: `+values+`}`), &core.Spec); err != nil {
 		log.Panic(err)
 	}
 	return core
-}
-
-func TestWithTheControllers(t *testing.T) {
-	var core *v2alpha1.GitLabCore
-	// Twice, as two tests of one suite would.
-	for _, name := range []string{"first", "second"} {
-		stop, err := webhooktest.Start(t.Context(), env, webhooktest.Options{Charts: os.DirFS("charts"), Controllers: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		core = gitlab(name, `{"global": {"psql": {"database": "`+name+`"}}}`)
-		if err := k8s.Create(t.Context(), core); err != nil {
-			t.Fatal(err)
-		}
-		err = wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, 2*time.Minute, true, func(ctx context.Context) (bool, error) {
-			err := k8s.Get(ctx, client.ObjectKeyFromObject(core), core)
-			return core.Status.TargetVersion == "10.5.0", err
-		})
-		if err != nil {
-			t.Errorf("the controller did not report: %v", err)
-		}
-		err = k8s.Patch(t.Context(), core, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"version": {"version": "10.9.9"}}}`)))
-		if err == nil || !strings.Contains(err.Error(), "[VersionUnavailable]") {
-			t.Errorf("a chart that is not there: %v", err)
-		}
-		if err := stop(); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-func TestAMissingFolderOfCharts(t *testing.T) {
-	_, err := webhooktest.Start(t.Context(), env, webhooktest.Options{Charts: os.DirFS("chrats")})
-	if !errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), `"chrats"`) {
-		t.Errorf("got %v", err)
-	}
 }
