@@ -3,6 +3,7 @@
 package objects_test
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,150 +20,353 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	c "github.com/portcullis-operator/portcullis/test/changes"
+	"github.com/portcullis-operator/portcullis/test/changes"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-const refused, lost, stale = "UpdateRefused", "DataLoss", "CRDNotUpgraded"
+// These are the codes of the findings, and also name what happens when Helm upgrades.
+const (
+	updateRefused  = "UpdateRefused"
+	dataLoss       = "DataLoss"
+	crdNotUpgraded = "CRDNotUpgraded"
+)
 
-type upgrade struct {
-	name, template, want string
-	// crds is the crds folder, spec that of the HelmRelease, and flags its equivalent for Helm.
-	crds, spec, flags string
+// upgradeCase is a chart before and after a change. In its texts, <<old|new>> marks what differs.
+type upgradeCase struct {
+	name       string
+	template   string
+	crdsFolder string
+	mode       upgradeMode
+	wantCode   string // Empty for a harmless upgrade.
 }
 
-func upgrades() []upgrade {
-	const keep, clientSide = ", annotations: {helm.sh/resource-policy: keep}", "--server-side=false"
-	claim, recreate := c.Claim("data", "1Gi", ""), c.Workload("Deployment", "web", "a", "a", "<<|strategy: {type: Recreate}>>")
-	const staying = ", annotations: {helm.sh/hook: 'pre-install,pre-upgrade', helm.sh/hook-delete-policy: hook-failed}"
-	edited := c.Object("v1", "ConfigMap", "edited", "data: {a: <<b|c>>}")
-	return []upgrade{
-		{name: "selector", template: c.Workload("Deployment", "web", "<<a|b>>", "a", ""), want: refused},
-		{name: "image", template: c.Workload("Deployment", "web", "a", "a:<<1|2>>", "")},
+// upgradeMode is a setting in the spec of a HelmRelease, with its equivalent for Helm.
+type upgradeMode struct{ spec, helmFlags string }
+
+func upgradeCases() []upgradeCase {
+	const (
+		keepPolicy = ", annotations: {helm.sh/resource-policy: keep}"
+		hook       = ", annotations: {helm.sh/hook: 'pre-install,pre-upgrade'}"
+		keptHook   = ", annotations: {helm.sh/hook: 'pre-install,pre-upgrade', helm.sh/hook-delete-policy: hook-failed}"
+
+		changedImmutableData = "immutable: true\ndata: {a: <<b|c>>}"
+		ifClaimIsMissing     = `{{ if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "data") }}` + "\n"
+	)
+	clientSide := upgradeMode{spec: "upgrade: {serverSideApply: disabled}", helmFlags: "--server-side=false"}
+	forced := upgradeMode{
+		spec:      "upgrade: {force: true, serverSideApply: disabled}",
+		helmFlags: "--server-side=false --force-replace",
+	}
+	claim := changes.Claim("data", "1Gi", "")
+	unrelatedEdit := changes.Object("v1", "ConfigMap", "edited", "data: {a: <<b|c>>}")
+
+	return []upgradeCase{
 		{
-			name: "selector with force", template: c.Workload("Deployment", "web", "<<a|b>>", "a", ""), want: refused,
-			spec: "upgrade: {force: true, serverSideApply: disabled}", flags: clientSide + " --force-replace",
+			name:     "a Deployment's selector changes",
+			template: deploymentTemplate{selector: "<<a|b>>"}.yaml(),
+			wantCode: updateRefused,
 		},
-		{name: "Recreate", template: recreate, want: refused},
-		{name: "Recreate client-side", template: recreate, spec: "upgrade: {serverSideApply: disabled}", flags: clientSide},
-		{name: "claim template", template: c.Database("db", "pg", "<<1|2>>Gi", ""), want: refused},
-		{name: "defaults spelled out", template: c.Database("db", "pg", "<<1Gi|1024Mi>>", "<<|podManagementPolicy: OrderedReady>>")},
-		{name: "Job", template: c.Job("j", ""), want: refused},
-		{name: "hook", template: c.Object("v1", "ConfigMap", "h, annotations: {helm.sh/hook: 'pre-install,pre-upgrade'}", "immutable: true\ndata: {a: <<b|c>>}")},
-		{name: "immutable ConfigMap", template: c.Object("v1", "ConfigMap", "h", "immutable: true\ndata: {a: <<b|c>>}"), want: refused},
-		{name: "storage class", template: c.Claim("data", "1Gi", "storageClassName: <<fast|slow>>"), want: refused},
-		{name: "claim shrinks", template: c.Claim("data", "<<2|1>>Gi", "storageClassName: fast"), want: refused},
-		{name: "claim grows", template: c.Claim("data", "<<1|2>>Gi", "storageClassName: fast")},
-		{name: "headless Service", template: c.Object("v1", "Service", "web", "spec: {ports: [{port: 80}], <<|clusterIP: None>>}"), want: refused},
-		{name: "Service type", template: c.Object("v1", "Service", "web", "spec: {ports: [{port: 80}], type: <<NodePort|ClusterIP>>}")},
-		{name: "transition rule", crds: c.CRD("a.test", ""), template: c.Object("a.test/v1", "Disk", "d", "spec: {zone: <<a|b>>}"), want: refused},
-		{name: "field set once", crds: c.CRD("b.test", ""), template: c.Object("b.test/v1", "Disk", "d", "spec: {<<|zone: b>>}")},
-		{name: "claim removed", template: "<<" + claim + "|>>", want: lost},
-		{name: "claim kept", template: "<<" + c.Claim("data"+keep, "1Gi", "") + "|>>"},
-		{name: "namespace removed", template: "<<" + c.Object("v1", "Namespace", "shop", "") + "|>>", want: lost},
-		{name: "CRD removed", template: "<<" + c.CRD("c.test", "") + "|>>", want: lost},
-		{name: "CRD moved to crds", template: "<<" + c.CRD("d.test", "") + "|>>", crds: "<<|" + c.CRD("d.test", "") + ">>", want: lost},
-		{name: "CRD removed from crds", crds: "<<" + c.CRD("e.test", "") + "|>>"},
-		{name: "CRD changed in crds", crds: c.CRD("f.test", "<<|added: {type: string}>>"), want: stale},
-		{name: "CRD scope", template: strings.Replace(c.CRD("g.test", ""), "Namespaced", "<<Namespaced|Cluster>>", 1), want: refused},
-		{name: "CRD storage version", template: strings.Replace(c.CRD("h.test", ""), "name: v1,", "name: <<v1|v2>>,", 1), want: refused},
-		{name: "claim at install", template: edited + "{{ if .Release.IsInstall }}\n" + claim + "{{ end }}", want: lost},
-		{name: "claim unless it exists", template: edited + `{{ if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "data") }}` + "\n" + claim + "{{ end }}", want: lost},
-		{name: "claim named by revision", template: edited + c.Claim("'data-{{ .Release.Revision }}'", "1Gi", ""), want: lost},
-		{name: "Job named by revision", template: c.Job("'j-{{ .Release.Revision }}'", "")},
-		{name: "revision in a Job", template: edited + strings.Replace(c.Job("j", ""), "<<1|2>>", "{{ .Release.Revision }}", 1), want: refused},
-		{name: "hook that stays", template: c.Object("v1", "ConfigMap", "h"+staying, "immutable: true\ndata: {a: <<b|c>>}"), want: refused},
 		{
-			name: "unchanged Job with force", template: edited + strings.Replace(c.Job("j", ""), "<<1|2>>", "1", 1), want: refused,
-			spec: "upgrade: {force: true, serverSideApply: disabled}", flags: clientSide + " --force-replace",
+			name:     "a Deployment's image changes",
+			template: deploymentTemplate{image: "a:<<1|2>>"}.yaml(),
 		},
-		{name: "StatefulSet renamed", template: c.Database("<<a|b>>", "pg", "1Gi", ""), want: lost},
-		{name: "Deployment renamed", template: claim + c.Workload("Deployment", "<<a|b>>", "a", "a", "")},
+		{
+			name:     "a selector changes with force",
+			template: deploymentTemplate{selector: "<<a|b>>"}.yaml(),
+			mode:     forced,
+			wantCode: updateRefused,
+		},
+		{
+			name:     "the strategy becomes Recreate",
+			template: deploymentTemplate{spec: "<<|strategy: {type: Recreate}>>"}.yaml(),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "the strategy becomes Recreate client-side",
+			template: deploymentTemplate{spec: "<<|strategy: {type: Recreate}>>"}.yaml(),
+			mode:     clientSide,
+		},
+		{
+			name:     "a StatefulSet's claim template grows",
+			template: changes.Database("db", "pg", "<<1|2>>Gi", ""),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "a StatefulSet spells out its defaults",
+			template: changes.Database("db", "pg", "<<1Gi|1024Mi>>", "<<|podManagementPolicy: OrderedReady>>"),
+		},
+		{
+			name:     "a Job's image changes",
+			template: jobWithImageTag("<<1|2>>"),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "an immutable hook changes",
+			template: changes.Object("v1", "ConfigMap", "h"+hook, changedImmutableData),
+		},
+		{
+			name:     "an immutable ConfigMap changes",
+			template: changes.Object("v1", "ConfigMap", "h", changedImmutableData),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "a claim's storage class changes",
+			template: changes.Claim("data", "1Gi", "storageClassName: <<fast|slow>>"),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "a claim shrinks",
+			template: changes.Claim("data", "<<2|1>>Gi", "storageClassName: fast"),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "a claim grows",
+			template: changes.Claim("data", "<<1|2>>Gi", "storageClassName: fast"),
+		},
+		{
+			name:     "a Service becomes headless",
+			template: changes.Object("v1", "Service", "web", "spec: {ports: [{port: 80}], <<|clusterIP: None>>}"),
+			wantCode: updateRefused,
+		},
+		{
+			name: "a Service's type changes",
+			template: changes.Object(
+				"v1",
+				"Service",
+				"web",
+				"spec: {ports: [{port: 80}], type: <<NodePort|ClusterIP>>}",
+			),
+		},
+		{
+			name:       "a field with a transition rule changes",
+			template:   changes.Object("a.test/v1", "Disk", "d", "spec: {zone: <<a|b>>}"),
+			crdsFolder: changes.CRD("a.test", ""),
+			wantCode:   updateRefused,
+		},
+		{
+			name:       "a field with a transition rule is first set",
+			template:   changes.Object("b.test/v1", "Disk", "d", "spec: {<<|zone: b>>}"),
+			crdsFolder: changes.CRD("b.test", ""),
+		},
+		{
+			name:     "a claim is removed",
+			template: onlyBefore(claim),
+			wantCode: dataLoss,
+		},
+		{
+			name:     "a claim with the keep policy is removed",
+			template: onlyBefore(changes.Claim("data"+keepPolicy, "1Gi", "")),
+		},
+		{
+			name:     "a Namespace is removed",
+			template: onlyBefore(changes.Object("v1", "Namespace", "shop", "")),
+			wantCode: dataLoss,
+		},
+		{
+			name:     "a CRD is removed from the templates",
+			template: onlyBefore(changes.CRD("c.test", "")),
+			wantCode: dataLoss,
+		},
+		{
+			name:       "a CRD moves to the crds folder",
+			template:   onlyBefore(changes.CRD("d.test", "")),
+			crdsFolder: onlyAfter(changes.CRD("d.test", "")),
+			wantCode:   dataLoss,
+		},
+		{
+			name:       "a CRD is removed from the crds folder",
+			crdsFolder: onlyBefore(changes.CRD("e.test", "")),
+		},
+		{
+			name:       "a CRD in the crds folder gets a field",
+			crdsFolder: changes.CRD("f.test", "<<|added: {type: string}>>"),
+			wantCode:   crdNotUpgraded,
+		},
+		{
+			name:     "a CRD's scope changes",
+			template: strings.Replace(changes.CRD("g.test", ""), "Namespaced", "<<Namespaced|Cluster>>", 1),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "a CRD's storage version is replaced",
+			template: strings.Replace(changes.CRD("h.test", ""), "name: v1,", "name: <<v1|v2>>,", 1),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "a claim is rendered only at install",
+			template: unrelatedEdit + "{{ if .Release.IsInstall }}\n" + claim + "{{ end }}",
+			wantCode: dataLoss,
+		},
+		{
+			name:     "a claim is rendered only while it is missing",
+			template: unrelatedEdit + ifClaimIsMissing + claim + "{{ end }}",
+			wantCode: dataLoss,
+		},
+		{
+			name:     "a claim is named by the revision",
+			template: unrelatedEdit + changes.Claim("'data-{{ .Release.Revision }}'", "1Gi", ""),
+			wantCode: dataLoss,
+		},
+		{
+			name:     "a Job is named by the revision",
+			template: changes.Job("'j-{{ .Release.Revision }}'", ""),
+		},
+		{
+			name:     "a Job's image has the revision",
+			template: unrelatedEdit + jobWithImageTag("{{ .Release.Revision }}"),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "an immutable hook that Helm does not delete changes",
+			template: changes.Object("v1", "ConfigMap", "h"+keptHook, changedImmutableData),
+			wantCode: updateRefused,
+		},
+		{
+			name:     "an unchanged Job is replaced with force",
+			template: unrelatedEdit + jobWithImageTag("1"),
+			mode:     forced,
+			wantCode: updateRefused,
+		},
+		{
+			name:     "a StatefulSet is renamed",
+			template: changes.Database("<<a|b>>", "pg", "1Gi", ""),
+			wantCode: dataLoss,
+		},
+		{
+			name:     "a Deployment is renamed beside its claim",
+			template: claim + deploymentTemplate{name: "<<a|b>>"}.yaml(),
+		},
 	}
 }
 
 func TestFindingsAgreeWithHelm(t *testing.T) {
 	s := startForHelm4(t)
-	check(t, s.Live.Create(t.Context(), &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "fast"}, Provisioner: "test", AllowVolumeExpansion: new(true)}))
-	for _, u := range upgrades() {
-		t.Run(u.name, func(t *testing.T) {
-			dir := c.Flux(c.Object("v1", "ConfigMap", "always", "")+u.template, u.spec).With(c.Files{"charts/web/crds/all.yaml": u.crds}).Write(t)
-			if got, out := s.outcome(t, dir, u); got != u.want {
-				t.Errorf("Helm: %q, want %q\n%s", got, u.want, out)
+	noError(t, s.Live.Create(t.Context(), &storagev1.StorageClass{
+		ObjectMeta:           metav1.ObjectMeta{Name: "fast"},
+		Provisioner:          "test",
+		AllowVolumeExpansion: new(true),
+	}))
+
+	for _, tt := range upgradeCases() {
+		t.Run(tt.name, func(t *testing.T) {
+			template := changes.Object("v1", "ConfigMap", "always", "") + tt.template
+			crds := changes.Files{"charts/web/crds/all.yaml": tt.crdsFolder}
+			dir := changes.Flux(template, tt.mode.spec).With(crds).Write(t)
+
+			if got, output := s.upgrade(t, dir, tt); got != tt.wantCode {
+				t.Errorf("outcome of helm upgrade = %q, want %q\n%s", got, tt.wantCode, output)
 			}
-			out, code := c.Run(t, dir, "validate", "--fail-on-warning")
-			if (code == 0) != (u.want == "") || !strings.Contains(out, u.want) {
-				t.Errorf("validate: exit code %d, want %q\n%s", code, u.want, out)
+
+			output, exitCode := changes.Run(t, dir, "validate", "--fail-on-warning")
+			if wantSuccess := tt.wantCode == ""; (exitCode == 0) != wantSuccess {
+				t.Errorf("validate exited with %d, want success: %t\n%s", exitCode, wantSuccess, output)
+			}
+			if !strings.Contains(output, tt.wantCode) {
+				t.Errorf("validate did not report %s:\n%s", tt.wantCode, output)
 			}
 		})
 	}
 }
 
-type server struct {
+func onlyBefore(manifest string) string { return "<<" + manifest + "|>>" }
+func onlyAfter(manifest string) string  { return "<<|" + manifest + ">>" }
+
+func jobWithImageTag(tag string) string {
+	return strings.Replace(changes.Job("j", ""), "<<1|2>>", tag, 1)
+}
+
+// deploymentTemplate is a Deployment whose empty fields have defaults.
+type deploymentTemplate struct{ name, selector, image, spec string }
+
+func (d deploymentTemplate) yaml() string {
+	return changes.Workload("Deployment", cmp.Or(d.name, "web"), cmp.Or(d.selector, "a"), cmp.Or(d.image, "a"), d.spec)
+}
+
+// helmCluster is an API server, and a home folder with its kubeconfig.
+type helmCluster struct {
 	*world.Server
 	home string
 }
 
 // startForHelm4 starts an API server and writes its kubeconfig. Without Helm 4, it skips the test.
-func startForHelm4(t *testing.T) server {
+func startForHelm4(t *testing.T) helmCluster {
 	t.Helper()
-	if version, err := exec.CommandContext(t.Context(), "helm", "version", "--short").Output(); err != nil || !strings.HasPrefix(string(version), "v4") {
+	version, err := exec.CommandContext(t.Context(), "helm", "version", "--short").Output()
+	if err != nil || !strings.HasPrefix(string(version), "v4") {
 		t.Skip("helm 4 is not on PATH")
 	}
-	s := server{world.StartWith(t, world.Lean()), t.TempDir()}
-	check(t, clientcmd.WriteToFile(clientcmdapi.Config{
-		Clusters:  map[string]*clientcmdapi.Cluster{"test": {Server: s.Config.Host, CertificateAuthorityData: s.Config.CAData}},
-		AuthInfos: map[string]*clientcmdapi.AuthInfo{"test": {ClientCertificateData: s.Config.CertData, ClientKeyData: s.Config.KeyData}},
-		Contexts:  map[string]*clientcmdapi.Context{"test": {Cluster: "test", AuthInfo: "test"}}, CurrentContext: "test",
+
+	s := helmCluster{Server: world.StartWith(t, world.Lean()), home: t.TempDir()}
+	noError(t, clientcmd.WriteToFile(clientcmdapi.Config{
+		Clusters: map[string]*clientcmdapi.Cluster{
+			"test": {Server: s.Config.Host, CertificateAuthorityData: s.Config.CAData},
+		},
+		AuthInfos: map[string]*clientcmdapi.AuthInfo{
+			"test": {ClientCertificateData: s.Config.CertData, ClientKeyData: s.Config.KeyData},
+		},
+		Contexts: map[string]*clientcmdapi.Context{
+			"test": {Cluster: "test", AuthInfo: "test"},
+		},
+		CurrentContext: "test",
 	}, filepath.Join(s.home, "kubeconfig")))
 	return s
 }
 
-// outcome installs the old chart, upgrades to the new one, and returns the code for what happened.
-func (s server) outcome(t *testing.T, dir string, u upgrade) (code, output string) {
+// upgrade installs the old chart with Helm, upgrades to the new one, and returns the code for what happened.
+func (s helmCluster) upgrade(t *testing.T, dir string, tt upgradeCase) (code, output string) {
 	t.Helper()
 	namespace := s.Namespace(t.Context(), t)
 	helm := func(verb, revision string) ([]byte, error) {
-		cmd := exec.CommandContext(t.Context(), "helm", append([]string{
-			verb, "web", filepath.Join(dir, revision, "charts/web"), "-n", namespace, "--kubeconfig", filepath.Join(s.home, "kubeconfig"), "--disable-openapi-validation",
-		}, strings.Fields(u.flags)...)...)
+		cmd := exec.CommandContext(t.Context(), "helm", verb, "web", filepath.Join(dir, revision, "charts/web"),
+			"-n", namespace, "--kubeconfig", filepath.Join(s.home, "kubeconfig"), "--disable-openapi-validation")
+		cmd.Args = append(cmd.Args, strings.Fields(tt.mode.helmFlags)...)
 		cmd.Env = []string{"HOME=" + s.home, "PATH=" + os.Getenv("PATH")}
 		return cmd.CombinedOutput()
 	}
 	if out, err := helm("install", "old"); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+		t.Fatalf("helm install: %v\n%s", err, out)
 	}
-	before := s.data(t, namespace)
+
+	before := s.dataHolders(t, namespace)
 	out, err := helm("upgrade", "new")
-	after := s.data(t, namespace)
+	after := s.dataHolders(t, namespace)
+
 	switch {
 	case err != nil && strings.Contains(string(out), "is invalid"):
-		return refused, string(out)
+		return updateRefused, string(out)
 	case err != nil:
 		return err.Error(), string(out)
 	case slices.ContainsFunc(before, func(name string) bool { return !slices.Contains(after, name) }):
-		return lost, string(out)
-	case strings.Contains(u.crds, "added") && !slices.Contains(after, "field added"):
-		return stale, string(out)
+		return dataLoss, string(out)
+	case strings.Contains(tt.crdsFolder, "added") && !slices.Contains(after, "field added"):
+		return crdNotUpgraded, string(out)
 	}
 	return "", string(out)
 }
 
-// data names what holds data and is not being deleted. It binds the claims, since no controller runs here.
-func (s server) data(t *testing.T, namespace string) (names []string) {
+// dataHolders names the claims, namespaces, CRDs and CRD fields that are not being deleted.
+// It also binds the claims, since no controller runs here.
+func (s helmCluster) dataHolders(t *testing.T, namespace string) (names []string) {
 	t.Helper()
-	claims, sets, namespaces, crds := &corev1.PersistentVolumeClaimList{}, &appsv1.StatefulSetList{}, &corev1.NamespaceList{}, &apiextensionsv1.CustomResourceDefinitionList{}
+	claims := &corev1.PersistentVolumeClaimList{}
+	sets := &appsv1.StatefulSetList{}
+	namespaces := &corev1.NamespaceList{}
+	crds := &apiextensionsv1.CustomResourceDefinitionList{}
 	for _, list := range []client.ObjectList{claims, sets, namespaces, crds} {
-		check(t, s.Live.List(t.Context(), list, client.InNamespace(namespace)))
+		noError(t, s.Live.List(t.Context(), list, client.InNamespace(namespace)))
 	}
+
 	add := func(o client.Object, name string) {
 		if o.GetDeletionTimestamp() == nil {
 			names = append(names, name)
 		}
 	}
 	for _, claim := range claims.Items {
-		claim.Status = corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound, Capacity: claim.Spec.Resources.Requests}
-		check(t, s.Live.Status().Update(t.Context(), &claim))
+		claim.Status = corev1.PersistentVolumeClaimStatus{
+			Phase:    corev1.ClaimBound,
+			Capacity: claim.Spec.Resources.Requests,
+		}
+		noError(t, s.Live.Status().Update(t.Context(), &claim))
 		add(&claim, "claim "+claim.Name)
 	}
 	for _, set := range sets.Items {
@@ -180,7 +384,8 @@ func (s server) data(t *testing.T, namespace string) (names []string) {
 	return names
 }
 
-func check(t *testing.T, err error) {
+// noError ends the test at an error.
+func noError(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

@@ -1,6 +1,7 @@
 //go:build bridge
 
 // This file runs the manual's upgrades of the operator while the admissions enforcer of AKS is simulated.
+// The enforcer edits the namespaceSelector of each webhook, which can make a later server-side apply conflict.
 
 package objects_test
 
@@ -42,8 +43,10 @@ func TestOnAKSHelmUpgradesAndRollsBack(t *testing.T) {
 
 	want := cluster.selectors(t)
 	watched := "kubernetes.io/metadata.name in (gitlab,gitlab-staging)"
-	if want["mutate.apps.gitlab.com"] != watched || want["validate.apps.gitlab.com"] != watched {
-		t.Fatalf("the manual's commands did not select the watched namespaces: %v", want)
+	for _, webhook := range []string{"mutate.apps.gitlab.com", "validate.apps.gitlab.com"} {
+		if got := want[webhook]; got != watched {
+			t.Fatalf("selector of %s after the manual's commands = %q, want %q", webhook, got, watched)
+		}
 	}
 
 	for _, command := range []string{manual.Command(t, installPage, "helm upgrade"), rollBack} {
@@ -74,8 +77,9 @@ func TestOnAKSHelmUpgradesFromAChartThatTheEnforcerEdited(t *testing.T) {
 
 		cluster.expectConflict(t, upgradeChart)
 		cluster.run(t, root, manual.Command(t, upgradeStepsPage, "helm upgrade"))
-		if got := cluster.selectors(t)["validate.argoproj.io"]; got != "portcullis.dev/gate notin (off)" {
-			t.Errorf("the selector for Applications is %q, want the chart's", got)
+		const want = "portcullis.dev/gate notin (off)"
+		if got := cluster.selectors(t)["validate.argoproj.io"]; got != want {
+			t.Errorf("selector for Applications = %q, want the chart's %q", got, want)
 		}
 
 		cluster.run(t, root, upgradeChart)
@@ -108,15 +112,16 @@ func checkoutWithoutOptOut(t *testing.T) string {
 
 	dir := t.TempDir()
 	archive := filepath.Join(dir, "source.tar")
-	check(t, exec.CommandContext(t.Context(), "git", "-C", root, "archive", "--output", archive,
+	noError(t, exec.CommandContext(t.Context(), "git", "-C", root, "archive", "--output", archive,
 		buildWithoutOptOut, "charts/portcullis", "config", "examples/install").Run())
-	check(t, exec.CommandContext(t.Context(), "tar", "-xf", archive, "-C", dir).Run())
+	noError(t, exec.CommandContext(t.Context(), "tar", "-xf", archive, "-C", dir).Run())
 	return dir
 }
 
 // aksCluster is an API server on which the enforcer acts after each script.
-type aksCluster struct{ server }
+type aksCluster struct{ helmCluster }
 
+// run runs a script that must succeed.
 func (c aksCluster) run(t *testing.T, dir, script string) {
 	t.Helper()
 	if output, err := c.try(t, dir, script); err != nil {
@@ -124,6 +129,7 @@ func (c aksCluster) run(t *testing.T, dir, script string) {
 	}
 }
 
+// expectConflict runs a script that must fail at a field that the enforcer owns.
 func (c aksCluster) expectConflict(t *testing.T, script string) {
 	t.Helper()
 	output, err := c.try(t, root, script)
@@ -132,6 +138,7 @@ func (c aksCluster) expectConflict(t *testing.T, script string) {
 	}
 }
 
+// try runs a script and then the enforcer.
 func (c aksCluster) try(t *testing.T, dir, script string) (string, error) {
 	t.Helper()
 	// The server has no nodes, so no pod would become ready.
@@ -164,10 +171,11 @@ func (c aksCluster) enforce(t *testing.T) {
 			excludeLabel(selector, "control-plane", "true")
 			excludeLabel(selector, "kubernetes.azure.com/managedby", "aks")
 		}
-		check(t, c.Live.Update(t.Context(), object, client.FieldOwner(enforcerManager)))
+		noError(t, c.Live.Update(t.Context(), object, client.FieldOwner(enforcerManager)))
 	}
 }
 
+// excludeLabel adds "key notin (value)" to a selector that does not mention the key.
 func excludeLabel(selector *metav1.LabelSelector, key, value string) {
 	hasKey := func(requirement metav1.LabelSelectorRequirement) bool { return requirement.Key == key }
 	if slices.ContainsFunc(selector.MatchExpressions, hasKey) {
@@ -198,12 +206,13 @@ type webhookConfiguration struct {
 	selectors map[string]*metav1.LabelSelector
 }
 
+// configurations returns all mutating and validating webhook configurations.
 func (c aksCluster) configurations(t *testing.T) []webhookConfiguration {
 	t.Helper()
 	var configurations []webhookConfiguration
 
 	var mutating admissionregistrationv1.MutatingWebhookConfigurationList
-	check(t, c.Live.List(t.Context(), &mutating))
+	noError(t, c.Live.List(t.Context(), &mutating))
 	for _, object := range mutating.Items {
 		selectors := map[string]*metav1.LabelSelector{}
 		for _, webhook := range object.Webhooks {
@@ -213,7 +222,7 @@ func (c aksCluster) configurations(t *testing.T) []webhookConfiguration {
 	}
 
 	var validating admissionregistrationv1.ValidatingWebhookConfigurationList
-	check(t, c.Live.List(t.Context(), &validating))
+	noError(t, c.Live.List(t.Context(), &validating))
 	for _, object := range validating.Items {
 		selectors := map[string]*metav1.LabelSelector{}
 		for _, webhook := range object.Webhooks {

@@ -22,7 +22,7 @@ spec:
   - {name: web, image: {{ required "image is required" .Values.image }}, resources: {{ toJson .Values.resources }}}
 {{ end }}`
 
-func TestFindingsStandAtTheirCause(t *testing.T) {
+func TestAnInvalidObjectIsReportedAtTheSecretValueThatCausesIt(t *testing.T) {
 	c, err := chart.FromFiles([]chart.File{
 		{Name: "Chart.yaml", Data: []byte("apiVersion: v2\nname: web\nversion: 1.0.0\n")},
 		{Name: "values.yaml", Data: []byte("team: shop\nresources: {requests: {memory: 1Gi}}\n")},
@@ -31,23 +31,59 @@ func TestFindingsStandAtTheirCause(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for written, want := range map[string]string{
-		"resources: {limits: {memory: 1Mi}}, other: {requests: {memory: 1Gi}}": "resources.limits.memory",
-		"once: true":        "once",
-		"team: hunter2 two": "team",
-		"affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: []}}}": "nodeSelectorTerms",
-	} {
-		tree, err := values.Decode([]byte("{enabled: true, image: web, " + written + "}"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		release := chartcheck.Release{
-			Key: object.ReleaseKey{Name: "web", Namespace: "web"}, Chart: c, Capabilities: render.BuiltIn("v1.37.2"),
-			Effective: values.Merge(values.ReferenceTree("spec.valuesFrom[0]", "Secret web", true, tree)),
-		}
-		_, faults, err := release.Render(t.Context(), chartcheck.Tools{Renderer: render.NewInProcess()})
-		if err != nil || len(faults) != 1 || !strings.HasSuffix(faults[0].Field, want+")") || strings.Contains(faults[0].Text(), "HUNTER2") {
-			t.Errorf("%s: want one finding at %s without the secret, got %+v, %v", written, want, faults, err)
-		}
+
+	tests := []struct {
+		name    string
+		values  string
+		wantKey string
+	}{
+		{
+			name:    "a limit below the default request, beside an unused look-alike",
+			values:  "resources: {limits: {memory: 1Mi}}, other: {requests: {memory: 1Gi}}",
+			wantKey: "resources.limits.memory",
+		},
+		{
+			name:    "a switch that selects an invalid literal",
+			values:  "once: true",
+			wantKey: "once",
+		},
+		{
+			name:    "a label that the template turns to upper case",
+			values:  "team: hunter2 two",
+			wantKey: "team",
+		},
+		{
+			name: "an empty list inside a printed map",
+			values: "affinity: {nodeAffinity: " +
+				"{requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: []}}}",
+			wantKey: "nodeSelectorTerms",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := must(values.Decode([]byte("{enabled: true, image: web, " + tt.values + "}")))
+			release := chartcheck.Release{
+				Key:          object.ReleaseKey{Name: "web", Namespace: "web"},
+				Chart:        c,
+				Capabilities: render.BuiltIn("v1.37.2"),
+				Effective:    values.Merge(values.ReferenceTree("spec.valuesFrom[0]", "Secret web", true, tree)),
+			}
+
+			_, faults, err := release.Render(t.Context(), chartcheck.Tools{Renderer: render.NewInProcess()})
+			if err != nil {
+				t.Fatalf("Render() error = %v", err)
+			}
+			if len(faults) != 1 {
+				t.Fatalf("findings = %+v, want one", faults)
+			}
+
+			// The key of a referenced object stands in parentheses after the reference.
+			if got := faults[0].Field; !strings.HasSuffix(got, tt.wantKey+")") {
+				t.Errorf("field = %q, want it to name %s", got, tt.wantKey)
+			}
+			if got := faults[0].Text(); strings.Contains(got, "HUNTER2") {
+				t.Errorf("finding = %q, want it not to reveal the Secret's value", got)
+			}
+		})
 	}
 }
