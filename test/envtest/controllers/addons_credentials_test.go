@@ -2,47 +2,54 @@ package controllers_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/controller/orbit"
 	"github.com/portcullis-operator/portcullis/internal/testing/credentials"
-	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-var _ = Describe("Every credential of the masker's table", func() {
+var _ = Describe("Every kind of credential in credentials.Table", func() {
 	It("is masked in the conditions, events and errors of a refusal that quotes it", func(ctx context.Context) {
-		p, table := whole(ctx), credentials.Table()
-		var given []string
-		for _, name := range slices.Sorted(maps.Keys(table)) {
-			given = append(given, table[name])
-		}
-		quoted := strings.Join(given, ", ")
-		p.orbit(ctx, func(o *v2alpha1.Orbit) {
-			o.Spec.Chart = freeForm(`{"podAnnotations": {"edited": "yes"}, "global": {"given": [` + quoted + `]}}`)
+		const endOfRefusal = " and no more" // It shows that the message was not cut before a credential.
+		allCredentials := joinedCredentials()
+
+		By("adding the credentials to a running Orbit, with an edit that changes its Deployment")
+		addons := whole(ctx)
+		addons.orbit(ctx, func(o *v2alpha1.Orbit) {
+			o.Spec.Chart = freeForm(`{
+				"podAnnotations": {"edited": "yes"},
+				"global": {"given": [` + allCredentials + `]}
+			}`)
 		})
-		c := world.Through(releases.Live, func(_ context.Context, call world.Call, send func() error) error {
-			if call.Reads() || call.Name != webserver {
-				return send()
-			}
-			return apierrors.NewForbidden(schema.GroupResource{Resource: "deployments"}, call.Name, errors.New("a policy rejects "+quoted+" and no more"))
-		})
-		reconciler := &orbit.Reconciler{Cached: c, Reviewer: releases.Reviewer(c), Engine: releases.Engine(c, orbit.Manager, p.events), Now: func() time.Time { return p.now }}
-		_, err := p.reconcile(ctx, reconciler, orbitName)
-		_, status, _ := strings.Cut(fmt.Sprintf("%+v", p.get(ctx, &v2alpha1.Orbit{}, orbitName)), "Status:")
-		events := fmt.Sprint(p.told())
-		Expect(status).To(ContainSubstring("and no more"))
-		Expect(events).To(ContainSubstring("and no more"))
-		Expect(fmt.Sprint(status, err, events)).NotTo(ContainSubstring(credentials.Sign))
+
+		By("reconciling while the API server refuses the Deployment and quotes them all")
+		refusing := refuseWrites("a policy rejects "+allCredentials+endOfRefusal, webserver)
+		_, err := addons.reconcile(ctx, addons.orbitReconcilerWith(refusing), orbitName)
+
+		status := addons.statusText(ctx, &v2alpha1.Orbit{}, orbitName)
+		events := fmt.Sprint(addons.told())
+		Expect(status).To(ContainSubstring(endOfRefusal))
+		Expect(events).To(ContainSubstring(endOfRefusal))
+
+		// Each credential contains credentials.Sign.
+		Expect(status).NotTo(ContainSubstring(credentials.Sign), "the status reveals a credential")
+		Expect(events).NotTo(ContainSubstring(credentials.Sign), "an event reveals a credential")
+		Expect(fmt.Sprint(err)).NotTo(ContainSubstring(credentials.Sign), "the error reveals a credential")
 	})
 })
+
+// joinedCredentials returns the values of credentials.Table as the items of a JSON list.
+func joinedCredentials() string {
+	table := credentials.Table()
+	var given []string
+	for _, name := range slices.Sorted(maps.Keys(table)) {
+		given = append(given, table[name])
+	}
+	return strings.Join(given, ", ")
+}

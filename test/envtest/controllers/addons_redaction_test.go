@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,38 +22,96 @@ import (
 )
 
 var _ = Describe("A refusal that quotes a credential from the values", func() {
-	It("is masked in conditions, events and errors, also when a later reconcile repeats it from memory", func(ctx context.Context) {
+	It("is masked in conditions, events and errors, also when it is repeated", func(ctx context.Context) {
 		const credential = "hunter2-of-the-values"
-		p, refusals := whole(ctx), 0
-		p.siphon(ctx, func(s *v2alpha1.Siphon) { s.Spec.Chart = freeForm(`{"labels": {"token": "` + credential + `"}}`) })
-		p.orbit(ctx, func(o *v2alpha1.Orbit) {
+
+		By("adding the credential to the values of a running Siphon and Orbit")
+		addons := whole(ctx)
+		addons.siphon(ctx, func(s *v2alpha1.Siphon) {
+			s.Spec.Chart = freeForm(`{"labels": {"token": "` + credential + `"}}`)
+		})
+		addons.orbit(ctx, func(o *v2alpha1.Orbit) {
 			o.Spec.Chart = freeForm(`{"podAnnotations": {"token": "` + credential + `"}}`)
 		})
-		c := world.Through(releases.Live, func(_ context.Context, call world.Call, send func() error) error {
-			if call.Reads() || call.Name != producer && call.Name != webserver {
-				return send()
-			}
-			refusals++
-			return apierrors.NewForbidden(schema.GroupResource{Resource: "deployments"}, call.Name, errors.New("a policy rejects "+credential))
-		})
-		now := func() time.Time { return p.now }
+		refusing := refuseWrites("a policy rejects "+credential, producer, webserver)
+
 		for _, kind := range []struct {
 			name       string
 			object     client.Object
 			reconciler reconcile.Reconciler
 		}{
 			// The Orbit comes first, while its Siphon is still ready.
-			{orbitName, &v2alpha1.Orbit{}, &orbit.Reconciler{Cached: c, Reviewer: releases.Reviewer(c), Engine: releases.Engine(c, orbit.Manager, p.events), Now: now}},
-			{siphonName, &v2alpha1.Siphon{}, &siphon.Reconciler{Cached: c, Reviewer: releases.Reviewer(c), Engine: releases.Engine(c, siphon.Manager, p.events), Tables: p.shelf, Now: now}},
+			{name: orbitName, object: &v2alpha1.Orbit{}, reconciler: addons.orbitReconcilerWith(refusing)},
+			{name: siphonName, object: &v2alpha1.Siphon{}, reconciler: addons.siphonReconcilerWith(refusing)},
 		} {
-			for _, fromMemory := range []bool{false, true} {
-				refusals = 0
-				_, err := p.reconcile(ctx, kind.reconciler, kind.name)
-				Expect(refusals == 0).To(Equal(fromMemory), kind.name)
-				_, status, _ := strings.Cut(fmt.Sprintf("%+v", p.get(ctx, kind.object, kind.name)), "Status:")
-				Expect(status).To(ContainSubstring("a policy rejects [masked]"), kind.name)
-				Expect(fmt.Sprint(status, err, p.told())).NotTo(ContainSubstring(credential), kind.name)
+			expectMasked := func(err error) {
+				GinkgoHelper()
+				status := addons.statusText(ctx, kind.object, kind.name)
+				Expect(status).To(ContainSubstring("a policy rejects [masked]"))
+				Expect(status).NotTo(ContainSubstring(credential), "the status reveals it")
+				Expect(fmt.Sprint(addons.told())).NotTo(ContainSubstring(credential), "an event reveals it")
+				Expect(fmt.Sprint(err)).NotTo(ContainSubstring(credential), "the error reveals it")
 			}
+
+			By("masking the API server's refusal for " + kind.name)
+			refusing.refusals = 0
+			_, err := addons.reconcile(ctx, kind.reconciler, kind.name)
+			Expect(refusing.refusals).NotTo(BeZero(), "the first reconcile must write the Deployment")
+			expectMasked(err)
+
+			By("masking the remembered refusal for " + kind.name)
+			refusing.refusals = 0
+			_, err = addons.reconcile(ctx, kind.reconciler, kind.name)
+			Expect(refusing.refusals).To(BeZero(), "the second reconcile must not write it again")
+			expectMasked(err)
 		}
 	})
 })
+
+// refusingClient counts the writes that it refuses.
+type refusingClient struct {
+	client.WithWatch
+
+	refusals int
+}
+
+// refuseWrites returns a client that answers Forbidden, with the message, to each write of the named objects.
+func refuseWrites(message string, names ...string) *refusingClient {
+	c := &refusingClient{}
+	c.WithWatch = world.Through(releases.Live, func(_ context.Context, call world.Call, send func() error) error {
+		if call.Reads() || !slices.Contains(names, call.Name) {
+			return send()
+		}
+		c.refusals++
+		return apierrors.NewForbidden(schema.GroupResource{Resource: "deployments"}, call.Name, errors.New(message))
+	})
+	return c
+}
+
+// orbitReconcilerWith returns a new Orbit reconciler that uses the client.
+func (p *addonPlace) orbitReconcilerWith(c client.WithWatch) *orbit.Reconciler {
+	return &orbit.Reconciler{
+		Cached:   c,
+		Reviewer: releases.Reviewer(c),
+		Engine:   releases.Engine(c, orbit.Manager, p.events),
+		Now:      func() time.Time { return p.now },
+	}
+}
+
+// siphonReconcilerWith returns a new Siphon reconciler that uses the client.
+func (p *addonPlace) siphonReconcilerWith(c client.WithWatch) *siphon.Reconciler {
+	return &siphon.Reconciler{
+		Cached:   c,
+		Reviewer: releases.Reviewer(c),
+		Engine:   releases.Engine(c, siphon.Manager, p.events),
+		Tables:   p.shelf,
+		Now:      func() time.Time { return p.now },
+	}
+}
+
+// statusText returns the whole status of a stored resource as text.
+func (p *addonPlace) statusText(ctx context.Context, into client.Object, name string) string {
+	GinkgoHelper()
+	_, status, _ := strings.Cut(fmt.Sprintf("%+v", p.get(ctx, into, name)), "Status:")
+	return status
+}

@@ -11,26 +11,42 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-var _ = Describe("A record of the operator", func() {
-	const label = "operator.gitlab.com/record-of"
+// The operator keeps its own records in Secrets, which a user must not be able to forge or change.
+var _ = Describe("A GitLabSecrets that targets a record of the operator", func() {
+	const recordLabel = "operator.gitlab.com/record-of"
 
-	It("keeps its name, also before it exists", func(ctx context.Context) {
-		i := create(ctx, entry("gitlab-gitlabcore-secret-digests", static("digests.json", "{}")))
-		Expect(saysReady(i.pass(ctx), metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)).To(ContainSubstring("reserved"))
-		Expect(i.secret(ctx, "gitlab-gitlabcore-secret-digests")).To(BeNil())
+	It("is refused the record's name, even before the record exists", func(ctx context.Context) {
+		const reservedName = "gitlab-gitlabcore-secret-digests"
+		secrets := create(ctx, entry(reservedName, static("digests.json", "{}")))
+
+		reconciled := secrets.pass(ctx)
+
+		message := saysReady(reconciled, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)
+		Expect(message).To(ContainSubstring("reserved"))
+		Expect(secrets.secret(ctx, reservedName)).To(BeNil(), "the Secret must not be created")
 	})
 
-	It("gets no key", func(ctx context.Context) {
-		i := create(ctx, entry("record", random("more", 8)))
-		i.store(ctx, "record", map[string]string{"own": "x"}, func(s *corev1.Secret) { s.Labels = map[string]string{label: "gitlab"} })
-		saysReady(i.pass(ctx), metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)
-		Expect(keys(i.secret(ctx, "record"))).To(ConsistOf("own"))
+	It("adds no key to a Secret with the record label", func(ctx context.Context) {
+		secrets := create(ctx, entry("record", random("more", 8)))
+		secrets.store(ctx, "record", map[string]string{"own": "x"}, func(s *corev1.Secret) {
+			s.Labels = map[string]string{recordLabel: "gitlab"}
+		})
+
+		reconciled := secrets.pass(ctx)
+
+		saysReady(reconciled, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)
+		Expect(keys(secrets.secret(ctx, "record"))).To(ConsistOf("own"))
 	})
 
-	It("is not made of another Secret by a label of the resource", func(ctx context.Context) {
-		i := create(ctx, entry("token", random("token", 8)))
-		i.edit(ctx, func(r *v2alpha1.GitLabSecrets) { metav1.SetMetaDataLabel(&r.ObjectMeta, label, "gitlab") })
-		ready(i.settle(ctx))
-		Expect(i.secret(ctx, "token").Labels).NotTo(HaveKey(label))
+	It("does not pass the record label on to its Secrets", func(ctx context.Context) {
+		secrets := create(ctx, entry("token", random("token", 8)))
+		secrets.edit(ctx, func(r *v2alpha1.GitLabSecrets) {
+			metav1.SetMetaDataLabel(&r.ObjectMeta, recordLabel, "gitlab")
+		})
+
+		reconciled := secrets.settle(ctx)
+
+		ready(reconciled)
+		Expect(secrets.secret(ctx, "token").Labels).NotTo(HaveKey(recordLabel))
 	})
 })

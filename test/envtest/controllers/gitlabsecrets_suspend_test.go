@@ -13,19 +13,30 @@ import (
 
 var _ = Describe("A suspended GitLabSecrets", func() {
 	It("reports its Secrets and generates none until it is resumed", func(ctx context.Context) {
-		i := create(ctx, entry("tokens", random("token", 32)))
-		i.settle(ctx)
-		i.edit(ctx, func(s *v2alpha1.GitLabSecrets) {
-			s.Spec.Suspend, s.Annotations = true, map[string]string{v2alpha1.AnnotationReconcileRequest: "now"}
-		})
-		Expect(apimeta.IsStatusConditionTrue(i.pass(ctx).Status.Conditions, v2alpha1.ConditionSuspended)).To(BeTrue())
-		ready(i.read(ctx))
-		i.remove(ctx, "tokens")
-		saysReady(i.pass(ctx), metav1.ConditionUnknown, v2alpha1.ReasonSuspended)
-		Expect(i.secret(ctx, "tokens")).To(BeNil())
+		By("generating the Secret")
+		secrets := create(ctx, entry("tokens", random("token", 32)))
+		secrets.settle(ctx)
 
-		i.edit(ctx, func(s *v2alpha1.GitLabSecrets) { s.Spec.Suspend = false })
-		Expect(i.settle(ctx).Status.LastHandledReconcileAt).To(Equal("now"))
-		Expect(i.secret(ctx, "tokens")).NotTo(BeNil())
+		By("staying Ready when it is suspended")
+		secrets.edit(ctx, func(s *v2alpha1.GitLabSecrets) {
+			s.Spec.Suspend = true
+			s.Annotations = map[string]string{v2alpha1.AnnotationReconcileRequest: "now"}
+		})
+		reconciled := secrets.pass(ctx)
+		suspended := apimeta.FindStatusCondition(reconciled.Status.Conditions, v2alpha1.ConditionSuspended)
+		Expect(suspended).To(HaveField("Status", metav1.ConditionTrue))
+		ready(secrets.read(ctx))
+
+		By("reporting a deleted Secret without generating it")
+		secrets.remove(ctx, "tokens")
+		reconciled = secrets.pass(ctx)
+		saysReady(reconciled, metav1.ConditionUnknown, v2alpha1.ReasonSuspended)
+		Expect(secrets.secret(ctx, "tokens")).To(BeNil(), "the Secret was generated during the suspension")
+
+		By("generating it when resumed, with the reconcile request acknowledged")
+		secrets.edit(ctx, func(s *v2alpha1.GitLabSecrets) { s.Spec.Suspend = false })
+		reconciled = secrets.settle(ctx)
+		Expect(reconciled.Status.LastHandledReconcileAt).To(Equal("now"))
+		Expect(secrets.secret(ctx, "tokens")).NotTo(BeNil(), "the Secret is still missing")
 	})
 })

@@ -7,14 +7,28 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-var _ = Describe("A hook in a mesh", func() {
-	It("completes with its own container, and its pod is stopped", func(ctx SpecContext) {
-		w := newHookPlace(ctx)
-		all := hooks(hookJob("secrets", "0", ""))
-		w.waits(ctx, all)
-		template := w.job(ctx, "secrets").Spec.Template
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: w.run.Release.Namespace, Name: "secrets", Labels: template.Labels}, Spec: template.Spec}
-		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: "mesh", Image: "registry.invalid/mesh"})
+// The sidecar of a service mesh never exits, so Kubernetes never marks the hook's Job as complete.
+var _ = Describe("A hook whose pod has an injected sidecar", func() {
+	It("completes when its own container exits, and its Job is suspended", func(ctx SpecContext) {
+		const weight, defaultDeletePolicy = "0", ""
+		executor := newHookPlace(ctx)
+		chartHooks := hooks(hookJob("secrets", weight, defaultDeletePolicy))
+
+		By("creating the Job, and waiting for it")
+		executor.waits(ctx, chartHooks)
+
+		By("giving it a pod whose own container has succeeded, while the sidecar still runs")
+		template := executor.job(ctx, "secrets").Spec.Template
+		pod := &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: executor.run.Release.Namespace,
+				Name:      "secrets",
+				Labels:    template.Labels,
+			},
+			Spec: template.Spec,
+		}
+		sidecar := corev1.Container{Name: "mesh", Image: "registry.invalid/mesh"}
+		pod.Spec.Containers = append(pod.Spec.Containers, sidecar)
 		Expect(live.Create(ctx, pod)).To(Succeed())
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{
 			{Name: "work", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}},
@@ -22,9 +36,12 @@ var _ = Describe("A hook in a mesh", func() {
 		}
 		Expect(live.Status().Update(ctx, pod)).To(Succeed())
 
-		w.completes(ctx, all)
-		Expect(w.job(ctx, "secrets").Spec.Suspend).To(HaveValue(BeTrue()))
+		By("completing the hook, and suspending the Job to stop the sidecar")
+		executor.completes(ctx, chartHooks)
+		Expect(executor.job(ctx, "secrets").Spec.Suspend).To(HaveValue(BeTrue()), "spec.suspend of the Job")
+
+		By("staying complete when the pod is gone")
 		Expect(live.Delete(ctx, pod)).To(Succeed())
-		w.completes(ctx, all)
+		executor.completes(ctx, chartHooks)
 	})
 })

@@ -1,6 +1,9 @@
-// Package controllers_test runs the smaller controllers, and the packages that all controllers are built from, against one real
-// API server: Siphon and Orbit (addons_*), GitLabSecrets, apply and prune, hooks, status, and the definitions (crd_*), which must
-// refuse and accept the same examples as the check that runs without a server.
+// Package controllers_test runs the smaller controllers, and the parts that all controllers share, against one real
+// API server. The prefix of a file names its subject:
+//   - addons: the Siphon and Orbit controllers
+//   - gitlabsecrets: the GitLabSecrets controller
+//   - apply, hooks, reconciler: applying and pruning, Helm hooks, and status
+//   - crd: the CRDs, which must refuse and accept the same examples as the offline check
 package controllers_test
 
 import (
@@ -21,19 +24,24 @@ import (
 )
 
 var (
-	server   *world.Server
-	live     client.WithWatch
+	server *world.Server
+	// live reads from the server without a cache.
+	live client.WithWatch
+	// releases builds the reviewers and engines of the add-ons' reconcilers.
 	releases *engines.Releases
-	offline  *definition.Set
+	// offline validates resources by their CRDs without a server.
+	offline *definition.Set
 )
 
 func TestControllers(t *testing.T) {
 	// Some specs add and remove definitions, so the suite does not use the shared server.
 	widgets := suiteDefinition("Widget", "widgets", apiextensionsv1.NamespaceScoped)
-	server = world.StartWith(t, world.Lean(), world.Own(t), world.Routing(t), []*apiextensionsv1.CustomResourceDefinition{widgets})
+	extraCRDs := []*apiextensionsv1.CustomResourceDefinition{widgets}
+	server = world.StartWith(t, world.Lean(), world.Own(t), world.Routing(t), extraCRDs)
 	live = server.Live
 	releases = engines.New(t, server, catalogue(t))
 	offline = build.Definitions(t)
+
 	logf.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))
 	RegisterFailHandler(Fail)
 	spec.Run(t, "Controllers against a real API server")

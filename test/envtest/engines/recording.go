@@ -33,27 +33,34 @@ var (
 	// lines has the recording of the current spec, by namespace.
 	lines = map[string][]string{}
 
-	namespaceName = regexp.MustCompile(`spec-[a-z0-9]{5}\b`)
-	timestamp     = regexp.MustCompile(`(\d{4}-\d\d-\d\dT)?\d\d:\d\d:\d\d|@\d{10}`)
-	identifier    = regexp.MustCompile(`\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\b[0-9a-f]{6,}\b`)
-	unsafeInName  = regexp.MustCompile(`\W+`)
+	// These parts differ between runs, so a recording leaves them out.
+	namespaceName   = regexp.MustCompile(`spec-[a-z0-9]{5}\b`)
+	timestamp       = regexp.MustCompile(`(\d{4}-\d\d-\d\dT)?\d\d:\d\d:\d\d|@\d{10}`)
+	identifier      = regexp.MustCompile(`\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\b[0-9a-f]{6,}\b`)
+	resourceVersion = regexp.MustCompile(`"resourceVersion":"\d+"`)
+
+	unsafeInName = regexp.MustCompile(`\W+`)
 )
 
+// After each spec, its recording goes to a file that is named after it.
 var _ = ginkgo.ReportAfterEach(func(report ginkgo.SpecReport) {
 	mu.Lock()
 	defer mu.Unlock()
 	if len(lines) == 0 {
 		return
 	}
+
 	var instances []string
 	for _, recorded := range lines {
 		instances = append(instances, numberIdentifiers(strings.Join(recorded, "\n")+"\n"))
 	}
 	clear(lines)
 	slices.Sort(instances) // Trials run side by side.
+
 	name := fmt.Sprintf("%.200s.txt", unsafeInName.ReplaceAllString(report.FullText(), "-"))
 	gomega.Expect(os.MkdirAll(*folder, 0o755)).To(gomega.Succeed())
-	gomega.Expect(os.WriteFile(filepath.Join(*folder, name), []byte(strings.Join(instances, "\n")), 0o644)).To(gomega.Succeed())
+	text := strings.Join(instances, "\n")
+	gomega.Expect(os.WriteFile(filepath.Join(*folder, name), []byte(text), 0o644)).To(gomega.Succeed())
 })
 
 // numberIdentifiers replaces UIDs and digests, which differ between runs, and keeps equal ones equal.
@@ -67,6 +74,7 @@ func numberIdentifiers(text string) string {
 	})
 }
 
+// withoutTimeAndPlace replaces timestamps and generated namespace names by placeholders.
 func withoutTimeAndPlace(text string) string {
 	return timestamp.ReplaceAllString(namespaceName.ReplaceAllString(text, "NAMESPACE"), "TIME")
 }
@@ -86,12 +94,14 @@ func recordWrites(c client.Client) client.Client {
 	if *folder == "" {
 		return c
 	}
+
 	watching, watches := c.(client.WithWatch)
 	gomega.Expect(watches).To(gomega.BeTrue(), "cannot record the writes of a %T; use client.NewWithWatch", c)
 	return world.Through(watching, func(_ context.Context, call world.Call, send func() error) error {
 		if call.Reads() {
 			return send()
 		}
+
 		sent := encode(call.Object)
 		err := send()
 		Note(namespaceName.FindString(sent), fmt.Sprintf("%s failed=%t %s", call, err != nil, describe(call, sent)))
@@ -102,9 +112,11 @@ func recordWrites(c client.Client) client.Client {
 // describe gives a status or a record in full, and an applied object as a checksum.
 func describe(call world.Call, sent string) string {
 	if call.Verb == "apply" {
-		sum := sha256.Sum256([]byte(identifier.ReplaceAllString(withoutTimeAndPlace(resourceVersion.ReplaceAllString(sent, "")), "")))
+		stable := withoutTimeAndPlace(resourceVersion.ReplaceAllString(sent, ""))
+		sum := sha256.Sum256([]byte(identifier.ReplaceAllString(stable, "")))
 		return fmt.Sprintf("sum%x", sum[:4])
 	}
+
 	switch o := call.Object.(type) {
 	case *corev1.ConfigMap:
 		return encode(o.Data)
@@ -119,8 +131,7 @@ func describe(call world.Call, sent string) string {
 	return ""
 }
 
-var resourceVersion = regexp.MustCompile(`"resourceVersion":"\d+"`)
-
+// encode returns a value as JSON.
 func encode(value any) string {
 	text, err := json.Marshal(value)
 	gomega.Expect(err).NotTo(gomega.HaveOccurred())

@@ -28,17 +28,24 @@ import (
 func Kubeconfig(tb testing.TB, s *world.Server) string {
 	tb.Helper()
 	config := clientcmdapi.NewConfig()
-	config.Clusters["test"] = &clientcmdapi.Cluster{Server: "https://" + strings.TrimPrefix(s.Config.Host, "https://"), CertificateAuthorityData: s.Config.CAData}
-	config.AuthInfos["test"] = &clientcmdapi.AuthInfo{ClientCertificateData: s.Config.CertData, ClientKeyData: s.Config.KeyData}
+	config.Clusters["test"] = &clientcmdapi.Cluster{
+		Server:                   "https://" + strings.TrimPrefix(s.Config.Host, "https://"),
+		CertificateAuthorityData: s.Config.CAData,
+	}
+	config.AuthInfos["test"] = &clientcmdapi.AuthInfo{
+		ClientCertificateData: s.Config.CertData,
+		ClientKeyData:         s.Config.KeyData,
+	}
 	config.Contexts["test"] = &clientcmdapi.Context{Cluster: "test", AuthInfo: "test"}
 	config.CurrentContext = "test"
+
 	path := filepath.Join(tb.TempDir(), "kubeconfig")
 	must(tb, clientcmd.WriteToFile(*config, path))
 	return path
 }
 
-// RunProgram registers the webhooks and runs the built manager with the given chart archives until the test ends. It returns the
-// process ID. A test that fails shows the manager's log.
+// RunProgram registers the webhooks and runs the built manager with the given chart archives until the test ends.
+// It returns the process ID. A test that fails shows the manager's log.
 func RunProgram(tb testing.TB, s *world.Server, program string, archives fstest.MapFS) int {
 	tb.Helper()
 	return InstallProgram(tb, s, program, archives).Start(tb).Pid
@@ -54,10 +61,13 @@ type Program struct {
 func InstallProgram(tb testing.TB, s *world.Server, program string, archives fstest.MapFS) Program {
 	tb.Helper()
 	port := servers.FreePort(tb)
-	mutating, validating := webhooks.Configurations(webhooks.Target{URL: fmt.Sprintf("https://localhost:%d", port)}, kinds.Checked()...)
-	for _, o := range []client.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Home}}, mutating, validating} {
+	target := webhooks.Target{URL: fmt.Sprintf("https://localhost:%d", port)}
+	mutating, validating := webhooks.Configurations(target, kinds.Checked()...)
+	home := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Home}}
+	for _, o := range []client.Object{home, mutating, validating} {
 		must(tb, s.Live.Create(tb.Context(), o))
 	}
+
 	charts := tb.TempDir()
 	must(tb, os.CopyFS(charts, archives))
 	return Program{path: program, kubeconfig: Kubeconfig(tb, s), charts: charts, port: port}
@@ -76,12 +86,23 @@ func (p Program) Start(tb testing.TB) Process {
 	log, err := os.Create(filepath.Join(tb.TempDir(), "manager.log"))
 	must(tb, err)
 
-	command := exec.CommandContext(tb.Context(), p.path, "--kubeconfig", p.kubeconfig, "--webhook-host=localhost", fmt.Sprintf("--webhook-port=%d", p.port),
-		"--webhook-dns-names=localhost", "--health-probe-bind-address=0", "--metrics-bind-address=0", "--trusted-registries=127.0.0.1")
+	command := exec.CommandContext(
+		tb.Context(),
+		p.path,
+		"--kubeconfig",
+		p.kubeconfig,
+		"--webhook-host=localhost",
+		fmt.Sprintf("--webhook-port=%d", p.port),
+		"--webhook-dns-names=localhost",
+		"--health-probe-bind-address=0",
+		"--metrics-bind-address=0",
+		"--trusted-registries=127.0.0.1",
+	)
 	command.Env = append(os.Environ(), "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false", "HELM_CHARTS="+p.charts)
 	command.Stdout = log
 	command.Stderr = log
 	must(tb, command.Start())
+
 	ended := sync.OnceValue(command.Wait)
 	tb.Cleanup(func() {
 		_ = ended() // The test's context has killed it.

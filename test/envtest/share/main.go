@@ -23,25 +23,30 @@ func main() {
 	err := run(ctx, os.Args[1], os.Args[2:])
 	stop()
 	if err != nil {
+
 		fmt.Fprintln(os.Stderr, "share:", err)
 		os.Exit(1)
 	}
 }
 
+// run starts the API server, runs the program with the path of its kubeconfig, and stops the server.
 func run(ctx context.Context, program string, args []string) (err error) {
 	folder, err := os.MkdirTemp("", "portcullis-envtest-")
 	if err != nil {
 		return fmt.Errorf("make a folder for the kubeconfig: %w", err)
 	}
+
 	environment := world.Environment(world.Lean())
 	defer func() { err = errors.Join(err, environment.Stop(), os.RemoveAll(folder)) }()
 	if _, err := environment.Start(); err != nil {
 		return fmt.Errorf("start the API server: %w", err)
 	}
+
 	kubeconfig := filepath.Join(folder, "kubeconfig")
 	if err := os.WriteFile(kubeconfig, environment.KubeConfig, 0o600); err != nil {
 		return fmt.Errorf("write the kubeconfig: %w", err)
 	}
+
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Env = append(os.Environ(), world.SharedVariable+"="+kubeconfig)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr

@@ -6,13 +6,19 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Dying returns a client of a process that is killed at one of its calls: it sends no other, and that one may have arrived.
+// Dying returns the client of a process that is killed during its call number at, counted from 1.
+// That call and all later ones return ErrNoAnswer. If arrives is set, that call still reaches the server,
+// and an error of the server is passed on.
 func Dying(c client.WithWatch, at int, arrives bool) client.WithWatch {
-	sent := 0
+	calls := 0
 	return Through(c, func(_ context.Context, _ Call, send func() error) error {
-		sent++
-		if sent < at || sent == at && arrives {
-			if err := send(); err != nil || sent < at {
+		calls++
+		if calls < at {
+			return send()
+		}
+
+		if calls == at && arrives {
+			if err := send(); err != nil {
 				return err
 			}
 		}
