@@ -24,6 +24,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
+// This file gives each manager only the roles that the chart ships, so that a missing permission fails a spec.
+
 // The ServiceAccounts of the managers that run without the chart. The first two are named as in the chart.
 const (
 	accountsNamespace = "portcullis-e2e"
@@ -55,11 +57,12 @@ func createAccounts(ctx context.Context) {
 		Expect(client.IgnoreAlreadyExists(cluster.Create(ctx, ns))).To(Succeed())
 	}
 
-	for name, roles := range map[string][]string{
+	rolesByAccount := map[string][]string{
 		managerAccount:  {"manager", "gitlab", "harbor"},
 		webhooksAccount: {"webhooks", "webhooks-gitlab"},
 		combinedAccount: {"manager", "gitlab", "harbor", "webhooks", "webhooks-gitlab", "releases"},
-	} {
+	}
+	for name, roles := range rolesByAccount {
 		account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: accountsNamespace, Name: name}}
 		role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "e2e-" + name}, Rules: shippedRules(roles)}
 		binding := &rbacv1.ClusterRoleBinding{
@@ -67,10 +70,10 @@ func createAccounts(ctx context.Context) {
 			RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: role.Name},
 			Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: accountsNamespace, Name: name}},
 		}
-		for _, o := range []client.Object{account, role, binding} {
-			Expect(client.IgnoreNotFound(cluster.Delete(ctx, o))).To(Succeed()) // An interrupted run leaves them.
-			Expect(cluster.Create(ctx, o)).To(Succeed())
-			DeferCleanup(func(ctx context.Context) error { return cluster.Delete(ctx, o) })
+		for _, resource := range []client.Object{account, role, binding} {
+			// An interrupted run leaves them.
+			Expect(client.IgnoreNotFound(cluster.Delete(ctx, resource))).To(Succeed())
+			createWithCleanup(ctx, resource)
 		}
 
 		kubeconfigs[name] = filepath.Join(GinkgoT().TempDir(), "kubeconfig")
@@ -102,12 +105,12 @@ func writeKubeconfig(ctx context.Context, server *rest.Config, account *corev1.S
 	Expect(cluster.SubResource("token").Create(ctx, account, token)).To(Succeed())
 
 	config := clientcmdapi.NewConfig()
-	config.Clusters["c"] = &clientcmdapi.Cluster{
+	config.Clusters["cluster"] = &clientcmdapi.Cluster{
 		Server: server.Host, CertificateAuthority: server.CAFile, CertificateAuthorityData: server.CAData,
 	}
-	config.AuthInfos["u"] = &clientcmdapi.AuthInfo{Token: token.Status.Token}
-	config.Contexts["x"] = &clientcmdapi.Context{Cluster: "c", AuthInfo: "u"}
-	config.CurrentContext = "x"
+	config.AuthInfos["account"] = &clientcmdapi.AuthInfo{Token: token.Status.Token}
+	config.Contexts["default"] = &clientcmdapi.Context{Cluster: "cluster", AuthInfo: "account"}
+	config.CurrentContext = "default"
 
 	Expect(clientcmdapi.FlattenConfig(config)).To(Succeed())
 	Expect(clientcmd.WriteToFile(*config, file)).To(Succeed())

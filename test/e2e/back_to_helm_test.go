@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,22 +26,88 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// helmOfMajor returns HELM or the helm on the PATH, whichever has the major version.
-func helmOfMajor(ctx context.Context, major string) string {
-	for _, name := range []string{os.Getenv("HELM"), "helm"} {
-		program, err := exec.LookPath(name)
-		if err != nil {
-			continue
-		}
-		if version, err := exec.CommandContext(ctx, program, "version", "--short").Output(); err == nil && strings.HasPrefix(string(version), "v"+major+".") {
-			return program
-		}
-	}
-	Skip("neither HELM nor the PATH has Helm " + major)
-	return ""
-}
-
 const orbitAddress = "orbit.example.com:50054"
+
+var _ = DescribeTable("The way back to Helm, as the manual has it",
+	func(ctx context.Context, helmMajor, chartVersion string) {
+		skipUnlessSet("PORTCULLIS")
+		helm := helmOfMajor(ctx, helmMajor)
+		chartFolder := os.Getenv("HELM_CHARTS")
+		if published := os.Getenv("PUBLISHED_CHARTS"); published != "" {
+			chartFolder, chartVersion = published, "10.3.0"
+			skipWithoutChart(chartFolder, chartVersion)
+		}
+		ns := namespace(ctx)
+		shell := helmShell{helm: helm, namespace: ns, chartFolder: chartFolder, dir: GinkgoT().TempDir()}
+		runControllers(chartFolder, ns)
+
+		By("installing a GitLabCore that takes a value from a Secret")
+		core := coreWithSecretValues(ctx, ns, "global: {extraEnv: {FROM_SECRET: before-the-move}}")
+		core.Spec.Version.Version = chartVersion
+		hasOrbit := chartVersion == "10.5.0"
+		if hasOrbit {
+			connectOrbit(ctx, core)
+		}
+		Expect(cluster.Create(ctx, core)).To(Succeed())
+		awaitReconciled(ctx, ns)
+		secrets := secretDigests(ctx, ns)
+		templates := podTemplates(ctx, ns)
+		Expect(fmt.Sprint(templates)).To(ContainSubstring("before-the-move"))
+
+		By("running the commands of the manual, which save the values")
+		clone{folder: shell.dir}.copy("../../examples/give-fields-to-helm.sh", "give-fields-to-helm.sh")
+		shell.run(ctx, allShellBlocks("../../docs/gitlab/back-to-helm.md"))
+		saved := testfile.Text(GinkgoTB(), filepath.Join(shell.dir, "values.yaml"))
+		Expect(saved).NotTo(ContainSubstring("\n---\n"), "the file has the values of a second resource")
+		if hasOrbit {
+			Expect(saved).To(ContainSubstring(orbitAddress))
+		}
+
+		By("keeping the pods and the Secrets, except for the operator's record of digests")
+		Expect(podTemplates(ctx, ns)).To(BeComparableTo(templates))
+		maps.DeleteFunc(secrets, func(key, _ string) bool {
+			return strings.HasPrefix(key, "instance-gitlabcore-secret-digests/")
+		})
+		expectEntriesKept(secrets, secretDigests(ctx, ns))
+		expectDeploymentsBelongToHelm(ctx, ns)
+
+		By("letting Helm change a field that the operator had set")
+		archive := filepath.Join(chartFolder, "gitlab-"+chartVersion+".tgz")
+		shell.run(ctx, fmt.Sprintf(`helm upgrade instance %q -n "$namespace" --reuse-values --no-hooks \
+			--set global.extraEnv.FROM_SECRET=after-the-move`, archive))
+		upgraded := fmt.Sprint(podTemplates(ctx, ns))
+		Expect(upgraded).To(ContainSubstring("after-the-move"))
+		Expect(upgraded).NotTo(ContainSubstring("before-the-move"))
+	},
+	Entry("restarts nothing with Helm 3", "3", "10.4.1", NodeTimeout(15*time.Minute)),
+	Entry("restarts nothing with Helm 4, an Orbit and generated Secrets", "4", "10.5.0", NodeTimeout(15*time.Minute)),
+)
+
+// coreWithSecretValues stores values in a Secret, and returns a GitLabCore that reads them.
+func coreWithSecretValues(ctx context.Context, ns, secretValues string) *v2alpha1.GitLabCore {
+	GinkgoHelper()
+	secret := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:   ns,
+			Name:        "values",
+			Annotations: map[string]string{object.AnnotationConfigSource: "true"},
+		},
+		StringData: map[string]string{"values.yaml": secretValues},
+	}
+	Expect(cluster.Create(ctx, secret)).To(Succeed())
+
+	core := instance(ns)
+	core.Spec.Chart = &v2alpha1.Chart{
+		ValuesFrom: []v2alpha1.ValuesReference{{Kind: v2alpha1.ValuesReferenceSecret, Name: secret.Name}},
+		Values: build.Values(toJSON(`
+prometheus: {install: false}
+gitlab: {toolbox: {persistence: {storageClass: simulated}}}
+global:
+  gatewayApi: {enabled: false, configureCertmanager: false}
+  ingress: {enabled: true, configureCertmanager: false, tls: {secretName: tls}}`)),
+	}
+	return core
+}
 
 // connectOrbit creates an Orbit that reports an endpoint, and refers the GitLabCore to it.
 // The Orbit is suspended, so it needs no Siphon.
@@ -70,77 +137,58 @@ func connectOrbit(ctx context.Context, core *v2alpha1.GitLabCore) {
 	core.Spec.OrbitRef = &v2alpha1.OrbitReference{Name: orbit.Name}
 }
 
-var _ = DescribeTable("The way back to Helm, as the manual has it", func(ctx context.Context, major, standIn string) {
-	if os.Getenv("PORTCULLIS") == "" {
-		Skip("PORTCULLIS names the command (task test:e2e)")
-	}
-	helm, folder, version := helmOfMajor(ctx, major), os.Getenv("HELM_CHARTS"), standIn
-	if published := os.Getenv("PUBLISHED_CHARTS"); published != "" {
-		folder, version = published, "10.3.0"
-		needsArchive(folder, version)
-	}
-	ns, dir := namespace(ctx), GinkgoT().TempDir()
-	shell := func(script string) {
-		GinkgoHelper()
-		cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", `helm() { command "$helm" "$@"; }; portcullis() { "$PORTCULLIS" "$@"; }`+"\n"+script)
-		cmd.Dir, cmd.Env = dir, append(os.Environ(), "helm="+helm, "namespace="+ns, "name=instance", "charts="+folder)
-		out, err := cmd.CombinedOutput()
-		Expect(err).NotTo(HaveOccurred(), "%s", out)
-	}
-	DeferCleanup(kill, managerWith([]string{"--webhook-port", "0", "--watch-namespaces", ns}, "HELM_CHARTS="+folder))
-	Expect(cluster.Create(ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "values", Annotations: map[string]string{object.AnnotationConfigSource: "true"}},
-		StringData: map[string]string{"values.yaml": "global: {extraEnv: {FROM_SECRET: before-the-move}}"},
-	})).To(Succeed())
-	core := instance(ns)
-	core.Spec.Version.Version = version
-	core.Spec.Chart = &v2alpha1.Chart{
-		ValuesFrom: []v2alpha1.ValuesReference{{Kind: v2alpha1.ValuesReferenceSecret, Name: "values"}},
-		Values: build.Values(`{"prometheus":{"install":false},
-			"gitlab":{"toolbox":{"persistence":{"storageClass":"simulated"}}},"global":{
-			"gatewayApi":{"enabled":false,"configureCertmanager":false},"ingress":{"enabled":true,"configureCertmanager":false,"tls":{"secretName":"tls"}}}}`),
-	}
-	hasOrbit := version == "10.5.0"
-	if hasOrbit {
-		connectOrbit(ctx, core)
-	}
-	Expect(cluster.Create(ctx, core)).To(Succeed())
-	reports(ctx, ns, v2alpha1.ConditionReady, v2alpha1.ReasonReconcileSucceeded)
-	secrets, templates := secretDigests(ctx, ns), podTemplates(ctx, ns)
-	Expect(fmt.Sprint(templates)).To(ContainSubstring("before-the-move"))
-
-	By("running the commands of the manual")
-	clone{folder: dir}.copy("../../examples/give-fields-to-helm.sh", "give-fields-to-helm.sh")
-	var script strings.Builder
-	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(testfile.Text(GinkgoTB(), "../../docs/gitlab/back-to-helm.md"), -1) {
-		script.WriteString(block[1])
-	}
-	shell(script.String())
-	saved := testfile.Text(GinkgoTB(), filepath.Join(dir, "values.yaml"))
-	Expect(saved).NotTo(ContainSubstring("\n---\n"), "the file has the values of a second resource")
-	if hasOrbit {
-		Expect(saved).To(ContainSubstring(orbitAddress))
-	}
-	Expect(podTemplates(ctx, ns)).To(BeComparableTo(templates))
-	after := secretDigests(ctx, ns)
-	for key, digest := range secrets {
-		if !strings.HasPrefix(key, "instance-gitlabcore-secret-digests/") { // It is one of the operator's records.
-			Expect(after).To(HaveKeyWithValue(key, digest))
-		}
-	}
+// expectDeploymentsBelongToHelm expects Helm's mark on each Deployment, and none of the operator.
+func expectDeploymentsBelongToHelm(ctx context.Context, ns string) {
+	GinkgoHelper()
 	var deployments appsv1.DeploymentList
 	Expect(cluster.List(ctx, &deployments, client.InNamespace(ns))).To(Succeed())
-	for _, d := range deployments.Items {
-		Expect(d.OwnerReferences).To(BeEmpty(), d.Name)
-		Expect(d.Labels).NotTo(HaveKey(object.LabelReleaseName), d.Name)
-		Expect(d.Annotations).To(HaveKeyWithValue("meta.helm.sh/release-name", "instance"), d.Name)
-	}
+	Expect(deployments.Items).NotTo(BeEmpty())
 
-	By("changing a field that the operator had set")
-	shell(fmt.Sprintf(`helm upgrade instance %q -n "$namespace" --reuse-values --no-hooks --set global.extraEnv.FROM_SECRET=after-the-move`,
-		filepath.Join(folder, "gitlab-"+version+".tgz")))
-	Expect(fmt.Sprint(podTemplates(ctx, ns))).To(And(ContainSubstring("after-the-move"), Not(ContainSubstring("before-the-move"))))
-},
-	Entry("restarts nothing with Helm 3", "3", "10.4.1", NodeTimeout(15*time.Minute)),
-	Entry("restarts nothing with Helm 4, with an Orbit and generated Secrets", "4", "10.5.0", NodeTimeout(15*time.Minute)),
-)
+	for _, deployment := range deployments.Items {
+		Expect(deployment.OwnerReferences).To(BeEmpty(), deployment.Name)
+		Expect(deployment.Labels).NotTo(HaveKey(object.LabelReleaseName), deployment.Name)
+		Expect(deployment.Annotations).To(HaveKeyWithValue("meta.helm.sh/release-name", "instance"), deployment.Name)
+	}
+}
+
+// allShellBlocks joins the shell blocks of a Markdown page into one script.
+func allShellBlocks(page string) string {
+	GinkgoHelper()
+	shellBlock := regexp.MustCompile("(?s)```sh\n(.*?)```")
+	var script strings.Builder
+	for _, block := range shellBlock.FindAllStringSubmatch(testfile.Text(GinkgoTB(), page), -1) {
+		script.WriteString(block[1])
+	}
+	return script.String()
+}
+
+// helmShell has the programs and the variables that the commands of the page use.
+type helmShell struct{ helm, namespace, chartFolder, dir string }
+
+// run expects a script to succeed.
+func (s helmShell) run(ctx context.Context, script string) {
+	GinkgoHelper()
+	const programs = `helm() { command "$helm" "$@"; }; portcullis() { "$PORTCULLIS" "$@"; }` + "\n"
+	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", programs+script)
+	cmd.Dir = s.dir
+	cmd.Env = append(os.Environ(), "helm="+s.helm, "namespace="+s.namespace, "name=instance", "charts="+s.chartFolder)
+
+	output, err := cmd.CombinedOutput()
+	Expect(err).NotTo(HaveOccurred(), "%s", output)
+}
+
+// helmOfMajor returns HELM or the helm on the PATH, whichever has the major version.
+func helmOfMajor(ctx context.Context, major string) string {
+	for _, name := range []string{os.Getenv("HELM"), "helm"} {
+		program, err := exec.LookPath(name)
+		if err != nil {
+			continue
+		}
+		version, err := exec.CommandContext(ctx, program, "version", "--short").Output()
+		if err == nil && strings.HasPrefix(string(version), "v"+major+".") {
+			return program
+		}
+	}
+	Skip("neither HELM nor the PATH has Helm " + major)
+	return ""
+}

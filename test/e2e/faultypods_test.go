@@ -31,8 +31,8 @@ type faultyPods struct {
 	migrated bool
 }
 
-// play annotates each pod, and returns the pods as they were before.
-func (f *faultyPods) play(ctx context.Context) []corev1.Pod {
+// annotatePods gives each pod its behaviour, and returns the pods as they were before.
+func (f *faultyPods) annotatePods(ctx context.Context) []corev1.Pod {
 	GinkgoHelper()
 	var list corev1.PodList
 	Expect(cluster.List(ctx, &list, client.InNamespace(f.ns))).To(Succeed())
@@ -48,6 +48,7 @@ func (f *faultyPods) play(ctx context.Context) []corev1.Pod {
 	return list.Items
 }
 
+// behaviourOf returns the annotation for a pod: its fault, "init" for a crashing init container, or "" if it works.
 func (f *faultyPods) behaviourOf(pod corev1.Pod) string {
 	if f.fault != nil && f.fault(pod) != "" {
 		return f.fault(pod)
@@ -58,6 +59,7 @@ func (f *faultyPods) behaviourOf(pod corev1.Pod) string {
 	return ""
 }
 
+// needsSchema reports whether a pod starts only after the migrations.
 func needsSchema(pod corev1.Pod) bool {
 	return slices.Contains([]string{"webservice", "sidekiq"}, pod.Labels["app"])
 }
@@ -76,7 +78,8 @@ func kubeletHasLog(pod corev1.Pod, container string, previous bool) bool {
 	})
 }
 
-// holdNewPods lets each new pod hang until play has seen it. Unlike holdPods, it works on every supported Kubernetes.
+// holdNewPods registers a webhook that lets each new pod hang until annotatePods has seen it.
+// Unlike holdPods, it works on every supported Kubernetes.
 func (f *faultyPods) holdNewPods(ctx context.Context) {
 	GinkgoHelper()
 	server := httptest.NewTLSServer(http.HandlerFunc(annotateToHang))
@@ -84,36 +87,43 @@ func (f *faultyPods) holdNewPods(ctx context.Context) {
 
 	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{
 		ObjectMeta: metav1.ObjectMeta{Name: f.ns},
-		Webhooks: []admissionregistrationv1.MutatingWebhook{{
-			Name:                    "hold.example.com",
-			AdmissionReviewVersions: []string{"v1"},
-			SideEffects:             new(admissionregistrationv1.SideEffectClassNone),
-			NamespaceSelector:       &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: f.ns}},
-			ClientConfig: admissionregistrationv1.WebhookClientConfig{
-				URL:      &server.URL,
-				CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
-			},
-			Rules: []admissionregistrationv1.RuleWithOperations{{
-				Operations: []admissionregistrationv1.OperationType{admissionregistrationv1.Create},
-				Rule: admissionregistrationv1.Rule{
-					APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"},
+		Webhooks: []admissionregistrationv1.MutatingWebhook{
+			{
+				Name:                    "hold.example.com",
+				AdmissionReviewVersions: []string{"v1"},
+				SideEffects:             new(admissionregistrationv1.SideEffectClassNone),
+				NamespaceSelector: &metav1.LabelSelector{
+					MatchLabels: map[string]string{corev1.LabelMetadataName: f.ns},
 				},
-			}},
-		}},
+				ClientConfig: admissionregistrationv1.WebhookClientConfig{
+					URL:      &server.URL,
+					CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
+				},
+				Rules: []admissionregistrationv1.RuleWithOperations{{
+					Operations: []admissionregistrationv1.OperationType{admissionregistrationv1.Create},
+					Rule: admissionregistrationv1.Rule{
+						APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"},
+					},
+				}},
+			},
+		},
 	}
-	Expect(cluster.Create(ctx, configuration)).To(Succeed())
-	DeferCleanup(func(ctx context.Context) error { return cluster.Delete(ctx, configuration) })
+	createWithCleanup(ctx, configuration)
 
-	eventually(ctx, func(g Gomega) {
-		trial := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: "trial"},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "trial", Image: "trial"}}},
-		}
-		g.Expect(cluster.Create(ctx, trial, client.DryRunAll)).To(Succeed())
-		g.Expect(trial.Annotations).To(HaveKey(simulated))
-	}).Should(Succeed())
+	eventually(ctx, func(g Gomega) { expectNewPodsHeld(ctx, g, f.ns) }).Should(Succeed())
 }
 
+// expectNewPodsHeld checks with a dry run that a new pod gets the annotation of the simulated nodes.
+func expectNewPodsHeld(ctx context.Context, g Gomega, ns string) {
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "trial"},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "trial", Image: "trial"}}},
+	}
+	g.Expect(cluster.Create(ctx, pod, client.DryRunAll)).To(Succeed())
+	g.Expect(pod.Annotations).To(HaveKey(simulated))
+}
+
+// annotateToHang is a mutating webhook that gives the behaviour "hang" to a pod without one.
 func annotateToHang(out http.ResponseWriter, request *http.Request) {
 	defer GinkgoRecover()
 	var review admissionv1.AdmissionReview

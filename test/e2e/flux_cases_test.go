@@ -15,8 +15,8 @@ import (
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
@@ -25,16 +25,146 @@ import (
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
-const webClaim = `{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: web}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}`
+// fluxCase is a folder of testdata/under-flux, with a namespace and a repository of its own.
+// The folder's old.yaml is committed before the specs start, and the spec commits its new.yaml.
+type fluxCase struct {
+	gitOps
 
-// webCharts is a folder with a chart that has a claim. Its version 1 takes the number a alone, and its version 2 the number b.
-func webCharts() string {
+	oldRevision string
+	newYAML     string
+}
+
+// With force, Flux deletes and re-creates an object if it takes a refusal for the change of an immutable field.
+var _ = Describe("Flux with force and wait", Label("flux"), Ordered, ContinueOnFailure, func() {
+	var cases map[string]*fluxCase
+
+	BeforeAll(func(ctx context.Context) { cases = startFluxCases(ctx) })
+
+	It("waits for a new GitLabCore, and keeps it when its update is refused", func(ctx context.Context) {
+		git := cases["force-deletes-gitlab"]
+		git.awaitApplied(ctx, git.oldRevision)
+		before := expectReadyAt(ctx, git.namespace, "gitlab", "10.5.0")
+		templates := podTemplates(ctx, git.namespace)
+
+		By("showing the layout of the refusal in the status of the Kustomization")
+		const wantLayout = "has 1 error:\n\n* spec.chart.values.global.hosts.https [SchemaViolation]\n  "
+		git.awaitRefused(ctx, git.commitYAML(ctx, git.newYAML), wantLayout)
+
+		By("rewording a quoted value that has the words after which Flux deletes an object")
+		const badMemory = "https: true\n      gitlab: {webservice: {resources: {limits: {memory: field is immutable}}}}"
+		revision := git.commitYAML(ctx, strings.Replace(git.newYAML, "https: 'yes'", badMemory, 1))
+		git.awaitRefused(ctx, revision, "field is unchangeable")
+
+		after := expectReadyAt(ctx, git.namespace, "gitlab", "10.5.0")
+		Expect(after.UID).To(Equal(before.UID), "the GitLabCore was re-created")
+		Expect(after.Generation).To(Equal(before.Generation), "the spec was changed")
+		Expect(podTemplates(ctx, git.namespace)).To(BeComparableTo(templates))
+	}, NodeTimeout(6*time.Minute))
+
+	It("keeps a HelmRelease and its claim when its update is refused", func(ctx context.Context) {
+		git := cases["force-deletes-helmrelease"]
+		git.awaitApplied(ctx, git.oldRevision)
+		awaitReleaseWebhook(ctx, git.namespace)
+		before := webRelease(ctx, git.namespace)
+		data := storedData(ctx, git.namespace)
+
+		revision := git.commitYAML(ctx, git.newYAML)
+
+		git.awaitRefused(ctx, revision, "spec.values.a")
+		after := webRelease(ctx, git.namespace)
+		Expect(after.GetUID()).To(Equal(before.GetUID()), "the HelmRelease was re-created")
+		Expect(after.GetGeneration()).To(Equal(before.GetGeneration()), "the spec was changed")
+		Expect(storedData(ctx, git.namespace)).To(Equal(data))
+	}, NodeTimeout(6*time.Minute))
+
+	It("applies a new chart of a chartRef together with its new key", func(ctx context.Context) {
+		git := cases["stale-chartref"]
+		git.awaitApplied(ctx, git.oldRevision)
+		awaitReleaseWebhook(ctx, git.namespace)
+		data := storedData(ctx, git.namespace)
+
+		revision := git.commitYAML(ctx, git.newYAML)
+
+		git.awaitApplied(ctx, revision)
+		history := func() any { return values.At(webRelease(ctx, git.namespace).Object, "status", "history") }
+		eventually(ctx, history).Should(ContainElement(And(
+			HaveKeyWithValue("chartVersion", "2.0.0"),
+			HaveKeyWithValue("status", "deployed"),
+		)))
+		Expect(storedData(ctx, git.namespace)).To(Equal(data))
+	}, NodeTimeout(6*time.Minute))
+
+	It("applies the correction of a ConfigMap that stopped the first install", func(ctx context.Context) {
+		git := cases["stale-configmap-first-install"]
+		git.awaitRefused(ctx, git.oldRevision, "SchemaViolation")
+
+		revision := git.commitYAML(ctx, git.newYAML)
+
+		git.awaitApplied(ctx, revision)
+		expectReadyAt(ctx, git.namespace, "gitlab", "10.5.0")
+	}, NodeTimeout(6*time.Minute))
+
+	It("applies an upgrade together with the edit of the ConfigMap that it needs", func(ctx context.Context) {
+		git := cases["stale-configmap-upgrade"]
+		git.awaitApplied(ctx, git.oldRevision)
+		before := expectReadyAt(ctx, git.namespace, "gitlab", "10.4.1")
+
+		revision := git.commitYAML(ctx, git.newYAML)
+
+		git.awaitApplied(ctx, revision)
+		after := expectReadyAt(ctx, git.namespace, "gitlab", "10.5.0")
+		Expect(after.UID).To(Equal(before.UID), "the GitLabCore was re-created")
+	}, NodeTimeout(6*time.Minute))
+})
+
+// startFluxCases commits every old.yaml at once, so that the instances come up side by side.
+func startFluxCases(ctx context.Context) map[string]*fluxCase {
 	GinkgoHelper()
+	server := startGitServerForFlux()
+	chartsURL, err := server.ServeCharts("web", writeWebCharts())
+	Expect(err).NotTo(HaveOccurred())
+	folders, err := os.ReadDir("testdata/under-flux")
+	Expect(err).NotTo(HaveOccurred())
+
+	cases := map[string]*fluxCase{}
+	namespaces := make([]string, 0, len(folders))
+	enforce := mergePatch(`{"metadata":{"labels":{"portcullis.dev/gate":"enforce"}}}`)
+	for _, folder := range folders {
+		ns := namespace(ctx)
+		Expect(cluster.Patch(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}, enforce)).To(Succeed())
+		namespaces = append(namespaces, ns)
+		cases[folder.Name()] = &fluxCase{gitOps: newGitOps(ctx, server, ns, chartsURL)}
+	}
+	runManagerWithReleaseWebhook(ctx, chartsURL, namespaces)
+
+	for folder, git := range cases {
+		git.oldRevision = git.commitYAML(ctx, git.manifest("under-flux/"+folder+"/old.yaml"))
+		git.newYAML = git.manifest("under-flux/" + folder + "/new.yaml")
+	}
+	return cases
+}
+
+// commitYAML makes the manifests the whole content of the repository, and returns the revision.
+func (c *fluxCase) commitYAML(ctx context.Context, manifests string) string {
+	GinkgoHelper()
+	return c.commit(ctx, flux.Files{"all.yaml": manifests})
+}
+
+// writeWebCharts returns a folder with the chart "web". Version 1 accepts only the integer a, and version 2 only b.
+func writeWebCharts() string {
+	GinkgoHelper()
+	const valuesSchema = `{"type": "object", "additionalProperties": false, "properties": {%q: {"type": "integer"}}}`
+	const webClaim = `
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: web}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}`
+
 	folder := GinkgoT().TempDir()
 	for version, key := range map[string]string{"1.0.0": "a", "2.0.0": "b"} {
 		_, err := chartutil.Save(&chart.Chart{
 			Metadata:  &chart.Metadata{APIVersion: "v2", Name: "web", Version: version},
-			Schema:    fmt.Appendf(nil, `{"type": "object", "additionalProperties": false, "properties": {%q: {"type": "integer"}}}`, key),
+			Schema:    fmt.Appendf(nil, valuesSchema, key),
 			Templates: []*chart.File{{Name: "templates/claim.yaml", Data: []byte(webClaim)}},
 		}, folder)
 		Expect(err).NotTo(HaveOccurred())
@@ -42,126 +172,43 @@ func webCharts() string {
 	return folder
 }
 
-// serveAll runs one manager with all webhooks, that for HelmReleases included, for some namespaces.
-func serveAll(ctx context.Context, chartsURL string, namespaces []string) {
+// runManagerWithReleaseWebhook runs the controllers and all webhooks, including the one for HelmReleases.
+func runManagerWithReleaseWebhook(ctx context.Context, chartsURL string, namespaces []string) {
 	GinkgoHelper()
 	address, err := url.Parse(chartsURL)
 	Expect(err).NotTo(HaveOccurred())
-	listens := port(freeAddress())
-	target := webhooks.Target{URL: "https://localhost:" + listens}
+
+	listenPort := port(freeAddress())
+	target := webhooks.Target{URL: "https://localhost:" + listenPort}
 	mutating, validating := webhooks.Configurations(target, kinds.Checked()...)
 	validating.Webhooks = append(validating.Webhooks, webhooks.ReleaseConfiguration(target).Webhooks...)
-	for _, o := range []client.Object{mutating, validating} {
-		Expect(cluster.Create(ctx, o)).To(Succeed())
-		DeferCleanup(func(ctx context.Context) error { return cluster.Delete(ctx, o) })
-	}
+	createWithCleanup(ctx, mutating, validating)
+
 	DeferCleanup(kill, managerWith([]string{
-		"--namespace", namespaces[0], "--watch-namespaces", strings.Join(namespaces, ","),
-		"--webhook-host", "127.0.0.1", "--webhook-port", listens, "--webhook-dns-names", "localhost",
-		"--release-webhook", "--release-chart-hosts", address.Host, "--trusted-registries", address.Hostname(),
+		"--namespace", namespaces[0],
+		"--watch-namespaces", strings.Join(namespaces, ","),
+		"--webhook-host", "127.0.0.1",
+		"--webhook-port", listenPort,
+		"--webhook-dns-names", "localhost",
+		"--release-webhook",
+		"--release-chart-hosts", address.Host,
+		"--trusted-registries", address.Hostname(),
 	}))
 }
 
+// webRelease reads the HelmRelease "web".
 func webRelease(ctx context.Context, ns string) *unstructured.Unstructured {
 	GinkgoHelper()
-	u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "helm.toolkit.fluxcd.io/v2", "kind": "HelmRelease"}}
-	Expect(cluster.Get(ctx, client.ObjectKey{Namespace: ns, Name: "web"}, u)).To(Succeed())
-	return u
+	release, err := getHelmRelease(ctx, ns, "web")
+	Expect(err).NotTo(HaveOccurred())
+	return release
 }
 
-// awaitGate waits until the webhook has the chart of a HelmRelease: before that, it lets everything pass.
-func awaitGate(ctx context.Context, ns string) {
+// awaitReleaseWebhook waits until the webhook has the chart of the HelmRelease. Before that, it admits everything.
+func awaitReleaseWebhook(ctx context.Context, ns string) {
 	GinkgoHelper()
-	wrong := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"values":{"a":"probe"}}}`))
-	eventually(ctx, func() error { return cluster.Patch(ctx, webRelease(ctx, ns), wrong, client.DryRunAll) }).Should(MatchError(ContainSubstring("spec.values.a")))
+	wrong := mergePatch(`{"spec":{"values":{"a":"probe"}}}`)
+	eventually(ctx, func() error {
+		return cluster.Patch(ctx, webRelease(ctx, ns), wrong, client.DryRunAll)
+	}).Should(MatchError(ContainSubstring("spec.values.a")))
 }
-
-var _ = Describe("Flux with force and wait", Label("flux"), Ordered, ContinueOnFailure, func() {
-	cases, first := map[string]gitOps{}, map[string]string{}
-	files := func(name, revision string) flux.Files {
-		return flux.Files{"all.yaml": cases[name].manifest("under-flux/" + name + "/" + revision + ".yaml")}
-	}
-
-	// All first commits are made at once, so that the instances come up side by side.
-	BeforeAll(func(ctx context.Context) {
-		server := fluxServer()
-		chartsURL, err := server.ServeCharts("web", webCharts())
-		Expect(err).NotTo(HaveOccurred())
-		folders, err := os.ReadDir("testdata/under-flux")
-		Expect(err).NotTo(HaveOccurred())
-		namespaces := make([]string, 0, len(folders))
-		for _, folder := range folders {
-			ns := &corev1.Namespace{}
-			ns.Name = namespace(ctx)
-			Expect(cluster.Patch(ctx, ns, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"portcullis.dev/gate":"enforce"}}}`)))).To(Succeed())
-			cases[folder.Name()], namespaces = newGitOps(ctx, server, ns.Name, chartsURL), append(namespaces, ns.Name)
-		}
-		serveAll(ctx, chartsURL, namespaces)
-		for name, git := range cases {
-			first[name] = git.commit(ctx, files(name, "old"))
-		}
-	})
-
-	It("waits for a new GitLabCore, and keeps it when its update is refused", func(ctx context.Context) {
-		const name = "force-deletes-gitlab"
-		git := cases[name]
-		git.lands(ctx, first[name])
-		before, templates := readyNow(ctx, git.namespace, "gitlab", "10.5.0"), podTemplates(ctx, git.namespace)
-
-		By("showing the layout of the refusal in the status of the Kustomization")
-		const layout = "has 1 error:\n\n* spec.chart.values.global.hosts.https [SchemaViolation]\n  "
-		git.fails(ctx, git.commit(ctx, files(name, "new")), layout)
-
-		By("quoting a value with the words after which Flux deletes an object")
-		const quoted = "https: true\n      gitlab: {webservice: {resources: {limits: {memory: field is immutable}}}}"
-		quoting := strings.Replace(files(name, "new")["all.yaml"], "https: 'yes'", quoted, 1)
-		git.fails(ctx, git.commit(ctx, flux.Files{"all.yaml": quoting}), "field is unchangeable")
-
-		after := readyNow(ctx, git.namespace, "gitlab", "10.5.0")
-		Expect(after.UID).To(Equal(before.UID))
-		Expect(after.Generation).To(Equal(before.Generation))
-		Expect(podTemplates(ctx, git.namespace)).To(BeComparableTo(templates))
-	}, NodeTimeout(6*time.Minute))
-
-	It("keeps a HelmRelease and its claim when its update is refused", func(ctx context.Context) {
-		const name = "force-deletes-helmrelease"
-		git := cases[name]
-		git.lands(ctx, first[name])
-		awaitGate(ctx, git.namespace)
-		before, data := webRelease(ctx, git.namespace), storedData(ctx, git.namespace)
-		git.fails(ctx, git.commit(ctx, files(name, "new")), "spec.values.a")
-		after := webRelease(ctx, git.namespace)
-		Expect(after.GetUID()).To(Equal(before.GetUID()))
-		Expect(after.GetGeneration()).To(Equal(before.GetGeneration()))
-		Expect(storedData(ctx, git.namespace)).To(Equal(data))
-	}, NodeTimeout(6*time.Minute))
-
-	It("applies a new chart of a chartRef together with its new key", func(ctx context.Context) {
-		const name = "stale-chartref"
-		git := cases[name]
-		git.lands(ctx, first[name])
-		awaitGate(ctx, git.namespace)
-		data := storedData(ctx, git.namespace)
-		git.lands(ctx, git.commit(ctx, files(name, "new")))
-		eventually(ctx, func() any { return values.At(webRelease(ctx, git.namespace).Object, "status", "history") }).
-			Should(ContainElement(And(HaveKeyWithValue("chartVersion", "2.0.0"), HaveKeyWithValue("status", "deployed"))))
-		Expect(storedData(ctx, git.namespace)).To(Equal(data))
-	}, NodeTimeout(6*time.Minute))
-
-	It("applies the correction of a ConfigMap that stopped the first install", func(ctx context.Context) {
-		const name = "stale-configmap-first-install"
-		git := cases[name]
-		git.fails(ctx, first[name], "SchemaViolation")
-		git.lands(ctx, git.commit(ctx, files(name, "new")))
-		readyNow(ctx, git.namespace, "gitlab", "10.5.0")
-	}, NodeTimeout(6*time.Minute))
-
-	It("applies an upgrade together with the edit of the ConfigMap that it needs", func(ctx context.Context) {
-		const name = "stale-configmap-upgrade"
-		git := cases[name]
-		git.lands(ctx, first[name])
-		before := readyNow(ctx, git.namespace, "gitlab", "10.4.1")
-		git.lands(ctx, git.commit(ctx, files(name, "new")))
-		Expect(readyNow(ctx, git.namespace, "gitlab", "10.5.0").UID).To(Equal(before.UID))
-	}, NodeTimeout(6*time.Minute))
-})

@@ -21,6 +21,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+// The prefixes of the users of managers that the chart installed, and of managers that a spec started itself.
 const (
 	chartUserPrefix = "system:serviceaccount:" + home + ":"
 	localUserPrefix = "system:serviceaccount:" + accountsNamespace + ":"
@@ -78,6 +79,7 @@ func unexpectedDenials(ctx context.Context, log io.Reader) []string {
 	}
 }
 
+// deniesOperator reports whether the event is a 403 for an account of the operator.
 func (e auditEvent) deniesOperator() bool {
 	user := e.User.Username
 	ofOperator := strings.HasPrefix(user, chartUserPrefix) || strings.HasPrefix(user, localUserPrefix)

@@ -24,78 +24,99 @@ import (
 
 var _ = Describe("An upgrade that the previous release began", func() {
 	It("is taken to its target from each step, with each Job created once", func(ctx context.Context) {
-		previous := os.Getenv("PREVIOUS_MANAGER")
-		if previous == "" {
-			Skip("PREVIOUS_MANAGER names the manager of the previous release")
-		}
+		skipUnlessSet("PREVIOUS_MANAGER")
 		steps := slices.Concat([]v2alpha1.UpgradeStep{v2alpha1.UpgradePreflight}, upgrade.Steps())
 		namespaces := map[v2alpha1.UpgradeStep]string{}
 		for _, step := range steps {
 			namespaces[step] = namespace(ctx)
 		}
+
 		spec.SideBySide(steps, func(step v2alpha1.UpgradeStep) {
 			ns := namespaces[step]
-			flags := []string{"--webhook-port", "0", "--watch-namespaces", ns}
-			running := startManager(previous, flags)
-			defer func() { kill(running) }()
+			operator := startManager(os.Getenv("PREVIOUS_MANAGER"), controllerFlags(ns))
+			defer func() { kill(operator) }()
 			install(ctx, ns, "10.3.0")
-			seen := watchJobs(ctx, ns)
-			changes := watchObjects(ctx, &v2alpha1.GitLabCoreList{}, client.InNamespace(ns))
-			change(ctx, ns, "10.5.0", map[string]string{simulated: "slow", "portcullis.dev/simulate-delay": "1s"})
-			Eventually(changes.ResultChan()).WithContext(ctx).WithTimeout(8 * time.Minute).Should(Receive(Satisfy(func(e watch.Event) bool {
-				core, ok := e.Object.(*v2alpha1.GitLabCore)
-				return ok && core.Status.Upgrade != nil && core.Status.Upgrade.Step == step
-			})))
-			kill(running)
-			place, _ := at(ctx, ns)
-			GinkgoWriter.Printf("the previous release stopped at %s\n", place)
-			running = managerWith(flags)
-			Eventually(func() string { _, runs := at(ctx, ns); return runs }).
-				WithContext(ctx).WithTimeout(8 * time.Minute).WithPolling(time.Second).Should(Equal("10.5.0"))
+			createdJobs := watchJobs(ctx, ns)
+
+			// The previous release is killed when it reaches the step.
+			upgradeUntilStep(ctx, ns, "10.5.0", step)
+			kill(operator)
+			stoppedAt, _ := at(ctx, ns)
+			GinkgoWriter.Printf("the previous release stopped at %s\n", stoppedAt)
+
+			// The current release finishes the upgrade.
+			operator = managerWith(controllerFlags(ns))
+			awaitRunningVersion(ctx, ns, "10.5.0")
 			ready(ctx, ns)
-			Expect(seen.all()).To(HaveExactElements("10.4.1 BatchedMigrations", "10.4.1 Migrations", "10.4.1 PreMigrations",
-				"10.5.0 BatchedMigrations", "10.5.0 Migrations", "10.5.0 PreMigrations"))
+
+			Expect(createdJobs.all()).To(HaveExactElements(
+				"10.4.1 BatchedMigrations", "10.4.1 Migrations", "10.4.1 PreMigrations",
+				"10.5.0 BatchedMigrations", "10.5.0 Migrations", "10.5.0 PreMigrations",
+			), "after a change of the manager in step %s", step)
 		})
 	}, NodeTimeout(20*time.Minute))
 })
 
 var _ = Describe("An instance that the previous release installed", func() {
 	DescribeTable("keeps its pods and Ready, and runs no Job", func(ctx context.Context, cleanUpJobs bool) {
-		previous := os.Getenv("PREVIOUS_MANAGER")
-		if previous == "" {
-			Skip("PREVIOUS_MANAGER names the manager of the previous release")
-		}
+		skipUnlessSet("PREVIOUS_MANAGER")
 		ns := namespace(ctx)
-		flags := []string{"--webhook-port", "0", "--watch-namespaces", ns}
-		running := startManager(previous, flags)
-		defer func() { kill(running) }()
+		operator := startManager(os.Getenv("PREVIOUS_MANAGER"), controllerFlags(ns))
+		defer func() { kill(operator) }()
 
+		By("installing it with the previous release")
 		install(ctx, ns, "10.4.0")
 		core := ready(ctx, ns)
 		atRest(ctx, core)
 
 		// Ready follows the pod of the migrations, and can be True a moment before their Job is on record.
-		eventually(ctx, func() []v2alpha1.CompletedJob { return ready(ctx, ns).Status.CompletedJobs }).
-			Should(ContainElement(HaveField("Name", HavePrefix("instance-migrations"))))
-		kill(running)
+		completedJobs := func() []v2alpha1.CompletedJob { return ready(ctx, ns).Status.CompletedJobs }
+		eventually(ctx, completedJobs).Should(ContainElement(HaveField("Name", HavePrefix("instance-migrations"))))
+
+		By("stopping the previous release")
+		kill(operator)
 		if cleanUpJobs {
 			withPods := client.PropagationPolicy(metav1.DeletePropagationBackground)
 			Expect(cluster.DeleteAllOf(ctx, &batchv1.Job{}, client.InNamespace(ns), withPods)).To(Succeed())
 		}
-		before := state(ctx, core)
+		objects := func() []string { return state(ctx, core) }
+		objectsBefore := objects()
 		readyBefore := *apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionReady)
 
-		// The Service comes back once the new manager applies the release.
+		By("starting the current release, and waiting until it has restored a deleted Service")
 		gitaly := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "instance-gitaly"}}
 		Expect(cluster.Delete(ctx, gitaly)).To(Succeed())
-		running = managerWith(flags)
-		objects := func() []string { return state(ctx, core) }
+		operator = managerWith(controllerFlags(ns))
 		eventually(ctx, objects).Should(ContainElement("v1/Service instance-gitaly"))
 
-		Consistently(objects).WithTimeout(10 * time.Second).WithPolling(time.Second).Should(Equal(before))
+		By("changing nothing else")
+		Consistently(objects).WithTimeout(10 * time.Second).WithPolling(time.Second).Should(Equal(objectsBefore))
 		Expect(ready(ctx, ns).Status.Conditions).To(ContainElement(readyBefore))
 	},
 		Entry("with its migrations Job", false),
 		Entry("after its Jobs were cleaned up", true),
 	)
 })
+
+// upgradeUntilStep begins an upgrade with slow migrations, and returns when the status shows a step.
+func upgradeUntilStep(ctx context.Context, ns, version string, step v2alpha1.UpgradeStep) {
+	GinkgoHelper()
+	updates := watchObjects(ctx, &v2alpha1.GitLabCoreList{}, client.InNamespace(ns))
+	change(ctx, ns, version, map[string]string{simulated: "slow", "portcullis.dev/simulate-delay": "1s"})
+
+	isAtStep := func(event watch.Event) bool {
+		core, ok := event.Object.(*v2alpha1.GitLabCore)
+		return ok && core.Status.Upgrade != nil && core.Status.Upgrade.Step == step
+	}
+	Eventually(updates.ResultChan()).WithContext(ctx).WithTimeout(8*time.Minute).
+		Should(Receive(Satisfy(isAtStep)), "the upgrade did not reach step %s", step)
+}
+
+// awaitRunningVersion waits until status.version is the wanted one.
+func awaitRunningVersion(ctx context.Context, ns, want string) {
+	GinkgoHelper()
+	Eventually(func() string {
+		_, version := at(ctx, ns)
+		return version
+	}).WithContext(ctx).WithTimeout(8 * time.Minute).WithPolling(time.Second).Should(Equal(want))
+}
