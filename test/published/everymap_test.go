@@ -4,8 +4,6 @@ package published_test
 
 import (
 	"flag"
-	"io"
-	"log"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -13,10 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"helm.sh/helm/v3/pkg/chart/loader"
-	"helm.sh/helm/v3/pkg/chartutil"
 	"k8s.io/apimachinery/pkg/runtime"
-	"sigs.k8s.io/yaml"
 )
 
 var mapsBelow = flag.String("maps-below", "", "try a wrong key only in the maps whose path starts with this text")
@@ -28,14 +23,67 @@ const (
 	firstNumber = 591000
 )
 
+// The test puts an invented key into each map of the chart's defaults. If Helm silently ignores that key,
+// portcullis must report it, unless nothing else in the map reaches the render either.
+func TestAWrongKeyIsReportedInEveryMap(t *testing.T) {
+	bench := newMapBench(t)
+	intended := bench.helm.install(bench.valuesWith(nil))
+
+	keys := wrongKeyForEachMap(bench.complete)
+	ignored := bench.ignoredByHelm(keys)
+	random := rand.New(rand.NewPCG(uint64(*firstSlip), 0))
+	random.Shuffle(len(ignored), func(i, j int) { ignored[i], ignored[j] = ignored[j], ignored[i] })
+
+	var reported, missed, inUnusedMap int
+	for batch := range slices.Chunk(ignored, keysAtOnce) {
+		findings := bench.validate(t, encodeValues(t, bench.valuesWith(batch)))
+
+		for _, key := range batch {
+			mapName := strings.Join(key.mapPath, ".")
+			switch {
+			case slices.ContainsFunc(findings, key.isNamedBy):
+				reported++
+			case bench.isInUse(key.mapPath, intended):
+				missed++
+				t.Errorf("got no finding for %s.%s, want one because Helm ignores it", mapName, key.name())
+			default:
+				inUnusedMap++
+				t.Logf("not in use: %s", mapName)
+			}
+		}
+	}
+
+	t.Logf("%d maps, of which %d ignore a wrong key: %d are reported, %d pass, and %d are in a map that is not in use",
+		len(keys), len(ignored), reported, missed, inUnusedMap)
+	if reported == 0 {
+		t.Error("no wrong key was reported")
+	}
+}
+
 // wrongKey is a key that no chart knows, in one map or list item of the chart's defaults.
 type wrongKey struct {
 	// mapPath has the index of a list item as a decimal number.
 	mapPath []string
-	number  int
+	// number is the key's value and the end of its name, by which it is found in a render.
+	number int
 }
 
 func (k wrongKey) name() string { return "spareSlots" + strconv.Itoa(k.number) }
+
+func (k wrongKey) isNamedBy(found printedFinding) bool {
+	return strings.HasSuffix(found.Field, k.name())
+}
+
+// wrongKeyForEachMap returns a different key for each map that -maps-below selects.
+func wrongKeyForEachMap(tree map[string]any) []wrongKey {
+	var keys []wrongKey
+	for i, path := range mapPaths(tree, nil) {
+		if strings.HasPrefix(strings.Join(path, "."), *mapsBelow) {
+			keys = append(keys, wrongKey{mapPath: path, number: firstNumber + i})
+		}
+	}
+	return keys
+}
 
 // mapPaths returns the paths of all maps with entries, without the subcharts' copies of the globals.
 func mapPaths(value any, path []string) [][]string {
@@ -60,86 +108,58 @@ func mapPaths(value any, path []string) [][]string {
 
 // mapBench edits correct values at the places that the chart's defaults have.
 type mapBench struct {
-	slipBench
+	chartBench
 	correct map[string]any
 	// complete are the correct values over the defaults of all enabled charts.
 	complete map[string]any
 }
 
+// newMapBench reads the correct values and the chart's defaults.
 func newMapBench(t *testing.T) mapBench {
 	t.Helper()
-	b := mapBench{slipBench: newSlipBench(t)}
-	if err := yaml.Unmarshal(correctValues(t), &b.correct); err != nil {
-		t.Fatal(err)
-	}
-	chart, err := loader.LoadFiles(b.helm.files)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := chartutil.ProcessDependenciesWithMerge(chart, b.correct); err != nil {
-		t.Fatal(err)
-	}
-	if b.complete, err = chartutil.CoalesceValues(chart, b.correct); err != nil {
-		t.Fatal(err)
-	}
-	return b
+	bench := mapBench{chartBench: newChartBench(t), correct: decodeValues(t, correctValues(t))}
+	bench.complete = coalesce(t, bench.helm, bench.correct, bench.correct)
+	return bench
 }
 
-// open returns the map at a path of the values, and its complete form. It adds the maps and copies the lists on the way.
-func (b mapBench) open(tree map[string]any, path []string) (written, complete map[string]any) {
-	var here, there any = tree, b.complete
-	for _, key := range path {
-		if items, isList := here.([]any); isList {
-			index, _ := strconv.Atoi(key) // mapPaths wrote the number.
-			here, there = items[index], there.([]any)[index]
-			continue
-		}
-
-		parent := here.(map[string]any)
-		there = there.(map[string]any)[key]
-		if _, isList := there.([]any); isList && parent[key] == nil {
-			parent[key] = runtime.DeepCopyJSONValue(there)
-		} else if parent[key] == nil {
-			parent[key] = map[string]any{}
-		}
-		here = parent[key]
-	}
-	return here.(map[string]any), there.(map[string]any)
-}
-
-func (b mapBench) with(keys []wrongKey) map[string]any {
+// valuesWith returns a copy of the correct values with some wrong keys.
+func (b mapBench) valuesWith(keys []wrongKey) map[string]any {
 	tree := runtime.DeepCopyJSON(b.correct)
 	for _, key := range keys {
-		written, _ := b.open(tree, key.mapPath)
+		written, _ := b.mapAt(tree, key.mapPath)
 		written[key.name()] = float64(key.number)
 	}
 	return tree
 }
 
-// lostKeys returns the keys that Helm accepts, and of which its render has no trace.
-func (b mapBench) lostKeys(keys []wrongKey) []wrongKey {
-	files, err := b.helm.render(b.with(keys))
+// ignoredByHelm returns the keys that Helm accepts, and of which its render has no trace.
+// If the render fails, it bisects the keys to leave out those that Helm refuses.
+func (b mapBench) ignoredByHelm(keys []wrongKey) []wrongKey {
+	files, err := b.helm.render(b.valuesWith(keys))
 	if err != nil && len(keys) == 1 {
 		return nil
 	}
 	if err != nil {
 		half := len(keys) / 2
-		return append(b.lostKeys(keys[:half]), b.lostKeys(keys[half:])...)
+		return append(b.ignoredByHelm(keys[:half]), b.ignoredByHelm(keys[half:])...)
 	}
 
 	output := strings.Join(slices.Collect(maps.Values(files)), "\n")
-	return slices.DeleteFunc(slices.Clone(keys), func(key wrongKey) bool { return strings.Contains(output, strconv.Itoa(key.number)) })
+	return slices.DeleteFunc(slices.Clone(keys), func(key wrongKey) bool {
+		return strings.Contains(output, strconv.Itoa(key.number))
+	})
 }
 
-// isInUse reports whether the numbers and texts of a map reach the render. The manual names the other maps as a limit:
-// those of a feature that is off, and those that hold only switches.
+// isInUse reports whether the numbers and strings of a map reach the render. The manual names the other maps as a
+// limit: those of a feature that is off, and those that hold only switches.
 func (b mapBench) isInUse(path []string, intended judgement) bool {
-	tree := b.with(nil)
-	written, complete := b.open(tree, path)
+	tree := b.valuesWith(nil)
+	written, complete := b.mapAt(tree, path)
 	maps.Copy(written, changedScalars(complete))
 	return b.helm.install(tree) != intended
 }
 
+// changedScalars returns a different value for each number and string in a map.
 func changedScalars(table map[string]any) map[string]any {
 	changed := map[string]any{}
 	for key, value := range table {
@@ -155,47 +175,25 @@ func changedScalars(table map[string]any) map[string]any {
 	return changed
 }
 
-// Law G14, for a key that the chart does not read. The judge is Helm's render.
-func TestAWrongKeyIsReportedInEveryMap(t *testing.T) {
-	log.SetOutput(io.Discard) // Helm logs values that it ignores.
-	b := newMapBench(t)
-	intended := b.helm.install(b.with(nil))
-
-	var keys []wrongKey
-	for i, path := range mapPaths(b.complete, nil) {
-		if strings.HasPrefix(strings.Join(path, "."), *mapsBelow) {
-			keys = append(keys, wrongKey{mapPath: path, number: firstNumber + i})
+// mapAt returns the map at a path of a tree, and the same map of the complete values.
+// On the way it adds missing maps to the tree, and copies missing lists, because Helm does not merge lists.
+func (b mapBench) mapAt(tree map[string]any, path []string) (written, complete map[string]any) {
+	var inTree, inComplete any = tree, b.complete
+	for _, key := range path {
+		if items, isList := inTree.([]any); isList {
+			index, _ := strconv.Atoi(key) // mapPaths wrote the number.
+			inTree, inComplete = items[index], inComplete.([]any)[index]
+			continue
 		}
-	}
-	lost := b.lostKeys(keys)
-	random := rand.New(rand.NewPCG(uint64(*firstSlip), 0))
-	random.Shuffle(len(lost), func(i, j int) { lost[i], lost[j] = lost[j], lost[i] })
 
-	var found, unused, missed int
-	for batch := range slices.Chunk(lost, keysAtOnce) {
-		text, err := yaml.Marshal(b.with(batch))
-		if err != nil {
-			t.Fatal(err)
+		parent := inTree.(map[string]any)
+		inComplete = inComplete.(map[string]any)[key]
+		if _, isList := inComplete.([]any); isList && parent[key] == nil {
+			parent[key] = runtime.DeepCopyJSONValue(inComplete)
+		} else if parent[key] == nil {
+			parent[key] = map[string]any{}
 		}
-		findings := b.validate(text)
-
-		for _, key := range batch {
-			switch {
-			case slices.ContainsFunc(findings, func(f reported) bool { return strings.HasSuffix(f.Field, key.name()) }):
-				found++
-			case b.isInUse(key.mapPath, intended):
-				missed++
-				t.Errorf("a wrong key passes in %s", strings.Join(key.mapPath, "."))
-			default:
-				unused++
-				t.Logf("not in use: %s", strings.Join(key.mapPath, "."))
-			}
-		}
+		inTree = parent[key]
 	}
-
-	t.Logf("%d maps, of which %d lose a wrong key: %d are reported, %d pass, and %d are in a map that is not in use",
-		len(keys), len(lost), found, missed, unused)
-	if found == 0 {
-		t.Error("no wrong key was reported")
-	}
+	return inTree.(map[string]any), inComplete.(map[string]any)
 }

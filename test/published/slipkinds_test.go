@@ -12,131 +12,146 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// entry is a key of a values file with its value.
-type entry struct {
-	table, key, value *nodes.Node
-	// parent is the entry around the table, nil at the top.
-	parent *entry
-}
-
-func entriesOf(n *nodes.Node, parent *entry) []*entry {
-	var out []*entry
-	for i, child := range n.Content {
-		switch {
-		case n.Kind != nodes.MappingNode:
-			out = append(out, entriesOf(child, parent)...)
-		case i%2 == 1:
-			e := &entry{table: n, key: n.Content[i-1], value: child, parent: parent}
-			out = append(append(out, e), entriesOf(child, e)...)
-		}
-	}
-	return out
-}
-
-func (e *entry) String() string {
-	if e.parent == nil {
-		return e.key.Value
-	}
-	return e.parent.String() + "." + e.key.Value
-}
-
-func (e *entry) remove() {
-	at := slices.Index(e.table.Content, e.key)
-	e.table.Content = slices.Delete(e.table.Content, at, at+2)
-}
-
-func hasKey(table *nodes.Node, key string) bool {
-	return slices.ContainsFunc(entriesOf(table, nil), func(e *entry) bool { return e.table == table && e.key.Value == key })
-}
-
-// slipKind is a mistake that people make. Make reports false if the entry does not suit it.
+// slipKind is a mistake that people make in a values file. TestASlipIsReportedAtItsLine tries each kind in turn.
 type slipKind struct {
 	name string
-	make func(*entry, *rand.Rand) bool
+	// apply makes the mistake in an entry. It reports false if the entry does not suit it.
+	apply func(*entry, *rand.Rand) bool
 	// movesValue says that the value stays intact, so that the slip matters only if the chart no longer finds it.
 	movesValue bool
 }
 
+// slipKinds returns all kinds. Their order decides which slip a seed gives.
 func slipKinds() []slipKind {
 	return []slipKind{
-		{"misspelt key", misspellKey, true}, {"wrong name", guessName, true}, {"wrong level", outdent, true},
-		{"wrong type", changeType, false}, {"repeated key", repeatKey, false}, {"bad indentation", indentLine, false},
+		{name: "misspelt key", apply: misspellKey, movesValue: true},
+		{name: "wrong name", apply: guessName, movesValue: true},
+		{name: "wrong level", apply: outdent, movesValue: true},
+		{name: "wrong type", apply: changeType},
+		{name: "repeated key", apply: repeatKey},
+		{name: "bad indentation", apply: indentLine},
 	}
 }
 
-func misspellKey(e *entry, random *rand.Rand) bool {
-	key := e.key.Value
+// misspellKey makes a typo in the key.
+func misspellKey(target *entry, random *rand.Rand) bool {
+	key := target.key.Value
 	at := 1 + random.IntN(len(key)-1)
-	e.key.Value = []string{
-		key[:at] + key[at+1:], key[:at] + key[at-1:], key[:at-1] + key[at:at+1] + key[at-1:at] + key[at+1:], strings.ToLower(key),
-	}[random.IntN(4)]
-	return e.key.Value != key
+	typos := []string{
+		key[:at] + key[at+1:], // A letter is missing.
+		key[:at] + key[at-1:], // A letter is doubled.
+		key[:at-1] + key[at:at+1] + key[at-1:at] + key[at+1:], // Two letters are swapped.
+		strings.ToLower(key),
+	}
+	target.key.Value = typos[random.IntN(len(typos))]
+	return target.key.Value != key
+}
+
+// namesInOtherCharts has, for keys of GitLab's chart, what other charts call the same thing.
+var namesInOtherCharts = map[string][]string{
+	"address":      {"host", "server"},
+	"auth":         {"credentials"},
+	"bucket":       {"bucketName"},
+	"class":        {"className", "ingressClassName"},
+	"concurrency":  {"threads"},
+	"database":     {"dbname", "db"},
+	"domain":       {"baseDomain"},
+	"from":         {"sender"},
+	"host":         {"hostname", "server"},
+	"install":      {"enabled"},
+	"key":          {"secretKey", "passwordKey"},
+	"minReplicas":  {"replicas"},
+	"psql":         {"postgresql"},
+	"schedule":     {"cron"},
+	"scheme":       {"tls", "protocol"},
+	"secret":       {"existingSecret", "secretName"},
+	"secretName":   {"existingSecret"},
+	"size":         {"storage"},
+	"storageClass": {"storageClassName"},
+	"time_zone":    {"timezone"},
+	"user_name":    {"username", "user"},
+	"username":     {"user", "login"},
 }
 
 // guessName writes the name that another chart has for the same thing.
-func guessName(e *entry, random *rand.Rand) bool {
-	guesses := strings.Fields(map[string]string{
-		"host": "hostname server", "database": "dbname db", "username": "user login", "user_name": "username user",
-		"secret": "existingSecret secretName", "key": "secretKey passwordKey", "secretName": "existingSecret", "scheme": "tls protocol",
-		"class": "className ingressClassName", "address": "host server", "bucket": "bucketName", "time_zone": "timezone",
-		"storageClass": "storageClassName", "size": "storage", "minReplicas": "replicas", "install": "enabled", "from": "sender",
-		"psql": "postgresql", "auth": "credentials", "schedule": "cron", "concurrency": "threads", "domain": "baseDomain",
-	}[e.key.Value])
-	if len(guesses) > 0 {
-		e.key.Value = guesses[random.IntN(len(guesses))]
-	}
-	return len(guesses) > 0
-}
-
-func outdent(e *entry, _ *rand.Rand) bool {
-	if e.parent == nil || hasKey(e.parent.table, e.key.Value) {
+func guessName(target *entry, random *rand.Rand) bool {
+	guesses := namesInOtherCharts[target.key.Value]
+	if len(guesses) == 0 {
 		return false
 	}
-	e.remove()
-	e.table = e.parent.table
-	e.table.Content = append(e.table.Content, e.key, e.value)
+	target.key.Value = guesses[random.IntN(len(guesses))]
 	return true
 }
 
-func changeType(e *entry, random *rand.Rand) bool {
-	old := *e.value
-	text := func(value string) *nodes.Node { return &nodes.Node{Kind: nodes.ScalarNode, Tag: "!!str", Value: value} }
-	switch first := random.IntN(2) == 0; {
-	case old.Kind == nodes.SequenceNode:
-		*e.value = *old.Content[0]
-	case old.Tag == "!!bool":
-		*e.value = *text(old.Value)
-	case first:
-		*e.value = nodes.Node{Kind: nodes.SequenceNode, Content: []*nodes.Node{&old}}
-	case old.Kind == nodes.MappingNode:
-		*e.value = *text("some-name")
-	default:
-		*e.value = nodes.Node{Kind: nodes.MappingNode, Content: []*nodes.Node{text("value"), &old}}
+// outdent moves the entry one level up, unless its key is taken there.
+func outdent(target *entry, _ *rand.Rand) bool {
+	if target.parent == nil || hasKey(target.parent.table, target.key.Value) {
+		return false
+	}
+	target.remove()
+	target.table = target.parent.table
+	target.table.Content = append(target.table.Content, target.key, target.value)
+	return true
+}
+
+// changeType gives the value another YAML type.
+func changeType(target *entry, random *rand.Rand) bool {
+	original := *target.value
+	wrapInList := random.IntN(2) == 0
+
+	switch {
+	case original.Kind == nodes.SequenceNode: // [a, b] becomes a.
+		*target.value = *original.Content[0]
+	case original.Tag == "!!bool": // true becomes "true".
+		*target.value = *stringNode(original.Value)
+	case wrapInList: // a becomes [a].
+		*target.value = nodes.Node{Kind: nodes.SequenceNode, Content: []*nodes.Node{&original}}
+	case original.Kind == nodes.MappingNode: // {a: b} becomes some-name.
+		*target.value = *stringNode("some-name")
+	default: // a becomes {value: a}.
+		*target.value = nodes.Node{Kind: nodes.MappingNode, Content: []*nodes.Node{stringNode("value"), &original}}
 	}
 	return true
 }
 
 // repeatKey moves the last entry of a map into a second block, as a pasted snippet does.
-func repeatKey(e *entry, _ *rand.Rand) bool {
-	last := len(e.value.Content) - 2
-	if e.value.Kind != nodes.MappingNode || last <= 0 {
+func repeatKey(target *entry, _ *rand.Rand) bool {
+	last := len(target.value.Content) - 2
+	if target.value.Kind != nodes.MappingNode || last <= 0 {
 		return false
 	}
-	pasted := &nodes.Node{Kind: nodes.MappingNode, Content: e.value.Content[last:]}
-	e.value.Content = e.value.Content[:last]
-	e.table.Content = append(e.table.Content, e.key, pasted)
+	pasted := &nodes.Node{Kind: nodes.MappingNode, Content: target.value.Content[last:]}
+	target.value.Content = target.value.Content[:last]
+	target.table.Content = append(target.table.Content, target.key, pasted)
 	return true
 }
 
-func indentLine(e *entry, random *rand.Rand) bool {
-	lines := strings.SplitAfter(e.value.Value, "\n")
+// indentLine shifts one line of a multi-line string that holds YAML, so that its meaning changes.
+func indentLine(target *entry, random *rand.Rand) bool {
+	lines := strings.SplitAfter(target.value.Value, "\n")
 	if len(lines) <= 2 {
 		return false
 	}
+
 	at := 1 + random.IntN(len(lines)-2)
-	lines[at] = []string{" " + lines[at], "  " + lines[at], strings.TrimPrefix(lines[at], " ")}[random.IntN(3)]
-	before, _ := yaml.YAMLToJSON([]byte(e.value.Value))
-	e.value.Value = strings.Join(lines, "")
-	after, _ := yaml.YAMLToJSON([]byte(e.value.Value)) // An invalid text gives none.
+	shifted := []string{" " + lines[at], "  " + lines[at], strings.TrimPrefix(lines[at], " ")}
+	lines[at] = shifted[random.IntN(len(shifted))]
+
+	// Invalid YAML gives no JSON, which differs from any valid text.
+	before, _ := yaml.YAMLToJSON([]byte(target.value.Value))
+	target.value.Value = strings.Join(lines, "")
+	after, _ := yaml.YAMLToJSON([]byte(target.value.Value))
 	return !bytes.Equal(before, after)
+}
+
+// hasKey reports whether a map itself has a key.
+func hasKey(table *nodes.Node, key string) bool {
+	return slices.ContainsFunc(entriesOf(table, nil), func(target *entry) bool {
+		return target.table == table && target.key.Value == key
+	})
+}
+
+// stringNode returns a YAML string.
+func stringNode(value string) *nodes.Node {
+	return &nodes.Node{Kind: nodes.ScalarNode, Tag: "!!str", Value: value}
 }
