@@ -24,6 +24,7 @@ type cluster struct {
 	kubeconfig string
 }
 
+// connect checks the kubeconfig, and skips the test without one.
 func connect(t *testing.T) cluster {
 	t.Helper()
 	kubeconfig := os.Getenv("KUBELET_KUBECONFIG")
@@ -65,6 +66,7 @@ func choosesCluster(variable string) bool {
 	return strings.HasPrefix(variable, "KUBE") || strings.HasPrefix(variable, "HELM_KUBE")
 }
 
+// run expects a command to succeed, and returns its standard output.
 func (c cluster) run(program string, args ...string) string {
 	c.t.Helper()
 	output, err := c.try(program, args...)
@@ -72,6 +74,7 @@ func (c cluster) run(program string, args ...string) string {
 	return output
 }
 
+// installOperator installs or upgrades the chart of this repository, with the image in OPERATOR_IMAGE.
 func (c cluster) installOperator() {
 	c.t.Helper()
 	registry, tag, found := strings.Cut(os.Getenv("OPERATOR_IMAGE"), "/portcullis-gitlab:")

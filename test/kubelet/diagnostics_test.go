@@ -11,7 +11,7 @@ import (
 	. "github.com/onsi/gomega"
 )
 
-// credential captures a long word at the end of a line of a Secret: a password, a value in YAML, or a line of a PEM key.
+// credential captures a long word at the end of a line of a Secret: a password, a YAML value or part of a PEM key.
 var credential = regexp.MustCompile(`(?m)([\w+/=-]{16,})["']?$`)
 
 // diagnostics writes files into the test's artifact folder, which go test keeps with -artifacts.
@@ -50,6 +50,7 @@ func (i instance) saveDiagnostics() {
 	d.saveNamespace("operator", "portcullis-system")
 }
 
+// saveNamespace saves the events, the pods and the log of each container.
 func (d diagnostics) saveNamespace(folder, namespace string) {
 	kubectl := func(file string, args ...string) {
 		d.saveOutput(filepath.Join(folder, file), "kubectl", append([]string{"-n", namespace}, args...)...)
@@ -58,33 +59,26 @@ func (d diagnostics) saveNamespace(folder, namespace string) {
 	kubectl("pods.txt", "describe", "pods")
 
 	// kubectl logs --all-containers stops at a container that has not started, so each log is read separately.
-	type container struct {
+	type containerStatus struct {
 		Name         string
 		RestartCount int
 	}
 	var pods struct {
 		Items []struct {
 			Metadata struct{ Name string }
-			Status   struct{ InitContainerStatuses, ContainerStatuses []container }
+			Status   struct{ InitContainerStatuses, ContainerStatuses []containerStatus }
 		}
 	}
-	d.Expect(json.Unmarshal([]byte(d.run("kubectl", "-n", namespace, "get", "pods", "-o", "json")), &pods)).
-		To(Succeed())
+	podsJSON := d.run("kubectl", "-n", namespace, "get", "pods", "-o", "json")
+	d.Expect(json.Unmarshal([]byte(podsJSON), &pods)).To(Succeed())
 
 	for _, pod := range pods.Items {
 		name := pod.Metadata.Name
-		for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-			kubectl(filepath.Join(name, c.Name+".log"), "logs", name, "-c", c.Name, "--timestamps")
-			if c.RestartCount > 0 {
-				kubectl(
-					filepath.Join(name, c.Name+".previous.log"),
-					"logs",
-					name,
-					"-c",
-					c.Name,
-					"--timestamps",
-					"--previous",
-				)
+		for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+			kubectl(filepath.Join(name, container.Name+".log"), "logs", name, "-c", container.Name, "--timestamps")
+			if container.RestartCount > 0 {
+				file := filepath.Join(name, container.Name+".previous.log")
+				kubectl(file, "logs", name, "-c", container.Name, "--timestamps", "--previous")
 			}
 		}
 	}
@@ -99,6 +93,7 @@ func (d diagnostics) saveOutput(name, program string, args ...string) {
 	d.save(name, output)
 }
 
+// save writes a file with all credentials masked.
 func (d diagnostics) save(name, text string) {
 	file := filepath.Join(d.t.ArtifactDir(), name)
 	d.Expect(os.MkdirAll(filepath.Dir(file), 0o700)).To(Succeed())

@@ -25,96 +25,99 @@ var (
 // The node's images decide whether GitLab or the stand-in runs. The steps are the same for both.
 func TestHealthy(t *testing.T) {
 	// The instance comes first, so that its diagnostics also cover an operator that does not start.
-	i := newInstance(t)
-	i.installOperator()
-	i.SetDefaultEventuallyTimeout(*readyTimeout)
-	checkPostgreSQL(i)
+	gitlab := newInstance(t)
+	gitlab.installOperator()
+	gitlab.SetDefaultEventuallyTimeout(*readyTimeout)
+	checkPostgreSQL(gitlab)
 
 	t.Log("installing chart", *fromChart)
-	applyExample(i, *fromChart)
-	i.awaitReady(*fromChart)
-	verifyInstance(i)
-	fetchSignInPage(i)
+	applyExample(gitlab, *fromChart)
+	gitlab.awaitReady(*fromChart)
+	verifyInstance(gitlab)
+	fetchSignInPage(gitlab)
 
 	t.Log("upgrading to chart", *toChart)
-	applyExample(i, *toChart)
-	awaitUpgrade(i)
-	checkBackup(i)
-	verifyInstance(i)
-	fetchSignInPage(i)
-	i.logStatus()
+	applyExample(gitlab, *toChart)
+	awaitUpgrade(gitlab)
+	checkBackup(gitlab)
+	verifyInstance(gitlab)
+	fetchSignInPage(gitlab)
+	gitlab.logStatus()
 }
 
 // checkPostgreSQL expects the server to meet the manual's requirements, which the stand-in would not notice.
-func checkPostgreSQL(i instance) {
-	query := testfile.Text(i.t, "../../examples/check-postgresql.sql")
-	output := i.kubectl("exec", "deployment/servers", "--",
+func checkPostgreSQL(gitlab instance) {
+	query := testfile.Text(gitlab.t, "../../examples/check-postgresql.sql")
+	output := gitlab.kubectl("exec", "deployment/servers", "--",
 		"psql", "-h", "127.0.0.1", "-U", "gitlab", "-d", "gitlabhq_production", "-Atx", "-c", query)
-	i.Expect(strings.Fields(output)).To(HaveEach(HaveSuffix("|t")))
+	gitlab.Expect(strings.Fields(output)).To(HaveEach(HaveSuffix("|t")), "each check must give t for true")
 }
 
 // applyExample applies examples/gitlab.yaml with the minor of a chart version.
-func applyExample(i instance, version string) {
+func applyExample(gitlab instance, version string) {
 	minor := version[:strings.LastIndex(version, ".")]
-	template := testfile.Text(i.t, "testdata/healthy.yaml")
-	patch := strings.NewReplacer("MINOR", minor, "NAMESPACE", i.namespace).Replace(template)
-	i.apply(
-		i.kubectl("patch", "--local", "-f", "../../examples/gitlab.yaml", "--type", "merge", "-p", patch, "-o", "yaml"),
-	)
+	template := testfile.Text(gitlab.t, "testdata/healthy.yaml")
+	patch := strings.NewReplacer("MINOR", minor, "NAMESPACE", gitlab.namespace).Replace(template)
+	const example = "../../examples/gitlab.yaml"
+	manifest := gitlab.kubectl("patch", "--local", "-f", example, "--type", "merge", "-p", patch, "-o", "yaml")
+	gitlab.apply(manifest)
 }
 
 // awaitUpgrade waits for the sign that docs/gitlab/upgrade.md names. An instance can be Ready before the last stage.
-func awaitUpgrade(i instance) {
-	i.Eventually(i.try, *upgradeTimeout).WithArguments("portcullis", "status", "gitlab", "-n", i.namespace).
+func awaitUpgrade(gitlab instance) {
+	gitlab.Eventually(gitlab.try, *upgradeTimeout).
+		WithArguments("portcullis", "status", "gitlab", "-n", gitlab.namespace).
 		Should(MatchRegexp(`Last upgrade:\s+Complete`))
-	i.SetDefaultEventuallyTimeout(10 * time.Minute)
-	i.awaitReady(*toChart)
+	gitlab.SetDefaultEventuallyTimeout(10 * time.Minute)
+	gitlab.awaitReady(*toChart)
 
 	// Later commands must not reach a pod of the old version.
-	i.Eventually(i.fields, "5m").WithArguments("pods", "app in (toolbox,webservice)", ".metadata.deletionTimestamp").
+	gitlab.Eventually(gitlab.podFields, "5m").
+		WithArguments("app in (toolbox,webservice)", ".metadata.deletionTimestamp").
 		Should(BeEmpty())
 }
 
 // verifyInstance runs step 1 of "Verify the instance" from the manual.
-func verifyInstance(i instance) {
-	steps := manual.Procedures(i.t, "../../docs/gitlab/run.md")["Verify the instance"]
-	i.Expect(steps).NotTo(BeEmpty())
-	script := strings.ReplaceAll(steps[0], "-n gitlab ", "-n "+i.namespace+" ")
+func verifyInstance(gitlab instance) {
+	steps := manual.Procedures(gitlab.t, "../../docs/gitlab/run.md")["Verify the instance"]
+	gitlab.Expect(steps).NotTo(BeEmpty())
+	script := strings.ReplaceAll(steps[0], "-n gitlab ", "-n "+gitlab.namespace+" ")
 
 	// These tasks also exit with 0 when they find a fault, so their output decides.
-	output := i.run("bash", "-e", "-c", script)
-	i.diagnostics().save("verification.txt", output)
+	output := gitlab.run("bash", "-e", "-c", script)
+	gitlab.diagnostics().save("verification.txt", output)
 	lines := strings.Split(output, "\n")
-	i.Expect(lines).To(ContainElement(MatchRegexp(`^\s*up\s+\d+`)), "no migration is up")
-	i.Expect(lines).NotTo(ContainElement(MatchRegexp(`^\s*down\s+\d+`)), "a migration is down")
-	i.Expect(lines).To(ContainElement(MatchRegexp(`default \.\.\. \S*OK`)), "Gitaly's storage is not OK")
-	i.Expect(lines).To(ContainElement(ContainSubstring("Total: 0 row(s) affected")), "a value fails to decrypt")
+	gitlab.Expect(lines).To(ContainElement(MatchRegexp(`^\s*up\s+\d+`)), "no migration is up")
+	gitlab.Expect(lines).NotTo(ContainElement(MatchRegexp(`^\s*down\s+\d+`)), "a migration is down")
+	gitlab.Expect(lines).To(ContainElement(MatchRegexp(`default \.\.\. \S*OK`)), "Gitaly's storage is not OK")
+	gitlab.Expect(lines).To(ContainElement(ContainSubstring("Total: 0 row(s) affected")), "a value fails to decrypt")
 }
 
 // fetchSignInPage sends the request that an ingress controller would send to the backend of the Ingress.
-func fetchSignInPage(i instance) {
+func fetchSignInPage(gitlab instance) {
 	ingress := func(template string) string {
-		return i.kubectl("get", "ingress", "gitlab-webservice-default", "-o", "jsonpath="+template)
+		return gitlab.kubectl("get", "ingress", "gitlab-webservice-default", "-o", "jsonpath="+template)
 	}
 	host := ingress("{.spec.rules[0].host}")
 	backend := ingress(`{range .spec.rules[0].http.paths[?(@.path=="/")].backend.service}{.name}:{.port.number}{end}`)
 
 	// The first request to a new Rails process can time out.
-	page := i.kubectl("exec", "deployment/servers", "--",
+	page := gitlab.kubectl("exec", "deployment/servers", "--",
 		"curl", "--silent", "--show-error", "--fail", "--max-time", "90", "--retry", "3",
 		"--header", "Host: "+host, "--header", "X-Forwarded-Proto: https", "http://"+backend+"/users/sign_in")
-	i.Expect(page).To(ContainSubstring(`data-page="sessions:new"`))
+	gitlab.Expect(page).To(ContainSubstring(`data-page="sessions:new"`))
 }
 
 // checkBackup expects that the status names an archive of the old version, and that the S3 server has it.
-func checkBackup(i instance) {
+func checkBackup(gitlab instance) {
 	lastBackup := func(field string) string {
-		return i.kubectl("get", "gitlabcore", "gitlab", "-o", "jsonpath={.status.lastBackup."+field+"}")
+		return gitlab.kubectl("get", "gitlabcore", "gitlab", "-o", "jsonpath={.status.lastBackup."+field+"}")
 	}
-	i.Expect(lastBackup("version")).To(Equal(*fromChart))
+	gitlab.Expect(lastBackup("version")).To(Equal(*fromChart))
 	archive := lastBackup("archive")
-	i.Expect(archive).To(HavePrefix("s3://example-gitlab-backups/"))
+	gitlab.Expect(archive).To(HavePrefix("s3://example-gitlab-backups/"))
 
 	file := "/tmp/buckets/" + strings.TrimPrefix(archive, "s3://")
-	i.Expect(i.kubectl("exec", "deployment/servers", "--", "tar", "-tf", file)).To(ContainSubstring("database.sql"))
+	archivedFiles := gitlab.kubectl("exec", "deployment/servers", "--", "tar", "-tf", file)
+	gitlab.Expect(archivedFiles).To(ContainSubstring("database.sql"))
 }

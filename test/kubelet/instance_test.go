@@ -33,6 +33,7 @@ type status struct {
 	Problems []problem
 }
 
+// problem is an entry of "problems" in the output of portcullis status.
 type problem struct {
 	Severity string
 	Kind     string
@@ -46,23 +47,24 @@ type problem struct {
 // newInstance prepares a namespace. The namespace of a failed test stays, for a look at its pods.
 func newInstance(t *testing.T) instance {
 	t.Helper()
-	i := instance{cluster: connect(t), namespace: fmt.Sprintf("kubelet-%05d", rand.IntN(100000))}
-	i.run("kubectl", "create", "namespace", i.namespace)
+	gitlab := instance{cluster: connect(t), namespace: fmt.Sprintf("kubelet-%05d", rand.IntN(100000))}
+	gitlab.run("kubectl", "create", "namespace", gitlab.namespace)
 	t.Cleanup(func() {
-		i.saveDiagnostics()
+		gitlab.saveDiagnostics()
 		if t.Failed() {
-			i.logStatus()
-			t.Log(i.kubectl("get", "pods,jobs"))
+			gitlab.logStatus()
+			t.Log(gitlab.kubectl("get", "pods,jobs"))
 			return
 		}
-		i.run("kubectl", "delete", "namespace", i.namespace, "--wait=false")
+		gitlab.run("kubectl", "delete", "namespace", gitlab.namespace, "--wait=false")
 	})
 
-	i.kubectl("apply", "-f", "testdata/namespace.yaml")
-	i.kubectl("rollout", "status", "deployment/servers")
-	return i
+	gitlab.kubectl("apply", "-f", "testdata/namespace.yaml")
+	gitlab.kubectl("rollout", "status", "deployment/servers")
+	return gitlab
 }
 
+// kubectl runs kubectl in the instance's namespace, expects it to succeed, and returns its output.
 func (i instance) kubectl(args ...string) string {
 	i.t.Helper()
 	return i.run("kubectl", append([]string{"-n", i.namespace}, args...)...)
@@ -74,6 +76,12 @@ func (i instance) fields(kind, selector, path string) []string {
 	return strings.Fields(i.kubectl("get", kind, "-l", selector, "-o", "jsonpath={.items[*]"+path+"}"))
 }
 
+// podFields returns a field of each pod that matches a selector.
+func (i instance) podFields(selector, path string) []string {
+	i.t.Helper()
+	return i.fields("pods", selector, path)
+}
+
 // write runs a kubectl command that the webhook checks. It tries again, since a busy webhook can time out.
 func (i instance) write(args ...string) {
 	i.t.Helper()
@@ -83,16 +91,24 @@ func (i instance) write(args ...string) {
 	}, "2m").Should(Succeed())
 }
 
-// create applies the GitLabCore. The edits are pairs of an old and a new text in its manifest.
-func (i instance) create(version string, edits ...string) {
+// manifestEdit replaces a text in testdata/gitlab.yaml.
+type manifestEdit struct{ from, to string }
+
+// create applies the GitLabCore of testdata/gitlab.yaml at a chart version.
+func (i instance) create(version string, edits ...manifestEdit) {
 	i.t.Helper()
 	template, err := os.ReadFile("testdata/gitlab.yaml")
 	i.Expect(err).NotTo(HaveOccurred())
 
 	manifest := strings.NewReplacer("VERSION", version, "NAMESPACE", i.namespace).Replace(string(template))
-	i.apply(strings.NewReplacer(edits...).Replace(manifest))
+	for _, edit := range edits {
+		i.Expect(manifest).To(ContainSubstring(edit.from))
+		manifest = strings.ReplaceAll(manifest, edit.from, edit.to)
+	}
+	i.apply(manifest)
 }
 
+// apply runs kubectl apply on a manifest.
 func (i instance) apply(manifest string) {
 	i.t.Helper()
 	file := filepath.Join(i.t.TempDir(), "manifest.yaml")
@@ -106,11 +122,13 @@ func (i instance) setSpec(spec string) {
 	i.write("patch", "gitlabcore", "gitlab", "--type", "merge", "-p", "spec: {"+spec+"}")
 }
 
+// setValues merges YAML into the chart's values.
 func (i instance) setValues(values string) {
 	i.t.Helper()
 	i.setSpec("chart: {values: {" + values + "}}")
 }
 
+// setVersion changes the chart version.
 func (i instance) setVersion(version string) {
 	i.t.Helper()
 	i.setSpec("version: {version: " + version + "}")
@@ -122,6 +140,7 @@ func (i instance) setFault(program, script string) {
 	i.kubectl("exec", "deployment/servers", "--", "redis-cli", "set", "fault:"+program, script)
 }
 
+// status runs portcullis status. Unreadable output fails g, but output with the password fails the test at once.
 func (i instance) status(g Gomega) status {
 	// The command also fails for an instance that is not Ready, so only its output counts.
 	output, err := i.try("portcullis", "status", "gitlab", "-n", i.namespace, "-o", "json")
@@ -133,12 +152,14 @@ func (i instance) status(g Gomega) status {
 	return report.Instances[0]
 }
 
+// logStatus logs the status as a user sees it.
 func (i instance) logStatus() {
 	i.t.Helper()
 	output, _ := i.try("portcullis", "status", "gitlab", "-n", i.namespace) // It fails unless the instance is Ready.
 	i.t.Log(output)
 }
 
+// awaitReady waits until the instance is Ready at a chart version.
 func (i instance) awaitReady(version string) {
 	i.t.Helper()
 	i.Eventually(i.status).Should(And(HaveField("Ready", true), HaveField("Version", version)))
@@ -147,16 +168,16 @@ func (i instance) awaitReady(version string) {
 // awaitCause waits until the first problem has a cause that matches a regular expression, and returns that problem.
 func (i instance) awaitCause(pattern string) problem {
 	i.t.Helper()
-	var first problem
+	var firstProblem problem
 	i.Eventually(func(g Gomega) {
 		problems := i.status(g).Problems
 		g.Expect(problems).NotTo(BeEmpty())
-		first = problems[0]
-		g.Expect(first.Cause).To(MatchRegexp(pattern))
+		firstProblem = problems[0]
+		g.Expect(firstProblem.Cause).To(MatchRegexp(pattern))
 	}).Should(Succeed())
 
 	i.logStatus()
-	return first
+	return firstProblem
 }
 
 // awaitNotReady waits until the message of Ready matches a regular expression.
@@ -165,8 +186,8 @@ func (i instance) awaitNotReady(pattern string) {
 	i.Eventually(i.status).Should(And(HaveField("Ready", false), HaveField("Message", MatchRegexp(pattern))))
 }
 
-// follow runs those commands of a problem that have a verb of kubectl, and returns their output.
-func (i instance) follow(p problem, verb string) string {
+// runAdvised runs the commands of a problem that have a kubectl verb, such as "logs", and returns their output.
+func (i instance) runAdvised(p problem, verb string) string {
 	i.t.Helper()
 	var output strings.Builder
 	for _, command := range p.Commands {
