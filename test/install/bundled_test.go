@@ -2,10 +2,7 @@ package install_test
 
 import (
 	"fmt"
-	"maps"
 	"os"
-	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,103 +10,195 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	helmchart "helm.sh/helm/v3/pkg/chart"
-	"helm.sh/helm/v3/pkg/chart/loader"
-	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/engine"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/manual"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
-	"github.com/portcullis-operator/portcullis/test/install"
 )
 
-const (
-	bundledPage = root + "/docs/gitlab/from-helm.md"
-	// everythingBundled turns on the components of both chart 9 and chart 10, with servers of the user's own.
-	everythingBundled = `
-certmanager-issuer: {email: admin@example.com}
-nginx-ingress: {enabled: true}
-postgresql: {install: false}
-redis: {install: false}
-registry: {storage: {secret: storage}}
-gitlab: {toolbox: {backups: {objectStorage: {config: {secret: storage, key: s3cfg}}}}}
-global:
-  hosts: {domain: example.com}
-  ingress: {enabled: true}
-  gatewayApi: {enabled: true, installEnvoy: true}
-  minio: {enabled: false}
-  psql: {host: postgresql, password: {secret: postgresql, key: password}}
-  redis: {host: redis}
-  appConfig: {object_store: {enabled: true, connection: {secret: storage, key: connection}}}`
-)
-
-// objects are those of a release without its hooks, by kind/name as kubectl writes them.
-type objects map[string]*unstructured.Unstructured
-
-func publishedChart(t *testing.T, version string) *helmchart.Chart {
-	t.Helper()
-	folder := os.Getenv("PUBLISHED_CHARTS")
-	if folder == "" {
-		t.Skip("PUBLISHED_CHARTS is not set: it names a folder with GitLab's chart archives")
+// docs/gitlab/from-helm.md moves each component that GitLab's chart bundles into a Helm release of its own.
+// Its commands must delete each bundled object, unless the new release can take that object over in place.
+func TestSeparateReleasesTakeOverWhatPublishedChartsBundle(t *testing.T) {
+	tests := []struct {
+		subchart    string // The component's name in GitLab's chart.
+		chart       string // The name that it is published under.
+		valuesFile  string // In examples/bundled.
+		scriptStart string // Selects the shell block of the page.
+	}{
+		{
+			subchart:    "gitlab-runner",
+			chart:       "gitlab-runner",
+			valuesFile:  "runner.yaml",
+			scriptStart: "helm install gitlab-runner",
+		},
+		{
+			subchart:    "nginx-ingress",
+			chart:       "ingress-nginx",
+			valuesFile:  "nginx.yaml",
+			scriptStart: "kubectl -n gitlab delete deployment/gitlab-nginx",
+		},
+		{
+			subchart:    "envoy-gateway",
+			chart:       "gateway-helm",
+			valuesFile:  "envoy-gateway.yaml",
+			scriptStart: "kubectl -n gitlab delete deployment/envoy",
+		},
+		{
+			subchart:    "certmanager",
+			chart:       "cert-manager",
+			valuesFile:  "cert-manager.yaml",
+			scriptStart: "kubectl -n gitlab delete deployment/gitlab-certmanager",
+		},
 	}
-	return loadChart(t, filepath.Join(folder, "gitlab-"+version+".tgz"))
+	for _, version := range []string{"9.11.4", "10.3.0"} {
+		bySubchart := renderGitLab(t, version)
+
+		for _, tt := range tests {
+			t.Run(version+" "+tt.subchart, func(t *testing.T) {
+				script := readMoveScript(t, tt.scriptStart)
+				chart := separateChart(t, version, tt.chart)
+
+				separate := renderRelease(t, chart, script.releaseName, exampleValues(t, tt.valuesFile, version))
+
+				checkOtherSubchartsUntouched(t, bySubchart, tt.subchart, separate)
+				checkDeletedOrTakenOver(t, bySubchart[tt.subchart], separate, script)
+				checkControllerSettingsKept(t, bySubchart[tt.subchart], separate)
+			})
+		}
+	}
 }
 
-func loadChart(t *testing.T, file string) *helmchart.Chart {
+// checkOtherSubchartsUntouched requires that the new release has no object of a subchart that stays.
+func checkOtherSubchartsUntouched(t *testing.T, all map[string]objectsByName, moved string, separate objectsByName) {
 	t.Helper()
-	chart, err := loader.Load(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return chart
-}
-
-// renderRelease renders a chart in the namespace gitlab, and returns the objects of each subchart. Those of the chart itself have no key.
-func renderRelease(t *testing.T, chart *helmchart.Chart, name, text string) map[string]objects {
-	t.Helper()
-	written, err := chartutil.ReadValues([]byte(text))
-	if err == nil {
-		err = chartutil.ProcessDependenciesWithMerge(chart, written)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	capabilities := chartutil.DefaultCapabilities.Copy()
-	capabilities.KubeVersion = chartutil.KubeVersion{Version: "v1.33.0", Major: "1", Minor: "33"}
-	capabilities.APIVersions = append(capabilities.APIVersions, "networking.k8s.io/v1/Ingress", "policy/v1/PodDisruptionBudget")
-	// A schema below GitLab's chart refers to another host.
-	values, err := chartutil.ToRenderValuesWithSchemaValidation(chart, written, chartutil.ReleaseOptions{Name: name, Namespace: "gitlab"}, capabilities, name == "gitlab")
-	if err != nil {
-		t.Fatal(err)
-	}
-	files, err := engine.Render(chart, values)
-	if err != nil {
-		t.Fatal(err)
-	}
-	out := map[string]objects{}
-	for file, content := range files {
-		if !slices.Contains([]string{".yaml", ".yml"}, path.Ext(file)) {
-			continue
-		}
-		subchart := ""
-		if parts := strings.Split(file, "/"); name == "gitlab" && parts[1] == "charts" {
-			subchart = parts[2]
-		}
-		if out[subchart] == nil {
-			out[subchart] = objects{}
-		}
-		for _, o := range install.Decode(t, []byte(content)) {
-			if o.GetAnnotations()["helm.sh/hook"] == "" {
-				out[subchart][strings.ToLower(o.GetKind())+"/"+o.GetName()] = o
+	for subchart, objects := range all {
+		for name := range objects {
+			if subchart != moved && separate[name] != nil {
+				t.Errorf("the new release takes over %s, which belongs to the subchart %q", name, subchart)
 			}
 		}
 	}
-	return out
 }
 
-// ownChart returns the chart that a component is published as. GitLab bundles all of them unchanged, except that of NGINX.
-func ownChart(t *testing.T, version, name string) *helmchart.Chart {
+// checkDeletedOrTakenOver requires that each bundled object is either deleted or can be updated to its successor.
+func checkDeletedOrTakenOver(t *testing.T, bundled, separate objectsByName, script moveScript) {
+	t.Helper()
+	if len(bundled) < 4 {
+		t.Fatalf("%d objects are bundled, want at least 4", len(bundled))
+	}
+
+	for name, original := range bundled {
+		if slices.Contains(script.wordsBeforeInstall, name) {
+			continue // It is gone when Helm runs.
+		}
+
+		successor := separate[name]
+		deletedAfterwards := slices.Contains(script.wordsAfterInstall, name)
+		switch {
+		case successor == nil:
+			if !deletedAfterwards {
+				t.Errorf("%s is left behind, want it deleted or taken over", name)
+			}
+		case deletedAfterwards:
+			t.Errorf("%s is deleted after the new release has taken it over", name)
+		case original.GetKind() == "Service":
+			checkServiceKeepsServing(t, original, successor, separate)
+		case original.GetKind() != "PodDisruptionBudget": // Its selector may change.
+			checkImmutableFieldsKept(t, name, original, successor)
+		}
+	}
+}
+
+// checkImmutableFieldsKept compares the fields whose change the API server would refuse.
+func checkImmutableFieldsKept(t *testing.T, name string, original, successor *unstructured.Unstructured) {
+	t.Helper()
+	for _, field := range [][]string{{"spec", "selector"}, {"spec", "controller"}, {"roleRef"}} {
+		want, _, _ := unstructured.NestedFieldNoCopy(original.Object, field...)
+		got, _, _ := unstructured.NestedFieldNoCopy(successor.Object, field...)
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s: the immutable field %v changes (-bundled +separate):\n%s", name, field, diff)
+		}
+	}
+}
+
+// checkServiceKeepsServing requires that a Service keeps its type and ports, and selects a pod of the new release.
+func checkServiceKeepsServing(t *testing.T, original, successor *unstructured.Unstructured, separate objectsByName) {
+	t.Helper()
+	before, after := convert[corev1.Service](t, original), convert[corev1.Service](t, successor)
+	if got, want := typedPorts(after), typedPorts(before); !slices.Equal(got, want) {
+		t.Errorf("Service %s has the ports %q, want %q", before.Name, got, want)
+	}
+
+	// Helm removes no key from the selector of a Service that it takes over.
+	selector := labels.Merge(before.Spec.Selector, after.Spec.Selector)
+	for _, object := range separate {
+		podLabels, _, _ := unstructured.NestedStringMap(object.Object, "spec", "template", "metadata", "labels")
+		if labels.SelectorFromSet(selector).Matches(labels.Set(podLabels)) {
+			return
+		}
+	}
+	t.Errorf("Service %s selects no pod with %v", before.Name, selector)
+}
+
+// typedPorts returns the sorted ports of a Service with its type, such as "LoadBalancer 443".
+func typedPorts(service corev1.Service) []string {
+	ports := make([]string, 0, len(service.Spec.Ports))
+	for _, port := range service.Spec.Ports {
+		ports = append(ports, fmt.Sprintf("%s %d", service.Spec.Type, port.Port))
+	}
+	slices.Sort(ports)
+	return ports
+}
+
+// checkControllerSettingsKept requires that NGINX and Envoy Gateway keep each setting of their ConfigMaps.
+func checkControllerSettingsKept(t *testing.T, bundled, separate objectsByName) {
+	t.Helper()
+	for _, name := range []string{"configmap/gitlab-nginx-ingress-controller", "configmap/envoy-gateway-config"} {
+		if bundled[name] == nil {
+			continue
+		}
+
+		before := convert[corev1.ConfigMap](t, bundled[name]).Data
+		after := convert[corev1.ConfigMap](t, separate[name]).Data
+		delete(before, "add-headers") // It names a ConfigMap of the release.
+		for key, want := range before {
+			if got := after[key]; got != want {
+				t.Errorf("%s: %s = %q, want %q", name, key, got, want)
+			}
+		}
+	}
+}
+
+// moveScript is a shell block of the page: one helm install, with kubectl delete commands around it.
+type moveScript struct {
+	releaseName        string
+	wordsBeforeInstall []string
+	wordsAfterInstall  []string
+}
+
+// readMoveScript reads the shell block that begins with a text.
+func readMoveScript(t *testing.T, start string) moveScript {
+	t.Helper()
+	before, after, _ := strings.Cut(manual.Script(t, root+"/docs/gitlab/from-helm.md", start), "helm install ")
+	return moveScript{
+		releaseName:        strings.Fields(after)[0],
+		wordsBeforeInstall: strings.Fields(before),
+		wordsAfterInstall:  strings.Fields(after),
+	}
+}
+
+// exampleValues reads a file of examples/bundled, without the lines that are marked for another major version.
+func exampleValues(t *testing.T, file, version string) string {
+	t.Helper()
+	major, _, _ := strings.Cut(version, ".")
+	values := strings.ReplaceAll(testfile.Text(t, root+"/examples/bundled/"+file), "# only with chart "+major, "")
+	return regexp.MustCompile(`.*# only with chart.*`).ReplaceAllString(values, "")
+}
+
+// separateChart returns a component's own chart. GitLab bundles all of them unchanged, except for NGINX.
+func separateChart(t *testing.T, version, name string) *helmchart.Chart {
 	t.Helper()
 	if name == "ingress-nginx" {
 		if os.Getenv("INGRESS_NGINX_CHART") == "" {
@@ -117,124 +206,16 @@ func ownChart(t *testing.T, version, name string) *helmchart.Chart {
 		}
 		return loadChart(t, os.Getenv("INGRESS_NGINX_CHART"))
 	}
+
 	all := publishedChart(t, version).Dependencies()
 	bundled := all[slices.IndexFunc(all, func(c *helmchart.Chart) bool { return c.Name() == name })]
-	own := &helmchart.Chart{Metadata: bundled.Metadata, Templates: bundled.Templates, Values: bundled.Values, Schema: bundled.Schema, Files: bundled.Files}
+	own := &helmchart.Chart{
+		Metadata:  bundled.Metadata,
+		Templates: bundled.Templates,
+		Values:    bundled.Values,
+		Schema:    bundled.Schema,
+		Files:     bundled.Files,
+	}
 	own.SetDependencies(bundled.Dependencies()...)
 	return own
-}
-
-func TestReleasesOfTheirOwnTakeOverWhatPublishedChartsBundle(t *testing.T) {
-	for _, version := range []string{"9.11.4", "10.3.0"} {
-		gitlab := renderRelease(t, publishedChart(t, version), "gitlab", everythingBundled)
-		for _, c := range []struct{ key, chart, values, script string }{
-			{"gitlab-runner", "gitlab-runner", "runner.yaml", "helm install gitlab-runner"},
-			{"nginx-ingress", "ingress-nginx", "nginx.yaml", "kubectl -n gitlab delete deployment/gitlab-nginx"},
-			{"envoy-gateway", "gateway-helm", "envoy-gateway.yaml", "kubectl -n gitlab delete deployment/envoy"},
-			{"certmanager", "cert-manager", "cert-manager.yaml", "kubectl -n gitlab delete deployment/gitlab-certmanager"},
-		} {
-			t.Run(version+" "+c.key, func(t *testing.T) {
-				first, rest, _ := strings.Cut(manual.Script(t, bundledPage, c.script), "helm install ")
-				major, _, _ := strings.Cut(version, ".")
-				values := strings.ReplaceAll(testfile.Text(t, root+"/examples/bundled/"+c.values), "# only with chart "+major, "")
-				values = regexp.MustCompile(`.*# only with chart.*`).ReplaceAllString(values, "")
-				own := renderRelease(t, ownChart(t, version, c.chart), strings.Fields(rest)[0], values)[""]
-				for key, others := range gitlab {
-					for name := range others {
-						if key != c.key && own[name] != nil {
-							t.Errorf("the release takes over %s, which belongs to the chart %s", name, key)
-						}
-					}
-				}
-				takesOver(t, gitlab[c.key], own, strings.Fields(first), strings.Fields(rest))
-			})
-		}
-	}
-}
-
-// takesOver demands that each bundled object is deleted before or after the installation, or can become the new one.
-func takesOver(t *testing.T, bundled, own objects, before, after []string) {
-	t.Helper()
-	if len(bundled) < 4 {
-		t.Fatalf("only %d objects are bundled", len(bundled))
-	}
-	for name, old := range bundled {
-		next := own[name]
-		switch {
-		case slices.Contains(before, name):
-		case (next == nil) != slices.Contains(after, name):
-			t.Errorf("%s: taken over: %t, and deleted: %t", name, next != nil, next != nil)
-		case next == nil:
-		case old.GetKind() == "Service":
-			keepsServing(t, old, next, own)
-		default:
-			for _, field := range [][]string{{"spec", "selector"}, {"spec", "controller"}, {"roleRef"}} {
-				was, _, _ := unstructured.NestedFieldNoCopy(old.Object, field...)
-				is, _, _ := unstructured.NestedFieldNoCopy(next.Object, field...)
-				if diff := cmp.Diff(was, is); diff != "" && old.GetKind() != "PodDisruptionBudget" {
-					t.Errorf("%s: %v is immutable:\n%s", name, field, diff)
-				}
-			}
-		}
-	}
-	for _, name := range []string{"configmap/gitlab-nginx-ingress-controller", "configmap/envoy-gateway-config"} {
-		if old := bundled[name]; old != nil {
-			was, _, _ := unstructured.NestedStringMap(old.Object, "data")
-			is, _, _ := unstructured.NestedStringMap(own[name].Object, "data")
-			was["add-headers"] = is["add-headers"] // It names a ConfigMap of the release.
-			for key, value := range was {
-				if is[key] != value {
-					t.Errorf("%s: %s was %q, and is %q", name, key, value, is[key])
-				}
-			}
-		}
-	}
-}
-
-// keepsServing demands the old type and ports of a Service, and a new pod for its selector, from which Helm removes no key.
-func keepsServing(t *testing.T, old, next *unstructured.Unstructured, own objects) {
-	t.Helper()
-	describe := func(service *unstructured.Unstructured) (ports []string) {
-		list, _, _ := unstructured.NestedSlice(service.Object, "spec", "ports")
-		kind, _, _ := unstructured.NestedString(service.Object, "spec", "type")
-		for _, port := range list {
-			ports = append(ports, fmt.Sprint(kind, " ", port.(map[string]any)["port"]))
-		}
-		return slices.Sorted(slices.Values(ports))
-	}
-	if diff := cmp.Diff(describe(old), describe(next)); diff != "" {
-		t.Errorf("Service %s (-bundled +own):\n%s", old.GetName(), diff)
-	}
-	selector, _, _ := unstructured.NestedStringMap(old.Object, "spec", "selector")
-	added, _, _ := unstructured.NestedStringMap(next.Object, "spec", "selector")
-	maps.Copy(selector, added)
-	for _, o := range own {
-		if pod, _, _ := unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels"); labels.SelectorFromSet(selector).Matches(labels.Set(pod)) {
-			return
-		}
-	}
-	t.Errorf("Service %s selects no pod with %v", old.GetName(), selector)
-}
-
-func TestPublishedChartsHaveTheObjectsThatTheVerificationNames(t *testing.T) {
-	page := testfile.Text(t, root+"/docs/gitlab/run.md")
-	toolbox := regexp.MustCompile(`exec -it (\S+) -c (\S+)`).FindStringSubmatch(page)
-	secret := regexp.MustCompile(`get secret (\S+)`).FindStringSubmatch(page)[1]
-	for _, version := range []string{"9.11.4", "10.3.0"} {
-		gitlab := renderRelease(t, publishedChart(t, version), "gitlab", everythingBundled)["gitlab"]
-		if gitlab[toolbox[1]] == nil {
-			t.Fatalf("chart %s has no %s", version, toolbox[1])
-		}
-		containers, _, _ := unstructured.NestedSlice(gitlab[toolbox[1]].Object, "spec", "template", "spec", "containers")
-		if got := containers[0].(map[string]any)["name"]; got != toolbox[2] {
-			t.Errorf("chart %s: the container is %s", version, got)
-		}
-		mounted := false
-		for name, o := range gitlab {
-			mounted = mounted || strings.HasPrefix(name, "job/gitlab-migrations") && strings.Contains(fmt.Sprint(o.Object), "name:"+secret+"]")
-		}
-		if !mounted {
-			t.Errorf("chart %s: the migrations do not take root's password from %s", version, secret)
-		}
-	}
 }
