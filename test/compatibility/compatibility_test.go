@@ -1,7 +1,8 @@
 // Package compatibility_test compares the public interfaces with those of the released commits.
 //
-// released.txt is generated: `go test ./test/compatibility -update` lists the interfaces of each release, one feature a line.
-// Every feature must still exist, and no released CRD field may gain a constraint. reviewed.txt lists the exceptions.
+// An interface is a list of features, such as a flag or a CRD field. Each is a line "KEY" or "KEY = VALUE".
+// Every released feature must still exist, and no released CRD field may gain a constraint.
+// `go test ./test/compatibility -update` writes the released features to released.txt. reviewed.txt has the exceptions.
 package compatibility_test
 
 import (
@@ -24,104 +25,175 @@ var releases = []string{
 	"b0f17313",
 }
 
-// A feature is "KEY" or "KEY = VALUE". One that starts with this prefix narrows what a CRD field accepts.
-const constraint = "constraint "
+// constraintPrefix starts a feature that narrows what a CRD field accepts.
+const constraintPrefix = "constraint "
 
 func TestReleasedInterfacesStillExist(t *testing.T) {
 	if *update {
 		must(t, os.WriteFile("released.txt", []byte(strings.Join(releasedFeatures(t), "\n")+"\n"), 0o644))
 	}
-	command := program.Command(t)
-	current := features(t, "../..", program.Manager(t), command)
-	for _, hidden := range []string{"secrets", "upgrade"} { // They work, but the help does not list them.
-		current = append(current, flagsOf(t, filepath.Dir(command), filepath.Base(command), hidden)...)
-	}
+	reviewed := readLines(t, "reviewed.txt")
 
-	found, reviewed := breaks(lines(t, "released.txt"), current), lines(t, "reviewed.txt")
-	for _, change := range found {
+	changes := breakingChanges(readLines(t, "released.txt"), currentFeatures(t))
+
+	for _, change := range changes {
 		if !slices.Contains(reviewed, change) {
-			t.Errorf("incompatible change:\n%s", change)
+			t.Errorf("incompatible change that reviewed.txt does not list:\n%s", change)
 		}
 	}
 	for _, change := range reviewed {
-		if !slices.Contains(found, change) {
+		if !slices.Contains(changes, change) {
 			t.Errorf("reviewed.txt lists a change that is not there:\n%s", change)
 		}
 	}
 }
 
-func TestBreaks(t *testing.T) {
-	released := []string{"go api.F = func()", "crd K.spec.a = string", "constraint K.spec.a maxLength = 9"}
-	for name, c := range map[string]struct{ current, want []string }{
-		"unchanged":               {released, nil},
-		"a constraint is lifted":  {released[:2], nil},
-		"a function is removed":   {released[1:], []string{"removed: go api.F = func()"}},
-		"a field is added":        {append(released[:3:3], "crd K.spec.b = string", "constraint K.spec.b maxLength = 1"), nil},
-		"a field changes type":    {[]string{released[0], "crd K.spec.a = integer"}, []string{"removed: crd K.spec.a = string"}},
-		"a constraint is tighter": {append(released[:2:2], "constraint K.spec.a maxLength = 8"), []string{"added: constraint K.spec.a maxLength = 8"}},
-	} {
-		if got := breaks(released, c.current); !slices.Equal(got, c.want) {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
+func TestOnlyRemovedFeaturesAndNewConstraintsAreBreakingChanges(t *testing.T) {
+	const (
+		function = "go api.F = func()"
+		field    = "crd K.spec.a = string"
+		limit    = "constraint K.spec.a maxLength = 9"
+	)
+	released := []string{function, field, limit}
+
+	tests := []struct {
+		name    string
+		current []string
+		want    []string
+	}{
+		{
+			name:    "nothing changes",
+			current: []string{function, field, limit},
+		},
+		{
+			name:    "a constraint is lifted",
+			current: []string{function, field},
+		},
+		{
+			name:    "a field with a constraint is added",
+			current: []string{function, field, limit, "crd K.spec.b = string", "constraint K.spec.b maxLength = 1"},
+		},
+		{
+			name:    "a function is removed",
+			current: []string{field, limit},
+			want:    []string{"removed: go api.F = func()"},
+		},
+		{
+			name:    "a field changes its type",
+			current: []string{function, "crd K.spec.a = integer"},
+			want:    []string{"removed: crd K.spec.a = string"},
+		},
+		{
+			name:    "a constraint is tightened",
+			current: []string{function, field, "constraint K.spec.a maxLength = 8"},
+			want:    []string{"added: constraint K.spec.a maxLength = 8"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := breakingChanges(released, tt.current); !slices.Equal(got, tt.want) {
+				t.Errorf("breakingChanges() = %q, want %q", got, tt.want)
+			}
+		})
 	}
 }
 
-func breaks(released, current []string) []string {
-	var found []string
-	keys := map[string]bool{}
+// breakingChanges lists the released features that are gone, and the new constraints on released fields.
+func breakingChanges(released, current []string) []string {
+	var changes []string
 	for _, feature := range released {
-		keys[key(feature)] = true
-		if !strings.HasPrefix(feature, constraint) && !slices.Contains(current, feature) {
-			found = append(found, "removed: "+feature)
+		if !isConstraint(feature) && !slices.Contains(current, feature) {
+			changes = append(changes, "removed: "+feature)
 		}
 	}
+
+	releasedKeys := keySet(released)
 	for _, feature := range current {
-		if strings.HasPrefix(feature, constraint) && keys["crd "+strings.Fields(feature)[1]] && !slices.Contains(released, feature) {
-			found = append(found, "added: "+feature)
+		if !isConstraint(feature) {
+			continue
+		}
+		field := strings.Fields(feature)[1]
+		if releasedKeys["crd "+field] && !slices.Contains(released, feature) {
+			changes = append(changes, "added: "+feature)
 		}
 	}
-	return found
+	return changes
 }
 
-func key(feature string) string {
+func isConstraint(feature string) bool { return strings.HasPrefix(feature, constraintPrefix) }
+
+// keyOf returns a feature without its value.
+func keyOf(feature string) string {
 	name, _, _ := strings.Cut(feature, " = ")
 	return name
 }
 
-func features(t *testing.T, root string, programs ...string) []string {
-	t.Helper()
-	all := slices.Concat(goFeatures(t, root), crdFeatures(t, root), flagFeatures(t, programs...), nameFeatures(t, root))
-	slices.Sort(all)
-	return slices.Compact(all)
+// keySet returns the keys of some features.
+func keySet(features []string) map[string]bool {
+	keys := map[string]bool{}
+	for _, feature := range features {
+		keys[keyOf(feature)] = true
+	}
+	return keys
 }
 
+// currentFeatures lists the features of the working tree.
+func currentFeatures(t *testing.T) []string {
+	t.Helper()
+	command := program.Command(t)
+	features := treeFeatures(t, "../..", program.Manager(t), command)
+	for _, hidden := range []string{"secrets", "upgrade"} { // They work, but the help does not list them.
+		features = append(features, commandFeatures(t, filepath.Dir(command), filepath.Base(command), hidden)...)
+	}
+	return features
+}
+
+// releasedFeatures builds each release, and merges their features. Only the constraints of the last release count.
 func releasedFeatures(t *testing.T) []string {
 	t.Helper()
-	var all []string
+	var features []string
 	for _, commit := range releases {
 		root := t.TempDir()
 		run(t, "../..", "git", "archive", "-o", filepath.Join(root, "tree.tar"), commit)
 		run(t, root, "tar", "-xf", "tree.tar")
 		bin := t.TempDir()
 		run(t, root, "go", "build", "-tags", "bridge", "-ldflags=-s", "-o", bin, "./cmd/...")
-		later, replaced := features(t, root, filepath.Join(bin, "manager"), filepath.Join(bin, "portcullis")), map[string]bool{}
-		for _, feature := range later {
-			replaced[key(feature)] = true
-		}
-		all = slices.DeleteFunc(all, func(f string) bool { return replaced[key(f)] || strings.HasPrefix(f, constraint) })
-		all = append(all, later...)
+
+		later := treeFeatures(t, root, filepath.Join(bin, "manager"), filepath.Join(bin, "portcullis"))
+		replaced := keySet(later)
+		features = slices.DeleteFunc(features, func(earlier string) bool {
+			return replaced[keyOf(earlier)] || isConstraint(earlier)
+		})
+		features = append(features, later...)
 	}
-	slices.Sort(all)
-	return all
+	slices.Sort(features)
+	return features
 }
 
-func lines(t *testing.T, file string) []string {
+// treeFeatures lists the features of a source tree and of the programs that were built from it.
+func treeFeatures(t *testing.T, root string, programs ...string) []string {
+	t.Helper()
+	features := slices.Concat(
+		goFeatures(t, root),
+		crdFeatures(t, root),
+		flagFeatures(t, programs...),
+		nameFeatures(t, root),
+	)
+	slices.Sort(features)
+	return slices.Compact(features)
+}
+
+// readLines returns the lines of a file, without comments and empty lines.
+func readLines(t *testing.T, file string) []string {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	must(t, err)
-	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool {
+		return line == "" || strings.HasPrefix(line, "#")
+	})
 }
 
+// run requires a program to succeed in a folder, and returns its output.
 func run(t *testing.T, dir, program string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), program, args...)
@@ -133,6 +205,7 @@ func run(t *testing.T, dir, program string, args ...string) string {
 	return string(output)
 }
 
+// must ends the test on an error.
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

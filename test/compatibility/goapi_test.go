@@ -9,55 +9,109 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
 
+// This file describes the Go API for TestReleasedInterfacesStillExist, in lines such as
+// "go PACKAGE.Function = func(string) error" and "go PACKAGE.Type.Field = string".
+
 // goFeatures lists the exported declarations of the packages that other modules import.
 func goFeatures(t *testing.T, root string) []string {
 	t.Helper()
-	var all []string
+	var features []string
 	for _, name := range sourceFiles(t, root, "api", "config", "docs", "webhooks") {
 		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, name), nil, parser.SkipObjectResolution)
 		must(t, err)
 		if file.Name.Name == "main" {
 			continue
 		}
+
 		normalize(file)
-		ast.FileExports(file)
-		ast.Inspect(file, func(node ast.Node) bool {
-			found := declared(node)
-			for _, feature := range found {
-				all = append(all, "go "+path.Dir(name)+"."+feature)
-			}
-			_, function := node.(*ast.FuncDecl)
-			return !function && len(found) == 0
-		})
+		for _, declaration := range exportedDeclarations(file) {
+			features = append(features, "go "+path.Dir(name)+"."+declaration)
+		}
 	}
-	return all
+	return features
 }
 
-func sourceFiles(t *testing.T, root string, folders ...string) []string {
-	t.Helper()
-	var names []string
-	for _, folder := range folders {
-		must(t, fs.WalkDir(os.DirFS(root), folder, func(name string, _ fs.DirEntry, err error) error {
-			if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
-				names = append(names, name)
-			}
-			return err
-		}))
+// exportedDeclarations describes the exported functions, constants, variables and types of a file.
+func exportedDeclarations(file *ast.File) []string {
+	ast.FileExports(file)
+
+	var features []string
+	ast.Inspect(file, func(node ast.Node) (descend bool) {
+		switch node := node.(type) {
+		case *ast.FuncDecl:
+			features = append(features, functionFeatures(node)...)
+		case *ast.ValueSpec:
+			features = append(features, valueFeatures(node)...)
+		case *ast.TypeSpec:
+			features = append(features, typeFeatures(node)...)
+		default:
+			return true
+		}
+		return false
+	})
+	return features
+}
+
+// functionFeatures gives the signature of a function, or of a method of an exported type.
+func functionFeatures(node *ast.FuncDecl) []string {
+	name := node.Name.Name
+	if node.Recv != nil {
+		name = types.ExprString(node.Recv.List[0].Type) + "." + name
 	}
-	return names
+	if !ast.IsExported(strings.TrimPrefix(name, "*")) {
+		return nil
+	}
+	return []string{name + " = " + types.ExprString(node.Type)}
+}
+
+// valueFeatures gives the names of constants or variables, with their declared types and literal values.
+func valueFeatures(node *ast.ValueSpec) []string {
+	var features []string
+	for i, name := range node.Names {
+		features = append(features, name.Name)
+		if node.Type != nil {
+			features = append(features, name.Name+" type = "+types.ExprString(node.Type))
+		}
+		if i < len(node.Values) {
+			if literal, ok := node.Values[i].(*ast.BasicLit); ok {
+				features = append(features, name.Name+" value = "+literal.Value)
+			}
+		}
+	}
+	return features
+}
+
+// typeFeatures gives the definition of a type. Each field of a struct is a feature, so that fields can be added.
+func typeFeatures(node *ast.TypeSpec) []string {
+	structType, ok := node.Type.(*ast.StructType)
+	if !ok {
+		return []string{node.Name.Name + " = " + types.ExprString(node.Type)}
+	}
+
+	features := []string{node.Name.Name + " = struct"}
+	for _, field := range structType.Fields.List {
+		if len(field.Names) == 0 {
+			features = append(features, node.Name.Name+" embeds "+types.ExprString(field.Type))
+		}
+		for _, name := range field.Names {
+			features = append(features, node.Name.Name+"."+name.Name+" = "+types.ExprString(field.Type))
+		}
+	}
+	return features
 }
 
 // normalize removes what a caller cannot depend on: the names of parameters and of internal packages.
 func normalize(file *ast.File) {
 	internal := map[string]bool{}
-	for _, i := range file.Imports {
-		internal[path.Base(strings.Trim(i.Path.Value, `"`))] = strings.Contains(i.Path.Value, "/internal/")
+	for _, imported := range file.Imports {
+		importPath := strings.Trim(imported.Path.Value, `"`)
+		internal[path.Base(importPath)] = strings.Contains(importPath, "/internal/")
 	}
+
 	for node := range ast.Preorder(file) {
 		switch node := node.(type) {
 		case *ast.SelectorExpr:
@@ -65,59 +119,37 @@ func normalize(file *ast.File) {
 				name.Name = "internal"
 			}
 		case *ast.FuncType:
-			node.Params, node.Results = unnamed(node.Params), unnamed(node.Results)
+			node.Params, node.Results = withoutNames(node.Params), withoutNames(node.Results)
 		}
 	}
 }
 
-func unnamed(list *ast.FieldList) *ast.FieldList {
-	if list == nil {
+// withoutNames turns the parameters (a, b string) into (string, string).
+func withoutNames(parameters *ast.FieldList) *ast.FieldList {
+	if parameters == nil {
 		return nil
 	}
-	out := &ast.FieldList{}
-	for _, field := range list.List {
-		out.List = append(out.List, slices.Repeat([]*ast.Field{{Type: field.Type}}, max(1, len(field.Names)))...)
+	unnamed := &ast.FieldList{}
+	for _, field := range parameters.List {
+		for range max(1, len(field.Names)) {
+			unnamed.List = append(unnamed.List, &ast.Field{Type: field.Type})
+		}
 	}
-	return out
+	return unnamed
 }
 
-func declared(node ast.Node) []string {
-	var out []string
-	switch node := node.(type) {
-	case *ast.FuncDecl:
-		name := node.Name.Name
-		if node.Recv != nil {
-			name = types.ExprString(node.Recv.List[0].Type) + "." + name
-		}
-		if ast.IsExported(strings.TrimPrefix(name, "*")) {
-			out = append(out, name+" = "+types.ExprString(node.Type))
-		}
-	case *ast.ValueSpec:
-		for i, name := range node.Names {
-			out = append(out, name.Name)
-			if node.Type != nil {
-				out = append(out, name.Name+" type = "+types.ExprString(node.Type))
+// sourceFiles lists the Go files below some folders, without tests, by their paths from the root.
+func sourceFiles(t *testing.T, root string, folders ...string) []string {
+	t.Helper()
+	var names []string
+	for _, folder := range folders {
+		err := fs.WalkDir(os.DirFS(root), folder, func(name string, _ fs.DirEntry, err error) error {
+			if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
+				names = append(names, name)
 			}
-			if i < len(node.Values) {
-				if literal, ok := node.Values[i].(*ast.BasicLit); ok {
-					out = append(out, name.Name+" value = "+literal.Value)
-				}
-			}
-		}
-	case *ast.TypeSpec:
-		fields, ok := node.Type.(*ast.StructType)
-		if !ok {
-			return []string{node.Name.Name + " = " + types.ExprString(node.Type)}
-		}
-		out = append(out, node.Name.Name+" = struct")
-		for _, field := range fields.Fields.List {
-			if len(field.Names) == 0 {
-				out = append(out, node.Name.Name+" embeds "+types.ExprString(field.Type))
-			}
-			for _, name := range field.Names {
-				out = append(out, node.Name.Name+"."+name.Name+" = "+types.ExprString(field.Type))
-			}
-		}
+			return err
+		})
+		must(t, err)
 	}
-	return out
+	return names
 }

@@ -9,39 +9,51 @@ import (
 	"testing"
 )
 
+// This file describes the programs for TestReleasedInterfacesStillExist, in lines such as
+// "command portcullis validate --charts" and "code VersionDowngrade".
+
 var (
+	// flagLine captures "-o" and "output" in the line "  -o, --output string". The shorthand is optional.
 	flagLine = regexp.MustCompile(`(?m)^ {2,6}(?:(-\w), )?--?([a-z][a-z-]*)`)
-	// A group of commands has a heading of its own, and a name and a description on each line.
+
+	// commandList captures the indented lines below "Commands:". Below any other heading, it captures them only if
+	// each has a name and a description, as in a group of commands.
 	commandList = regexp.MustCompile(`(?i:commands):\n((?:  \S.*\n)+)|:\n((?:  [a-z]+ {2,}[A-Z].*\n)+)`)
 )
 
 // flagFeatures lists the commands and flags in the help of programs.
 func flagFeatures(t *testing.T, programs ...string) []string {
 	t.Helper()
-	var all []string
+	var features []string
 	for _, file := range programs {
-		all = append(all, flagsOf(t, filepath.Dir(file), filepath.Base(file))...)
+		features = append(features, commandFeatures(t, filepath.Dir(file), filepath.Base(file))...)
 	}
-	return all
+	return features
 }
 
-func flagsOf(t *testing.T, bin string, command ...string) []string {
+// commandFeatures lists a command, its flags and all its subcommands. The first word is a program in the folder bin.
+func commandFeatures(t *testing.T, bin string, command ...string) []string {
 	t.Helper()
 	help := run(t, bin, "./"+command[0], slices.Concat(command[1:], []string{"--help"})...)
 	prefix := "command " + strings.Join(command, " ")
-	out := []string{prefix}
+	features := []string{prefix}
+
 	for _, match := range flagLine.FindAllStringSubmatch(help, -1) {
-		out = append(out, prefix+" --"+match[2])
-		if match[1] != "" {
-			out = append(out, prefix+" "+match[1]+" = --"+match[2])
+		shorthand, name := match[1], match[2]
+		features = append(features, prefix+" --"+name)
+		if shorthand != "" {
+			features = append(features, prefix+" "+shorthand+" = --"+name)
 		}
 	}
+
 	for _, list := range commandList.FindAllStringSubmatch(help, -1) {
 		for line := range strings.Lines(list[1] + list[2]) {
-			out = append(out, flagsOf(t, bin, slices.Concat(command, strings.Fields(line)[:1])...)...)
+			name := strings.Fields(line)[0]
+			subcommand := append(slices.Clone(command), name)
+			features = append(features, commandFeatures(t, bin, subcommand...)...)
 		}
 	}
-	return out
+	return features
 }
 
 // nameFeatures lists the finding codes, metrics and environment variables that the source declares.
@@ -52,15 +64,16 @@ func nameFeatures(t *testing.T, root string) []string {
 		"metric ":   regexp.MustCompile(`"((?:portcullis|harbor_operator)_[a-z_]+)"`),
 		"variable ": regexp.MustCompile(`\tenv\w+ += "([A-Z_]+)"`),
 	}
-	var all []string
+
+	var features []string
 	for _, name := range sourceFiles(t, root, "cmd", "internal") {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		must(t, err)
 		for kind, pattern := range patterns {
 			for _, match := range pattern.FindAllSubmatch(text, -1) {
-				all = append(all, kind+string(match[1]))
+				features = append(features, kind+string(match[1]))
 			}
 		}
 	}
-	return all
+	return features
 }
