@@ -1,76 +1,105 @@
 package routes_test
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 	"testing"
-
-	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 func TestOneMistakeGetsOneFindingWhoseAdviceWorks(t *testing.T) {
 	const (
-		smtp        = `global: {smtp: {enabled: true, address: mail, port: 587, user_name: git, starttls_auto: true, password: {secret: mail}}}`
+		smtp = `global: {smtp: {
+  enabled: true, address: mail, port: 587, user_name: git, starttls_auto: true, password: {secret: mail}}}`
 		pages       = `global: {pages: {enabled: true, externalHttp: [192.0.2.1], objectStore: {bucket: pages}}}`
 		deployments = `gitlab: {webservice: {deployments: {web: {ingress: {path: /}}, api: {ingress: {path: /api}}}}}`
 	)
-	r := reviewerOf(t, published(t))
-	for name, c := range map[string]struct{ common, mistake, advice, corrected, rendered string }{
-		"a variable that the chart sets": {
-			mistake: `global: {extraEnv: {TZ: Asia/Tokyo}}`, advice: "into global.time_zone",
-			corrected: `global: {time_zone: Asia/Tokyo}`, rendered: "name:TZ value:Asia/Tokyo",
+
+	tests := []struct {
+		name         string
+		baseValues   string
+		mistake      string
+		wantAdvice   string
+		corrected    string // The values that replace the mistake.
+		wantRendered string // A text in the corrected objects, as fmt prints them.
+	}{
+		{
+			name:         "a variable that the chart sets",
+			mistake:      `global: {extraEnv: {TZ: Asia/Tokyo}}`,
+			wantAdvice:   "into global.time_zone",
+			corrected:    `global: {time_zone: Asia/Tokyo}`,
+			wantRendered: "name:TZ value:Asia/Tokyo",
 		},
-		"an annotation that the chart sets": {
-			mistake: `gitlab: {webservice: {annotations: {prometheus.io/port: "9999"}}}`, advice: "into gitlab.webservice.metrics.port",
-			corrected: `gitlab: {webservice: {metrics: {port: 9999}}}`, rendered: "prometheus.io/port:9999",
+		{
+			name:         "an annotation that the chart sets",
+			mistake:      `gitlab: {webservice: {annotations: {prometheus.io/port: "9999"}}}`,
+			wantAdvice:   "into gitlab.webservice.metrics.port",
+			corrected:    `gitlab: {webservice: {metrics: {port: 9999}}}`,
+			wantRendered: "prometheus.io/port:9999",
 		},
-		"both kinds of TLS": {
-			common: smtp, mistake: `global: {smtp: {tls: true}}`, advice: "Set one of them to false",
-			corrected: `global: {smtp: {tls: false}}`, rendered: "enable_starttls_auto: true",
+		{
+			name:         "both kinds of TLS",
+			baseValues:   smtp,
+			mistake:      `global: {smtp: {tls: true}}`,
+			wantAdvice:   "Set one of them to false",
+			corrected:    `global: {smtp: {tls: false}}`,
+			wantRendered: "enable_starttls_auto: true",
 		},
-		"the database's password as a text": {
-			mistake: `global: {psql: {password: hunter2}}`, advice: "{secret: NAME, key: KEY}",
-			corrected: `global: {psql: {password: {secret: postgresql, key: password}}}`, rendered: "name:postgresql",
+		{
+			name:         "the database's password as a text",
+			mistake:      `global: {psql: {password: hunter2}}`,
+			wantAdvice:   "{secret: NAME, key: KEY}",
+			corrected:    `global: {psql: {password: {secret: postgresql, key: password}}}`,
+			wantRendered: "name:postgresql",
 		},
-		"the mail server's password as a text": {
-			common: smtp, mistake: `global: {smtp: {password: hunter2}}`, advice: "{secret: NAME, key: KEY}",
-			corrected: `global: {smtp: {password: {secret: mail-login, key: current}}}`, rendered: "name:mail-login",
+		{
+			name:         "the mail server's password as a text",
+			baseValues:   smtp,
+			mistake:      `global: {smtp: {password: hunter2}}`,
+			wantAdvice:   "{secret: NAME, key: KEY}",
+			corrected:    `global: {smtp: {password: {secret: mail-login, key: current}}}`,
+			wantRendered: "name:mail-login",
 		},
-		"queues as a list": {
-			mistake: `gitlab: {sidekiq: {pods: [{name: all}, {name: mail, queues: [mailers, default]}]}}`, advice: "pods[1].queues: ",
-			corrected: `gitlab: {sidekiq: {pods: [{name: all}, {name: mail, queues: "mailers,default"}]}}`, rendered: "value:mailers,default",
+		{
+			name:         "queues as a list",
+			mistake:      `gitlab: {sidekiq: {pods: [{name: all}, {name: mail, queues: [mailers, default]}]}}`,
+			wantAdvice:   "pods[1].queues: ",
+			corrected:    `gitlab: {sidekiq: {pods: [{name: all}, {name: mail, queues: "mailers,default"}]}}`,
+			wantRendered: "value:mailers,default",
 		},
-		"Pages with custom domains": {
-			common: pages, mistake: `gitlab: {gitlab-pages: {service: {customDomains: {type: ClusterIP}}}}`, advice: "gitlab.gitlab-pages.service.customDomains.type: LoadBalancer",
-			corrected: `gitlab: {gitlab-pages: {service: {customDomains: {type: LoadBalancer}}}}`, rendered: "loadBalancerIP:192.0.2.1",
+		{
+			name:         "Pages with custom domains",
+			baseValues:   pages,
+			mistake:      `gitlab: {gitlab-pages: {service: {customDomains: {type: ClusterIP}}}}`,
+			wantAdvice:   "gitlab.gitlab-pages.service.customDomains.type: LoadBalancer",
+			corrected:    `gitlab: {gitlab-pages: {service: {customDomains: {type: LoadBalancer}}}}`,
+			wantRendered: "loadBalancerIP:192.0.2.1",
 		},
-		"no default deployment": {
-			common: deployments, advice: "global.workhorse.serviceName: webservice-api",
-			corrected: `global: {workhorse: {serviceName: webservice-api}}`, rendered: "http://gitlab-webservice-api.prod.svc",
+		{
+			name:         "no default deployment",
+			baseValues:   deployments,
+			wantAdvice:   "global.workhorse.serviceName: webservice-api",
+			corrected:    `global: {workhorse: {serviceName: webservice-api}}`,
+			wantRendered: "http://gitlab-webservice-api.prod.svc",
 		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			check := func(chartValues string) (faults []finding.Fault, objects string) {
-				const format = "chart: {values: {%s}}"
-				resource := core(t, "10.3.0", ingress, exposed, backups, fmt.Sprintf(format, c.common), fmt.Sprintf(format, chartValues))
-				found := review(t, asWebhook(r, beside(t)), nil, resource)
-				if found.Plan.Rendered != nil {
-					var text strings.Builder
-					for _, obj := range found.Plan.Rendered.Objects {
-						fmt.Fprint(&text, obj.Object)
-					}
-					objects = text.String()
-				}
-				return slices.DeleteFunc(found.Verdict.Faults, func(f finding.Fault) bool { return f.Code == finding.ObjectSkipped }), objects
+	}
+	webhook := asWebhook(newReviewer(t, publishedCharts(t)))
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			spec := []string{nginxIngress, sshLoadBalancer, backupStorage, chartValues(tt.baseValues)}
+
+			mistaken := reviewCreate(t, webhook, gitLabCore(t, "10.3.0", append(spec, chartValues(tt.mistake))...))
+
+			faults := withoutSkippedObjects(mistaken.Verdict.Faults)
+			if len(faults) != 1 {
+				t.Fatalf("findings = %v, want exactly one", faults)
+			}
+			if got := faults[0].Line(); !strings.Contains(got, tt.wantAdvice) {
+				t.Errorf("finding = %q, want it to advise %q", got, tt.wantAdvice)
 			}
 
-			if faults, _ := check(c.mistake); len(faults) != 1 || !strings.Contains(faults[0].Line(), c.advice) {
-				t.Errorf("want one finding with %q, got %v", c.advice, faults)
-			}
-			if faults, objects := check(c.corrected); len(faults) > 0 || !strings.Contains(objects, c.rendered) {
-				t.Errorf("want %q in the render and no finding after the advice, got %v", c.rendered, faults)
-			}
+			corrected := reviewCreate(t, webhook, gitLabCore(t, "10.3.0", append(spec, chartValues(tt.corrected))...))
+
+			expectNoFindings(t, corrected.Verdict.Faults)
+			expectRendered(t, corrected, anyComponent, tt.wantRendered)
 		})
 	}
 }

@@ -41,6 +41,7 @@ var (
 	onlyGateway      = []string{"Gateway"}
 )
 
+// markedFields has a row for each field of the spec that a chart renders.
 var markedFields = []markedField{
 	{
 		path:      "hostname",
@@ -102,7 +103,7 @@ var markedFields = []markedField{
 	},
 }
 
-// unmarkedFields have no value that a chart renders. checkDerivedValues tests the effect of the switches and of the Orbit.
+// unmarkedFields have no value that a chart renders. checkDerivedValues tests that they have an effect.
 var unmarkedFields = []string{
 	"version",
 	"chart",
@@ -115,30 +116,33 @@ var unmarkedFields = []string{
 
 func TestEachFieldHasAMark(t *testing.T) {
 	for _, mode := range networkingModes {
-		instance := core(t, "10.5.0", everyField, mode.spec)
+		instance := gitLabCore(t, "10.5.0", everyField, mode.spec)
 		for _, path := range findFieldsWithoutMark("", instance.Object["spec"]) {
 			t.Errorf("spec.%s is in neither markedFields nor unmarkedFields", path)
 		}
 	}
 }
 
+// Each field gets a unique value, its mark, which must appear in the objects of every component that needs the field.
 func TestEachFieldReachesItsConsumersOrGetsAWarning(t *testing.T) {
 	t.Run("stand-in", func(t *testing.T) {
 		checkMarksOnEachChart(t, build.Catalogue(t, build.Archives(t, charts.GitLab().Marked(), "10.3.0", "10.5.0")))
 	})
-	t.Run("published", func(t *testing.T) { checkMarksOnEachChart(t, published(t)) })
+	t.Run("published", func(t *testing.T) { checkMarksOnEachChart(t, publishedCharts(t)) })
 }
 
+// checkMarksOnEachChart runs checkMarks for each chart and each networking mode that it supports.
 func checkMarksOnEachChart(t *testing.T, catalogue *chart.Catalogue) {
 	t.Helper()
-	r := reviewerOf(t, catalogue)
+
+	reviewer := newReviewer(t, catalogue)
 	versions, _ := catalogue.Versions("gitlab")
 
 	for _, version := range versions {
 		t.Run(version, func(t *testing.T) {
 			for _, mode := range networkingModes {
 				if !versioning.Older(version, mode.since) {
-					checkMarks(t, r, core(t, version, backups, everyField, mode.spec))
+					checkMarks(t, reviewer, gitLabCore(t, version, backupStorage, everyField, mode.spec))
 				}
 			}
 		})
@@ -146,20 +150,19 @@ func checkMarksOnEachChart(t *testing.T, catalogue *chart.Catalogue) {
 }
 
 // checkMarks marks the fields that an instance sets, and looks for each mark in the objects of each consumer.
-func checkMarks(t *testing.T, r *admit.Reviewer, instance *unstructured.Unstructured) {
+func checkMarks(t *testing.T, reviewer *admit.Reviewer, instance *unstructured.Unstructured) {
 	t.Helper()
+
 	fields := setMarks(t, instance)
 
-	found := review(t, r, nil, instance)
-	if found.Plan.Rendered == nil {
-		t.Fatalf("the chart does not render: %v", found.Verdict.Errors())
-	}
+	review := reviewCreate(t, reviewer, instance)
+	requireRender(t, review)
 
-	configurations := configurationsByConsumer(found.Plan.Rendered.Objects)
+	configurations := configurationsByConsumer(review.Plan.Rendered.Objects)
 	for _, field := range fields {
-		for _, consumer := range field.consumersIn(found.Plan.Chart) {
+		for _, consumer := range field.consumersIn(review.Plan.Chart) {
 			hasArrived := strings.Contains(configurations[consumer], field.text())
-			if !hasArrived && !field.isWarnedOf(found.Verdict.Faults, consumer) {
+			if !hasArrived && !field.isWarnedOf(review.Verdict.Faults, consumer) {
 				t.Errorf("spec.%s does not reach %s, and no finding says so", field.path, consumer)
 			}
 		}
@@ -190,13 +193,15 @@ func configurationsByConsumer(objects []*unstructured.Unstructured) map[string]s
 	texts := map[string]string{}
 	for _, object := range objects {
 		labels := object.GetLabels()
-		for _, consumer := range []string{labels["app"], labels["app.kubernetes.io/name"], object.GetKind(), anyComponent} {
+		consumers := []string{labels["app"], labels["app.kubernetes.io/name"], object.GetKind(), anyComponent}
+		for _, consumer := range consumers {
 			texts[consumer] += fmt.Sprint(object.Object)
 		}
 	}
 	return texts
 }
 
+// text returns the text that shows that the field has reached an object.
 func (f markedField) text() string {
 	if f.rendered != "" {
 		return f.rendered
@@ -204,9 +209,10 @@ func (f markedField) text() string {
 	return fmt.Sprint(f.mark)
 }
 
-func (f markedField) consumersIn(c *chart.Chart) []string {
+// consumersIn returns the components and kinds of a chart that must have the field's mark.
+func (f markedField) consumersIn(gitLabChart *chart.Chart) []string {
 	consumers := slices.Clone(f.consumers)
-	if c.StandIn {
+	if gitLabChart.StandIn {
 		// A stand-in imitates OpenBao's database and route, but gives few other components a configuration.
 		consumers = []string{anyComponent}
 		if f.path != "hostname" && slices.Contains(f.consumers, "openbao") {
@@ -214,7 +220,7 @@ func (f markedField) consumersIn(c *chart.Chart) []string {
 		}
 	}
 
-	if f.forBackups && !versioning.Older(c.Ref.Version, "10.0.0") {
+	if f.forBackups && !versioning.Older(gitLabChart.Ref.Version, "10.0.0") {
 		consumers = append(consumers, "toolbox")
 	}
 	return consumers
@@ -232,6 +238,7 @@ func (f markedField) isWarnedOf(faults []finding.Fault, consumer string) bool {
 	})
 }
 
+// findFieldsWithoutMark returns the paths below a value that neither markedFields nor unmarkedFields lists.
 func findFieldsWithoutMark(path string, value any) []string {
 	isMarked := slices.ContainsFunc(markedFields, func(field markedField) bool { return field.path == path })
 	if isMarked || slices.Contains(unmarkedFields, path) {

@@ -1,6 +1,7 @@
 package routes_test
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,14 +9,85 @@ import (
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
+
+// The support check must notice when a new chart stops reading a value that the operator derives from the spec.
+func TestAChartThatRenamesADerivedValueIsNotSupported(t *testing.T) {
+	tests := []struct {
+		name        string
+		from        string
+		to          string
+		wantInError string
+	}{
+		{
+			name:        "a value that is renamed everywhere",
+			from:        "edition",
+			to:          "flavor",
+			wantInError: "global.edition",
+		},
+		{
+			name:        "a value that is renamed only in the templates",
+			from:        ".edition",
+			to:          ".flavor",
+			wantInError: "global.edition",
+		},
+		{
+			name:        "a renamed section",
+			from:        "license",
+			to:          "subscription",
+			wantInError: "global.gitlab.license",
+		},
+		{
+			name:        "a renamed value that the operator overrides",
+			from:        "installCertmanager",
+			to:          "bundleCertmanager",
+			wantInError: "installCertmanager",
+		},
+	}
+	onStandInAndPublishedCharts(t, func(t *testing.T, reviewer *admit.Reviewer) {
+		t.Helper()
+		installed := reviewCreate(t, reviewer, gitLabCore(t, "10.3.0", backupStorage))
+
+		for _, tt := range tests {
+			t.Run(tt.name, func(t *testing.T) {
+				release := installed.Plan.Check()
+				release.Chart = replaceInChart(t, release.Chart, tt.from, tt.to)
+
+				err := checkDerivedValues(t, release)
+
+				if err == nil || !strings.Contains(err.Error(), tt.wantInError) {
+					t.Errorf("checkDerivedValues() = %v, want an error about %s", err, tt.wantInError)
+				}
+			})
+		}
+	})
+}
+
+// replaceInChart returns a copy of a chart with a text replaced in every file.
+func replaceInChart(t *testing.T, original *chart.Chart, from, to string) *chart.Chart {
+	t.Helper()
+
+	files := original.Files()
+	for i, file := range files {
+		files[i].Data = bytes.ReplaceAll(file.Data, []byte(from), []byte(to))
+	}
+
+	edited, err := chart.FromFiles(files, chart.DefaultLimits())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return edited
+}
 
 // firstReadBy lists the values that the operator also sets for charts that are too old to read them.
 var firstReadBy = []struct{ path, chart string }{
@@ -30,6 +102,7 @@ var firstReadBy = []struct{ path, chart string }{
 // Admission looks for unknown keys only among the user's values, so it would miss a renamed global.edition.
 func checkDerivedValues(t *testing.T, release chartcheck.Release) error {
 	t.Helper()
+
 	renderer := render.NewInProcess()
 
 	problems := checkAsUserValues(t, renderer, release)
@@ -47,6 +120,7 @@ func checkDerivedValues(t *testing.T, release chartcheck.Release) error {
 // checkAsUserValues returns the errors and unknown keys that a user would be told of who wrote the operator's values.
 func checkAsUserValues(t *testing.T, renderer *render.InProcess, release chartcheck.Release) []string {
 	t.Helper()
+
 	tools := build.Tools(renderer.Render)
 
 	var problems []string
@@ -77,6 +151,7 @@ func checkAsUserValues(t *testing.T, renderer *render.InProcess, release chartch
 // It leaves out the values that the chart is known to be too old for.
 func deriveValues(t *testing.T, instance *v2alpha1.GitLabCore) values.Effective {
 	t.Helper()
+
 	layers, err := derive.GitLabCore(instance, derive.GitLabCoreFacts{
 		Settings:     derive.Settings{ManagerServiceAccount: "gitlab-manager"},
 		ChartVersion: instance.Spec.Version.Version,

@@ -12,14 +12,23 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
-// everyField has the fields that become chart values, except for those of core and of networkingModes.
+// everyField has the fields that become chart values, except for those of gitLabCore and of networkingModes.
 const everyField = `
 edition: ce
 license: {secretRef: {name: license, key: file}}
 openbao:
-  postgresql: {host: bao.example.com, port: 5433, database: bao, username: bao, passwordSecretRef: {name: bao, key: password}}
+  postgresql:
+    host: bao.example.com
+    port: 5433
+    database: bao
+    username: bao
+    passwordSecretRef: {name: bao, key: password}
   serviceAccount: {name: bao}
-clickhouse: {url: "https://clickhouse.example.com", database: events, username: events, passwordSecretRef: {name: clickhouse, key: password}}
+clickhouse:
+  url: "https://clickhouse.example.com"
+  database: events
+  username: events
+  passwordSecretRef: {name: clickhouse, key: password}
 orbitRef: {name: orbit}`
 
 // networkingModes exclude each other, so it takes one GitLabCore for each to set every field.
@@ -55,31 +64,7 @@ var fieldsWithoutDerivedValues = []string{
 	"spec.NewerFields",
 }
 
-// coresWithEveryField returns GitLabCores that together set every field that a version of the chart supports.
-func coresWithEveryField(t *testing.T, version string) []*v2alpha1.GitLabCore {
-	t.Helper()
-
-	var cores []*v2alpha1.GitLabCore
-	for _, mode := range networkingModes {
-		if versioning.Older(version, mode.since) {
-			continue
-		}
-
-		manifest := core(t, version, backups, everyField, mode.spec)
-		typed := &v2alpha1.GitLabCore{}
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(
-			manifest.Object,
-			typed,
-			true,
-		); err != nil {
-			t.Fatal(err)
-		}
-		cores = append(cores, typed)
-	}
-
-	return cores
-}
-
+// Other tests rely on these fixtures to cover the whole spec, so a new field of the API must be added to them.
 func TestTheGitLabCoresSetEveryField(t *testing.T) {
 	var specs []reflect.Value
 	for _, instance := range coresWithEveryField(t, "99.0.0") {
@@ -108,8 +93,30 @@ func TestAnAddedFieldIsFoundAtAnyDepth(t *testing.T) {
 
 	want := []string{"spec.Added", "spec.Pointer.Added", "spec.List.Added", "spec.Map.Added"}
 	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+		t.Errorf("findUnsetFields() = %q, want %q", got, want)
 	}
+}
+
+// coresWithEveryField returns GitLabCores that together set every field that a version of the chart supports.
+func coresWithEveryField(t *testing.T, version string) []*v2alpha1.GitLabCore {
+	t.Helper()
+
+	var cores []*v2alpha1.GitLabCore
+	for _, mode := range networkingModes {
+		if versioning.Older(version, mode.since) {
+			continue
+		}
+
+		manifest := gitLabCore(t, version, backupStorage, everyField, mode.spec)
+		typed := &v2alpha1.GitLabCore{}
+		err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(manifest.Object, typed, true)
+		if err != nil {
+			t.Fatalf("converting the GitLabCore with %s: %v", mode.spec, err)
+		}
+		cores = append(cores, typed)
+	}
+
+	return cores
 }
 
 // findUnsetFields returns the fields at or below a path that are zero in all samples. The samples have the same type.
@@ -133,6 +140,7 @@ func findUnsetFields(path string, samples []reflect.Value) []string {
 	}
 }
 
+// findUnsetStructFields calls findUnsetFields for each field of a struct, under its JSON name.
 func findUnsetStructFields(path string, structs []reflect.Value) []string {
 	var unset []string
 	for field := range structs[0].Type().Fields() {

@@ -23,23 +23,168 @@ import (
 )
 
 var (
-	shapesOfEachSort = flag.Int("shapes", 2, "how many names of each sort the test of law G12 changes")
+	shapesOfEachSort = flag.Int("shapes", 2, "how many names of each sort are changed in the rendered chart")
 	shapeSeed        = flag.Uint64("shape-seed", 1, "chooses those names")
 )
 
-// privateFields has the sort of name that a field holds, by the field's name and that of its parent.
-var privateFields = map[string]string{
-	"volumes.name": "volume", "volumeMounts.name": "volume", "volumeMounts.mountPath": "path", "items.path": "path",
-	"containers.name": "container", "initContainers.name": "container", "env.name": "variable", "containers.args": "command",
-	"labels.app": "label", "matchLabels.app": "label", "selector.app": "label",
-	"labels.app.kubernetes.io/name": "label", "matchLabels.app.kubernetes.io/name": "label", "selector.app.kubernetes.io/name": "label",
+// shape is a variant of the chart in which one private name is changed, as a future chart might do.
+type shape struct {
+	sort string // What is named, such as "volume", "file" or "label".
+	name string
 }
 
-// section matches the start of a part of a configuration file that a chart could load from elsewhere.
-var section = regexp.MustCompile(`(?m)^(?:  (?:repositories|object_store|ldap)|database):$|"(?:seal|storage)":`)
+// fixedShapes are tried on every run, beside the random ones.
+var fixedShapes = []shape{
+	{sort: "file", name: "gitlab.yml.erb"},
+	{sort: "label", name: "registry"},
+	{sort: "path", name: "storage/config"},
+	{sort: "path", name: ".s3cfg"},
+}
+
+// The operator finds GitLab's data by reading the rendered objects. If a chart renames a file or a volume, that alone
+// must not count as a move of data. A harmful edit must still be reported, or a finding must say that it is unchecked.
+func TestAChangeOfShapeTurnsNoGuardOffInSilence(t *testing.T) {
+	t.Run("stand-in", func(t *testing.T) {
+		checkShapes(t, build.Catalogue(t, build.Archives(t, charts.GitLab().Marked(), "10.6.0")), "10.6.0")
+	})
+	t.Run("published", func(t *testing.T) { checkShapes(t, publishedCharts(t), "10.3.0") })
+}
+
+// checkShapes tries the change to each shape, and then each harmful edit on that shape.
+func checkShapes(t *testing.T, catalogue *chart.Catalogue, version string) {
+	t.Helper()
+
+	renderer := &reshapingRenderer{inner: render.NewInProcess()}
+	reviewer := build.Reviewer(t, build.Facts{Charts: catalogue}, renderer.Render)
+	original := reviewCreate(t, reviewer, gitLabCore(t, version, allDataComponents...))
+	requireRender(t, original)
+	expectNoFindings(t, dataFindings(original))
+
+	for _, variant := range append(drawShapes(*original.Plan.Rendered), fixedShapes...) {
+		t.Run(fmt.Sprintf("seed %d renames %s %.60s", *shapeSeed, variant.sort, variant.name), func(t *testing.T) {
+			renderer.shape = variant
+
+			for _, fault := range reviewEdit(t, reviewer, version, keepOriginalShape, "") {
+				if fault.Severity == finding.Error || fault.Code == finding.DataDetached {
+					t.Errorf("the rename alone gets %v, want no error and no DataDetached", fault)
+				}
+			}
+
+			for _, edit := range harmfulEdits {
+				if !edit.appliesTo(original.Plan.Chart) {
+					continue
+				}
+				faults := reviewEdit(t, reviewer, version, edit.before, edit.after)
+				if !reportsOrAdmitsUnchecked(faults, edit.guard) {
+					t.Errorf("an edit of %s gets %v, want DataDetached or NotCompared for it", edit.guard, faults)
+				}
+			}
+		})
+	}
+}
+
+// reportsOrAdmitsUnchecked reports whether a finding says that data is detached, or that a guard could not check it.
+func reportsOrAdmitsUnchecked(faults []finding.Fault, guard string) bool {
+	return slices.ContainsFunc(faults, func(fault finding.Fault) bool {
+		isUnchecked := fault.Code == finding.NotCompared && strings.Contains(fault.Text(), guard)
+		return isUnchecked || fault.Code == finding.DataDetached
+	})
+}
+
+// keepOriginalShape are chart values for which reshapingRenderer renames nothing.
+const keepOriginalShape = "global: {extraEnv: {OLD_SHAPE: x}}"
+
+// reshapingRenderer renders each set of values once, and applies the current shape to the result.
+type reshapingRenderer struct {
+	inner *render.InProcess
+	cache memo.Results[string, render.Result]
+	shape shape
+}
+
+func (s *reshapingRenderer) Render(ctx context.Context, req render.Request) (render.Result, error) {
+	result, err := s.cache.Get(fmt.Sprint(req.Values), func() (render.Result, error) {
+		return s.inner.Render(ctx, req)
+	})
+	if values.At(req.Values, "global", "extraEnv", "OLD_SHAPE") != nil {
+		return result, err
+	}
+	return renamer(s.shape.rename).reshape(result), err
+}
+
+// drawShapes chooses among all private names of a render, whether or not the product reads them.
+func drawShapes(result render.Result) []shape {
+	names := map[string][]string{}
+	renamer(func(sort, name string) string {
+		if name != "repo-data" { // The name of a claim template is not private: another one gets an empty volume.
+			names[sort] = append(names[sort], name)
+		}
+		return name
+	}).reshape(result)
+
+	random := rand.New(rand.NewPCG(*shapeSeed, 12))
+	var out []shape
+	for _, sort := range slices.Sorted(maps.Keys(names)) {
+		all := slices.Compact(slices.Sorted(slices.Values(names[sort])))
+		for _, i := range random.Perm(len(all))[:min(len(all), *shapesOfEachSort)] {
+			out = append(out, shape{sort: sort, name: all[i]})
+		}
+	}
+	return out
+}
+
+// rename changes the shape's own name, and returns any other as it is.
+func (s shape) rename(sort, name string) string {
+	switch {
+	case s != shape{sort: sort, name: name}:
+		return name
+	case sort == "section":
+		return strings.ToUpper(name)
+	case sort == "command":
+		return "{ " + name + "\n} | cat"
+	}
+	return strings.TrimSuffix(name, "/") + "-next"
+}
+
+// privateFields has the sort of name that a field holds, by the field's name and that of its parent.
+var privateFields = map[string]string{
+	"volumes.name":                       "volume",
+	"volumeMounts.name":                  "volume",
+	"volumeMounts.mountPath":             "path",
+	"items.path":                         "path",
+	"containers.name":                    "container",
+	"initContainers.name":                "container",
+	"env.name":                           "variable",
+	"containers.args":                    "command",
+	"labels.app":                         "label",
+	"matchLabels.app":                    "label",
+	"selector.app":                       "label",
+	"labels.app.kubernetes.io/name":      "label",
+	"matchLabels.app.kubernetes.io/name": "label",
+	"selector.app.kubernetes.io/name":    "label",
+}
+
+// configSection matches the start of a part of a configuration file that a chart could load from elsewhere.
+var configSection = regexp.MustCompile(`(?m)^(?:  (?:repositories|object_store|ldap)|database):$|"(?:seal|storage)":`)
 
 // renamer returns the new form of a private name.
 type renamer func(sort, name string) string
+
+// reshape returns a copy of a render with the names in its objects and hooks replaced.
+func (rename renamer) reshape(result render.Result) render.Result {
+	reshaped := func(obj *unstructured.Unstructured) *unstructured.Unstructured {
+		content, _ := rename.apply("", obj.GetKind(), obj.Object).(map[string]any)
+		return &unstructured.Unstructured{Object: content}
+	}
+
+	result.Objects, result.Hooks = slices.Clone(result.Objects), slices.Clone(result.Hooks)
+	for i, obj := range result.Objects {
+		result.Objects[i] = reshaped(obj)
+	}
+	for i, hook := range result.Hooks {
+		result.Hooks[i].Object = reshaped(hook.Object)
+	}
+	return result
+}
 
 // apply returns a copy of the value of a field with its names replaced.
 func (rename renamer) apply(parent, field string, value any) any {
@@ -49,7 +194,9 @@ func (rename renamer) apply(parent, field string, value any) any {
 			return rename(sort, value)
 		}
 		if parent == "data" {
-			return section.ReplaceAllStringFunc(value, func(name string) string { return rename("section", name) })
+			return configSection.ReplaceAllStringFunc(value, func(name string) string {
+				return rename("section", name)
+			})
 		}
 	case []any:
 		out := make([]any, len(value))
@@ -68,121 +215,4 @@ func (rename renamer) apply(parent, field string, value any) any {
 		return out
 	}
 	return value
-}
-
-func (rename renamer) reshape(result render.Result) render.Result {
-	reshaped := func(u *unstructured.Unstructured) *unstructured.Unstructured {
-		content, _ := rename.apply("", u.GetKind(), u.Object).(map[string]any)
-		return &unstructured.Unstructured{Object: content}
-	}
-	result.Objects, result.Hooks = slices.Clone(result.Objects), slices.Clone(result.Hooks)
-	for i, u := range result.Objects {
-		result.Objects[i] = reshaped(u)
-	}
-	for i, hook := range result.Hooks {
-		result.Hooks[i].Object = reshaped(hook.Object)
-	}
-	return result
-}
-
-// shape is a chart in which one private name is another.
-type shape struct{ sort, name string }
-
-func (s shape) rename(sort, name string) string {
-	switch {
-	case s != shape{sort, name}:
-		return name
-	case sort == "section":
-		return strings.ToUpper(name)
-	case sort == "command":
-		return "{ " + name + "\n} | cat"
-	}
-	return strings.TrimSuffix(name, "/") + "-next"
-}
-
-// drawShapes chooses among all private names of a render, whether or not the product reads them.
-func drawShapes(result render.Result) []shape {
-	names := map[string][]string{}
-	renamer(func(sort, name string) string {
-		if name != "repo-data" { // The name of a claim template is not private: another one gets an empty volume.
-			names[sort] = append(names[sort], name)
-		}
-		return name
-	}).reshape(result)
-	random := rand.New(rand.NewPCG(*shapeSeed, 12))
-	var out []shape
-	for _, sort := range slices.Sorted(maps.Keys(names)) {
-		all := slices.Compact(slices.Sorted(slices.Values(names[sort])))
-		for _, i := range random.Perm(len(all))[:min(len(all), *shapesOfEachSort)] {
-			out = append(out, shape{sort, all[i]})
-		}
-	}
-	return out
-}
-
-// Law G12: a change of the chart's shape never turns a guard off in silence, and moves no data by itself.
-func TestAChangeOfShapeTurnsNoGuardOffInSilence(t *testing.T) {
-	t.Run("stand-in", func(t *testing.T) {
-		checkShapes(t, build.Catalogue(t, build.Archives(t, charts.GitLab().Marked(), "10.6.0")), "10.6.0")
-	})
-	t.Run("published", func(t *testing.T) { checkShapes(t, published(t), "10.3.0") })
-}
-
-func checkShapes(t *testing.T, catalogue *chart.Catalogue, version string) {
-	t.Helper()
-	const oldShape = "global: {extraEnv: {OLD_SHAPE: x}}"
-	var current shape
-	var renders memo.Results[string, render.Result]
-	renderer := render.NewInProcess()
-	r := build.Reviewer(t, build.Facts{Charts: catalogue}, func(ctx context.Context, req render.Request) (render.Result, error) {
-		result, err := renders.Get(fmt.Sprint(req.Values), func() (render.Result, error) { return renderer.Render(ctx, req) })
-		if values.At(req.Values, "global", "extraEnv", "OLD_SHAPE") != nil {
-			return result, err
-		}
-		return renamer(current.rename).reshape(result), err
-	})
-	first := review(t, r, nil, core(t, version, guarded...))
-	if first.Plan.Rendered == nil || len(detached(first)) > 0 {
-		t.Fatalf("the unchanged chart gets %v", first.Verdict.Faults)
-	}
-	shapes := append(drawShapes(*first.Plan.Rendered), shape{"file", "gitlab.yml.erb"}, shape{"label", "registry"}, shape{"path", "storage/config"}, shape{"path", ".s3cfg"})
-	for _, current = range shapes {
-		found := slices.DeleteFunc(reviewEdit(t, r, version, oldShape, ""), func(f finding.Fault) bool {
-			return f.Severity != finding.Error && f.Code != finding.DataDetached
-		})
-		if len(found) > 0 {
-			t.Errorf("seed %d, %q: the change of shape alone gets %v", *shapeSeed, current, found)
-		}
-		for _, e := range harmfulEdits {
-			if !e.appliesTo(first.Plan.Chart) {
-				continue
-			}
-			found := withCode(reviewEdit(t, r, version, e.before, e.values), finding.DataDetached, finding.NotCompared)
-			if !slices.ContainsFunc(found, func(f finding.Fault) bool {
-				return f.Code == finding.DataDetached || strings.Contains(f.Text(), e.guard)
-			}) {
-				t.Errorf("seed %d, %q: the edit of %s gets %v", *shapeSeed, current, e.guard, found)
-			}
-		}
-	}
-	t.Logf("%d shapes", len(shapes))
-}
-
-func TestEveryPublishedChartIsUnderstood(t *testing.T) {
-	catalogue := published(t)
-	r := reviewerOf(t, catalogue)
-	versions, _ := catalogue.Versions("gitlab")
-	for _, version := range versions {
-		for _, part := range []string{
-			"",
-			"redis: {install: false}, global: {praefect: {enabled: true, psql: {host: pg}}, redis: {queues: {host: q}, traceChunks: {host: t}}}, " +
-				"gitlab: {toolbox: {backups: {cron: {enabled: true}}}}",
-			"global: {gitaly: {enabled: false, external: [{name: default, hostname: git}]}}, gitlab: {toolbox: {backups: {objectStorage: {backend: gcs}}}}",
-			"gitlab: {webservice: {enabled: false}, migrations: {enabled: false}, toolbox: {backups: {objectStorage: {backend: azure}}}}, shared-secrets: {enabled: false}",
-		} {
-			if found := review(t, r, nil, core(t, version, backups, storage, chartValues(part))); found.Plan.Rendered == nil || len(detached(found)) > 0 {
-				t.Errorf("chart %s with {%s}: %v", version, part, found.Verdict.Faults)
-			}
-		}
-	}
 }

@@ -25,132 +25,185 @@ import (
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-var supportFolder = flag.String("support", "", "a folder with archives of GitLab's chart, which scripts/check_support.sh checks in place of the stand-ins")
+var supportFolder = flag.String("support", "", "a folder with archives of GitLab's chart to check, not the stand-ins")
 
 // errNoFeature is the result for a subject that a chart is too old for.
 var errNoFeature = errors.New("not in this chart")
 
+// scripts/check_support.sh runs this test with -support, to print whether the operator works with a new chart.
 func TestTheChartsAreSupported(t *testing.T) {
-	folder, out := fs.FS(build.Archives(t, charts.GitLab().Marked(), "10.3.0", "10.4.1", "10.5.0", "10.6.0")), t.Output()
+	var folder fs.FS = build.Archives(t, charts.GitLab().Marked(), "10.3.0", "10.4.1", "10.5.0", "10.6.0")
+	out := t.Output()
 	if *supportFolder != "" {
 		folder, out = os.DirFS(*supportFolder), os.Stdout
 	}
+
 	if failed := reportSupport(t, folder, out); failed > 0 {
 		t.Errorf("%d rows failed", failed)
 	}
 }
 
 func TestAnArchiveThatIsNoChartIsNotSupported(t *testing.T) {
-	for _, folder := range []fstest.MapFS{{}, {"gitlab-10.9.0.tgz": {Data: []byte("text")}}} {
-		var out strings.Builder
-		if reportSupport(t, folder, &out) != 1 || !strings.Contains(out.String(), "FAILED") {
-			t.Errorf("got %q", &out)
-		}
+	tests := []struct {
+		name   string
+		folder fstest.MapFS
+	}{
+		{
+			name: "an empty folder",
+		},
+		{
+			name:   "a text file with the name of an archive",
+			folder: fstest.MapFS{"gitlab-10.9.0.tgz": {Data: []byte("text")}},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var out strings.Builder
+			failed := reportSupport(t, tt.folder, &out)
+
+			if failed != 1 {
+				t.Errorf("failed rows = %d, want 1", failed)
+			}
+			if !strings.Contains(out.String(), "FAILED") {
+				t.Errorf("report = %q, want it to contain FAILED", &out)
+			}
+		})
 	}
 }
 
 // reportSupport prints one row for each chart and subject, and returns how many failed.
 func reportSupport(t *testing.T, folder fs.FS, out io.Writer) (failed int) {
 	t.Helper()
-	row := func(name, subject string, err error) {
-		result := "ok"
-		if errors.Is(err, errNoFeature) {
-			result = err.Error()
-		} else if err != nil {
-			result = "FAILED: " + strings.Join(strings.Fields(err.Error()), " ")
-			failed++
-		}
-		_, _ = fmt.Fprintf(out, "%-8s %-44s %s\n", name, subject, result)
-	}
+
+	report := &supportReport{out: out}
 	catalogue, problems := chart.OpenCatalogue(folder, chart.DefaultLimits())
 	versions, _ := catalogue.Versions("gitlab")
 	if len(problems) > 0 {
-		row("", "the archives open", fmt.Errorf("%v", problems))
+		report.addRow("", "the archives open", fmt.Errorf("%v", problems))
 	} else if len(versions) == 0 {
-		row("", "the archives open", errors.New("the folder has no archive of the chart gitlab"))
+		report.addRow("", "the archives open", errors.New("the folder has no archive of the chart gitlab"))
 	}
+
 	for _, version := range versions {
-		r := reviewerOf(t, catalogue)
-		row(version, "the example is quiet", checkExample(t, r, version))
-		installed := review(t, r, nil, core(t, version, guarded...))
+		reviewer := newReviewer(t, catalogue)
+		report.addRow(version, "the example is quiet", checkExample(t, reviewer, version))
+
+		installed := reviewCreate(t, reviewer, gitLabCore(t, version, allDataComponents...))
 		if installed.Plan.Rendered == nil {
-			row(version, "every component renders", fmt.Errorf("%v", installed.Verdict.Errors()))
+			report.addRow(version, "every component renders", fmt.Errorf("%v", installed.Verdict.Errors()))
 			continue
 		}
-		row(version, "every component is understood", noneOf(detached(installed)))
-		row(version, "reads the values that the operator derives", checkDerivedValues(t, installed.Plan.Check()))
-		for _, e := range harmfulEdits {
-			row(version, "guards "+e.guard, checkGuard(t, r, installed.Plan.Chart, e))
+
+		report.addRow(version, "every component is understood", findingsAsError(dataFindings(installed)))
+		release := installed.Plan.Check()
+		report.addRow(version, "reads the values that the operator derives", checkDerivedValues(t, release))
+		for _, edit := range harmfulEdits {
+			report.addRow(version, "guards "+edit.guard, checkGuard(t, reviewer, installed.Plan.Chart, edit))
 		}
+
 		_, err := upgrade.Preflight{}.Job(installed.Plan.Rendered.WithHooks())
-		row(version, "the preflight can be built", err)
-		row(version, "the backup can be built", checkBackup(installed.Plan.Rendered.Objects))
-		row(version, "the generated Secrets are accepted", checkGeneratedSecrets(version, installed))
-		row(version, "the required stop is read", checkRequiredStop(version, installed.Plan.Chart))
+		report.addRow(version, "the preflight can be built", err)
+		report.addRow(version, "the backup can be built", checkBackup(installed.Plan.Rendered.Objects))
+		report.addRow(version, "the generated Secrets are accepted", checkGeneratedSecrets(version, installed))
+		report.addRow(version, "the required stop is read", checkRequiredStop(version, installed.Plan.Chart))
 	}
-	return failed
+	return report.failed
 }
 
-func noneOf(faults []finding.Fault) error {
+// supportReport prints a table of checks, and counts those that failed.
+type supportReport struct {
+	out    io.Writer
+	failed int
+}
+
+// addRow prints the result of one check of a chart.
+func (s *supportReport) addRow(version, subject string, err error) {
+	result := "ok"
+	if errors.Is(err, errNoFeature) {
+		result = err.Error()
+	} else if err != nil {
+		result = "FAILED: " + strings.Join(strings.Fields(err.Error()), " ")
+		s.failed++
+	}
+	_, _ = fmt.Fprintf(s.out, "%-8s %-44s %s\n", version, subject, result)
+}
+
+// findingsAsError joins findings into one error, which is nil if there are none.
+func findingsAsError(faults []finding.Fault) error {
 	var all []error
-	for _, f := range faults {
-		if f.Code != finding.ObjectSkipped { // The operator applies no chart's RBAC.
-			all = append(all, fmt.Errorf("%s: %s [%s]", f.Field, f.Text(), f.Code))
+	for _, fault := range faults {
+		if fault.Code != finding.ObjectSkipped { // The operator applies no chart's RBAC.
+			all = append(all, fmt.Errorf("%s: %s [%s]", fault.Field, fault.Text(), fault.Code))
 		}
 	}
 	return errors.Join(all...)
 }
 
-func checkExample(t *testing.T, r *admit.Reviewer, version string) error {
+// checkExample returns an error if the manual's example gets a finding.
+func checkExample(t *testing.T, reviewer *admit.Reviewer, version string) error {
 	t.Helper()
+
 	example := testfile.Object(t, testfile.Text(t, "../../examples/gitlab.yaml"))
 	example.SetNamespace("prod")
-	if err := unstructured.SetNestedStringMap(example.Object, map[string]string{"type": "Static", "version": version}, "spec", "version"); err != nil {
-		return err
-	}
-	return noneOf(review(t, r, nil, example).Verdict.Faults)
+	setStaticVersion(t, example, version)
+	return findingsAsError(reviewCreate(t, reviewer, example).Verdict.Faults)
 }
 
-func checkGuard(t *testing.T, r *admit.Reviewer, c *chart.Chart, e harmfulEdit) error {
+// checkGuard returns an error unless a harmful edit gets DataDetached.
+func checkGuard(t *testing.T, reviewer *admit.Reviewer, gitLabChart *chart.Chart, edit harmfulEdit) error {
 	t.Helper()
-	if !e.appliesTo(c) {
+
+	if !edit.appliesTo(gitLabChart) {
 		return errNoFeature
 	}
-	if found := reviewEdit(t, r, c.Ref.Version, e.before, e.values); len(withCode(found, finding.DataDetached)) == 0 {
-		return fmt.Errorf("no DataDetached for {%s}, but %q", e.values, verdict(found))
+
+	faults := reviewEdit(t, reviewer, gitLabChart.Ref.Version, edit.before, edit.after)
+	if len(withCode(faults, finding.DataDetached)) == 0 {
+		return fmt.Errorf("no DataDetached for {%s}, but %q", edit.after, summarize(faults))
 	}
 	return nil
 }
 
+// checkBackup returns an error unless the toolbox yields a backup Job with the same S3 settings.
 func checkBackup(objects []*unstructured.Unstructured) error {
-	at := slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool {
-		return o.GetKind() == "Deployment" && o.GetLabels()["app"] == "toolbox"
+	toolbox := slices.IndexFunc(objects, func(obj *unstructured.Unstructured) bool {
+		return obj.GetKind() == "Deployment" && obj.GetLabels()["app"] == "toolbox"
 	})
-	if at < 0 {
+	if toolbox < 0 {
 		return errors.New("no Deployment has the label app=toolbox")
 	}
-	job, err := upgrade.Backup{}.Job(objects[at])
+
+	job, err := upgrade.Backup{}.Job(objects[toolbox])
 	if err != nil {
 		return err
 	}
+
 	const settings = "/etc/gitlab/.s3cfg"
-	if strings.Count(fmt.Sprint(job.Object), settings) < strings.Count(fmt.Sprint(objects[at].Object), settings) {
+	mentionsInJob := strings.Count(fmt.Sprint(job.Object), settings)
+	mentionsInToolbox := strings.Count(fmt.Sprint(objects[toolbox].Object), settings)
+	if mentionsInJob < mentionsInToolbox {
 		return errors.New("the Job does not set up " + settings + " as the toolbox does")
 	}
 	return nil
 }
 
-// checkGeneratedSecrets relies on the review, which checks a GitLabSecrets against its CRD and looks for each mounted Secret.
+// checkGeneratedSecrets returns an error if the GitLabSecrets is missing or invalid, or a mounted Secret is missing.
 func checkGeneratedSecrets(version string, installed admit.Review) error {
-	declared := slices.ContainsFunc(installed.Plan.Rendered.Objects, func(o *unstructured.Unstructured) bool { return o.GetKind() == "GitLabSecrets" })
+	declared := slices.ContainsFunc(installed.Plan.Rendered.Objects, func(obj *unstructured.Unstructured) bool {
+		return obj.GetKind() == "GitLabSecrets"
+	})
 	if !declared && !versioning.Older(version, "10.5.0") {
 		return errors.New("the chart renders no GitLabSecrets")
 	}
-	return noneOf(append(installed.Verdict.Errors(), withCode(installed.Verdict.Warnings(), finding.NotProvided, finding.ReferenceMissing)...))
+
+	missing := withCode(installed.Verdict.Warnings(), finding.NotProvided, finding.ReferenceMissing)
+	return findingsAsError(append(installed.Verdict.Errors(), missing...))
 }
 
-func checkRequiredStop(version string, c *chart.Chart) error {
-	if ofChart, ofGitLab := gitlabchart.RequiredStop(c); ofGitLab == "" || !versioning.Older(ofChart, version) {
+// checkRequiredStop returns an error unless the chart names an older version that an upgrade must pass through.
+func checkRequiredStop(version string, gitLabChart *chart.Chart) error {
+	ofChart, ofGitLab := gitlabchart.RequiredStop(gitLabChart)
+	if ofGitLab == "" || !versioning.Older(ofChart, version) {
 		return fmt.Errorf("found chart %q and GitLab %q", ofChart, ofGitLab)
 	}
 	return nil

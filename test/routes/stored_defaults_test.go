@@ -7,6 +7,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// While an upgrade waits for approval, other changes wait with it. The API server adds the CRD's defaults to the
+// stored object, so their absence from the user's file is not a change.
 func TestReplacingAResourcePostponesOnlyChangedValues(t *testing.T) {
 	const approval = `upgrade: {requireApproval: true}`
 	tests := []struct {
@@ -21,27 +23,27 @@ func TestReplacingAResourcePostponesOnlyChangedValues(t *testing.T) {
 			want:  []string{"warning ChangePostponed spec"},
 		},
 	}
-	r := reviewerOf(t, standIns(t))
+	reviewer := newReviewer(t, standInCharts(t))
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			stored := r.WithDefaults(core(t, "10.2.4", approval))
+			stored := reviewer.WithDefaults(gitLabCore(t, "10.2.4", approval))
 			stored.Object["status"] = map[string]any{"version": "10.2.4", "observedGeneration": int64(1)}
 
-			found := review(t, r, stored, core(t, "10.3.0", tt.parts...))
+			review := reviewUpdate(t, reviewer, stored, gitLabCore(t, "10.3.0", tt.parts...))
 
-			expectVerdict(t, withCode(found.Verdict.Faults, finding.ChangePostponed), tt.want...)
+			expectFindings(t, withCode(review.Verdict.Faults, finding.ChangePostponed), tt.want...)
 		})
 	}
 }
 
 func TestSettingTheEditionReplacesItsStoredDefault(t *testing.T) {
-	r := reviewerOf(t, standIns(t))
-	stored := r.WithDefaults(running(t, "10.3.0"))
+	reviewer := newReviewer(t, standInCharts(t))
+	stored := reviewer.WithDefaults(runningCore(t, "10.3.0"))
 
-	found := review(t, r, stored, core(t, "10.3.0", `edition: ce`))
+	review := reviewUpdate(t, reviewer, stored, gitLabCore(t, "10.3.0", `edition: ce`))
 
-	expectVerdict(t, withCode(found.Verdict.Faults, finding.ShadowedField))
-	if got := values.At(found.Plan.Effective.Values(), "global", "edition"); got != "ce" {
+	expectNoFindings(t, withCode(review.Verdict.Faults, finding.ShadowedField))
+	if got := values.At(review.Plan.Effective.Values(), "global", "edition"); got != "ce" {
 		t.Errorf("global.edition = %v, want ce", got)
 	}
 }

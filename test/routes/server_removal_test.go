@@ -1,0 +1,173 @@
+package routes_test
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+)
+
+// removalCase is a change of an instance that runs chart 9.11.4 with its bundled servers, which chart 10 removes.
+// The instance uses external servers, unless the case says otherwise.
+type removalCase struct {
+	name         string
+	newChart     string
+	oldSpec      string
+	oldSpecLacks string // A field without which the old instance uses the bundled server.
+	newSpec      string
+	wantErrorAt  string // The field of the ServerRemoved error, or empty for none.
+}
+
+func TestUpdateIsRefusedIfItRemovesTheBundledDatabaseInUse(t *testing.T) {
+	const (
+		bundledDatabase     = "postgresql: {host: gitlab-postgresql}"
+		bundledDatabaseFQDN = "postgresql: {host: gitlab-postgresql.prod.svc.cluster.local}"
+	)
+
+	tests := []removalCase{
+		{
+			name:        "refuses an upgrade that deletes the database",
+			newChart:    "10.0.2",
+			oldSpec:     bundledDatabaseFQDN,
+			newSpec:     bundledDatabaseFQDN,
+			wantErrorAt: "spec.postgresql.host",
+		},
+		{
+			name:        "refuses a value that deletes the database",
+			newChart:    "9.11.4",
+			oldSpec:     bundledDatabase,
+			newSpec:     bundledDatabase + "\n" + chartValues("postgresql: {install: false}"),
+			wantErrorAt: "spec.postgresql.host",
+		},
+		{
+			name:        "refuses a move to an external database along with the upgrade",
+			newChart:    "10.0.2",
+			oldSpec:     bundledDatabase,
+			wantErrorAt: "spec.version.version",
+		},
+		{
+			name:     "accepts a move to an external database before the upgrade",
+			newChart: "9.11.4",
+			oldSpec:  bundledDatabase,
+			newSpec:  chartValues("postgresql: {install: false}"),
+		},
+		{
+			name:     "accepts an upgrade if no bundled server is in use",
+			newChart: "10.0.2",
+		},
+		{
+			name:     "accepts a host of the same name in another namespace",
+			newChart: "10.0.2",
+			oldSpec:  "postgresql: {host: gitlab-postgresql.db.svc}",
+			newSpec:  "postgresql: {host: gitlab-postgresql.db.svc}",
+		},
+	}
+	onStandInAndPublishedCharts(t, func(t *testing.T, reviewer *admit.Reviewer) {
+		t.Helper()
+		checkRemovals(t, reviewer, tests)
+	})
+}
+
+func TestUpdateIsRefusedIfItRemovesAServerOfThePublishedChartInUse(t *testing.T) {
+	const (
+		redisService             = "redis: {host: gitlab-redis-master.prod.svc}"
+		redisPod                 = "redis: {host: gitlab-redis-master-0.gitlab-redis-headless.prod.svc}"
+		redisPodWithoutNamespace = "redis: {host: gitlab-redis-master-0.gitlab-redis-headless}"
+	)
+
+	checkRemovals(t, newReviewer(t, publishedCharts(t)), []removalCase{
+		{
+			name:        "refuses to delete a Redis that is named by its Service",
+			newChart:    "10.3.0",
+			oldSpec:     redisService,
+			newSpec:     redisService,
+			wantErrorAt: "spec.redis.host",
+		},
+		{
+			name:        "refuses to delete a Redis that is named by its pod",
+			newChart:    "10.0.2",
+			oldSpec:     redisPod,
+			newSpec:     redisPod,
+			wantErrorAt: "spec.redis.host",
+		},
+		{
+			name:        "refuses to delete a Redis that is named without a namespace",
+			newChart:    "10.0.2",
+			oldSpec:     redisPodWithoutNamespace,
+			newSpec:     redisPodWithoutNamespace,
+			wantErrorAt: "spec.redis.host",
+		},
+		{
+			name:         "accepts a move to an external Redis along with the upgrade",
+			newChart:     "10.0.2",
+			oldSpecLacks: "redis",
+		},
+		{
+			name:         "refuses to delete the MinIO that has the uploads",
+			newChart:     "10.0.2",
+			oldSpecLacks: "objectStorage",
+			wantErrorAt:  "spec.version.version",
+		},
+		{
+			name:         "refuses to delete the database that is used by default",
+			newChart:     "10.0.2",
+			oldSpecLacks: "postgresql",
+			wantErrorAt:  "spec.version.version",
+		},
+		{
+			name:     "accepts turning the registry off",
+			newChart: "9.11.4",
+			oldSpec:  registryWithStorage,
+		},
+	})
+}
+
+// checkRemovals reviews each change in a subtest. A refused one must pass with the annotation that its error advises.
+func checkRemovals(t *testing.T, reviewer *admit.Reviewer, tests []removalCase) {
+	t.Helper()
+
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			stored := gitLabCore(t, "9.11.4", backupStorage, nginxIngress, tt.oldSpec)
+			unstructured.RemoveNestedField(stored.Object, "spec", tt.oldSpecLacks)
+			installed := reviewCreate(t, reviewer, stored)
+			requireRender(t, installed)
+
+			updated := gitLabCore(t, tt.newChart, backupStorage, nginxIngress, tt.newSpec)
+			updated.Object["status"] = map[string]any{"version": "9.11.4"}
+			baseline := admit.Planned(func() *plan.Plan { return &installed.Plan })
+			request := admit.Request{New: updated, Baseline: baseline}
+
+			faults := removedServers(t, reviewer, request)
+
+			if tt.wantErrorAt == "" {
+				expectNoFindings(t, faults)
+				return
+			}
+			if want := []string{"error ServerRemoved " + tt.wantErrorAt}; !slices.Equal(summarize(faults), want) {
+				t.Fatalf("findings = %v, want %q", faults, want)
+			}
+
+			advised := regexp.MustCompile(`server\.[\w-]+`).FindString(faults[0].RemedyText())
+			updated.SetAnnotations(map[string]string{binding.AnnotationAccept: advised})
+			if got := removedServers(t, reviewer, request); len(got) > 0 {
+				t.Errorf("findings with the advised annotation = %v, want none", got)
+			}
+		})
+	}
+}
+
+// removedServers returns the ServerRemoved findings of a request, which must render.
+func removedServers(t *testing.T, reviewer *admit.Reviewer, request admit.Request) []finding.Fault {
+	t.Helper()
+
+	review := reviewRequest(t, reviewer, request)
+	requireRender(t, review)
+	return withCode(review.Verdict.Faults, finding.ServerRemoved)
+}
