@@ -13,22 +13,27 @@ import (
 	"strings"
 )
 
+// evaluateERB is a Ruby program that reads containers as JSON, and prints the results and errors of their templates.
+//
 //go:embed evaluate.rb
 var evaluateERB string
 
-// evaluate evaluates the ERB files of all containers, in one process.
+// evaluate evaluates the ERB files of all containers in one Ruby process, and sets their Results and Errors.
 func evaluate(ctx context.Context, containers []*container) error {
 	containers = slices.DeleteFunc(slices.Clone(containers), func(c *container) bool { return len(c.Templates) == 0 })
 	if len(containers) == 0 {
 		return nil
 	}
+
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "ruby", "--disable-gems", "-Eutf-8", "-e", evaluateERB)
-	cmd.Stdin, cmd.Stderr = strings.NewReader(encoded(containers)), &stderr
+	cmd.Stdin = strings.NewReader(toJSON(containers))
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return fmt.Errorf("run ruby: %w: %s", err, &stderr)
 	}
+
 	var answers []struct{ Results, Errors map[string]string }
 	if err := json.Unmarshal(out, &answers); err != nil {
 		return fmt.Errorf("read the answer of ruby: %w", err)
@@ -44,12 +49,15 @@ var (
 	gomplateRead = regexp.MustCompile(`file\.Read "([^"]+)"`)
 )
 
-// gomplate is not run. It requires the files that a template reads without first asking for one in their folder, and returns the text around its tags.
-func (n *namespace) gomplate(c *container, name string) string {
+// checkGomplate requires the files that a gomplate template reads, and returns the text around its tags.
+// The template is not run, so a file counts as optional if the template tests for any file in the same folder.
+func (n *namespace) checkGomplate(c *container, name string) string {
 	template := c.Files[name]
 	for _, read := range gomplateRead.FindAllStringSubmatch(template, -1) {
-		if c.lacks(read[1]) && !strings.Contains(template, `file.Exists "`+path.Dir(read[1])+"/") {
-			n.fail("file", read[1], c.pod)
+		file := read[1]
+		isOptional := strings.Contains(template, `file.Exists "`+path.Dir(file)+"/")
+		if c.lacksFile(file) && !isOptional {
+			n.fail("file", file, c.pod)
 		}
 	}
 	return gomplateTag.ReplaceAllString(template, "")

@@ -1,5 +1,6 @@
-// Package startup starts the pods of a GitLab release as far as they go without their images, and says what they miss. It runs the
-// chart's own scripts in a shell and its ERB files in Ruby. It imports no code of the product, whose checks it judges.
+// Package startup starts the pods of a GitLab release as far as they go without their images, and says what they miss.
+// It runs the chart's own scripts in a shell and its ERB files in Ruby. It imports no code of the product, so that
+// tests can hold the product's findings against it.
 package startup
 
 import (
@@ -34,8 +35,10 @@ type Release struct {
 
 // Failure is something that a pod is told to use and that does not exist.
 type Failure struct {
-	// Kind is Service, Secret, ConfigMap, ServiceAccount, file, script, store, database, rights, route, certificate, policy or time.
+	// Kind is the kind of a missing object, such as Service or Secret, or else one of file, script, store, database,
+	// rights, pod, server, route, certificate, policy and time.
 	Kind string
+	// Name says which one is missing, such as "gitlab-registry" for a Service or "to SSH" for a route.
 	Name string
 	// User is the object that needs it.
 	User string
@@ -55,6 +58,7 @@ type Judge struct {
 // namespace is one start of a release.
 type namespace struct {
 	Release
+
 	judge *Judge
 	// secrets are those that the release renders or its hooks create, by name and key.
 	secrets  map[string]files
@@ -62,8 +66,8 @@ type namespace struct {
 }
 
 // Start returns what the pods of a release miss, sorted. The error says that they could not be started here.
-func (j *Judge) Start(ctx context.Context, r Release) ([]Failure, error) {
-	n := &namespace{Release: r, judge: j, secrets: map[string]files{}}
+func (j *Judge) Start(ctx context.Context, release Release) ([]Failure, error) {
+	n := &namespace{Release: release, judge: j, secrets: map[string]files{}}
 	pods, err := n.pods()
 	if err != nil {
 		return nil, err
@@ -71,9 +75,10 @@ func (j *Judge) Start(ctx context.Context, r Release) ([]Failure, error) {
 	if err := n.createSecrets(ctx, pods); err != nil {
 		return nil, err
 	}
+
 	var started []*container
 	for _, p := range pods {
-		containers, err := n.start(ctx, p)
+		containers, err := n.startPod(ctx, p)
 		if err != nil {
 			return nil, err
 		}
@@ -82,27 +87,49 @@ func (j *Judge) Start(ctx context.Context, r Release) ([]Failure, error) {
 	if err := evaluate(ctx, started); err != nil {
 		return nil, err
 	}
+
 	for _, c := range started {
-		n.check(c)
+		n.checkContainer(c)
 	}
 	n.checkGateways()
+
 	slices.SortFunc(n.failures, func(a, b Failure) int { return strings.Compare(a.String(), b.String()) })
 	return slices.Compact(n.failures), nil
 }
 
+// fail records something that an object needs and does not find.
 func (n *namespace) fail(kind, name, user string) {
-	n.failures = append(n.failures, Failure{kind, name, user})
+	n.failures = append(n.failures, Failure{Kind: kind, Name: name, User: user})
 }
 
-func (n *namespace) named(name string) bool { return slices.Contains(n.Named, name) }
+// userNamed reports whether the user wrote a name or host, which is then taken to exist.
+func (n *namespace) userNamed(name string) bool { return slices.Contains(n.Named, name) }
 
-func (n *namespace) find(kind, name string) *unstructured.Unstructured {
-	for _, o := range n.Objects {
-		if o.GetKind() == kind && o.GetName() == name {
-			return o
+// findRendered returns an object of the release, or nil.
+func (n *namespace) findRendered(kind, name string) *unstructured.Unstructured {
+	for _, obj := range n.Objects {
+		if obj.GetKind() == kind && obj.GetName() == name {
+			return obj
 		}
 	}
 	return nil
+}
+
+// findAny returns an object of the release or of the user, or nil.
+func (n *namespace) findAny(kind, name string) *unstructured.Unstructured {
+	for _, obj := range n.allOfKind(kind) {
+		if obj.GetName() == name {
+			return obj
+		}
+	}
+	return nil
+}
+
+// allOfKind returns the objects of a kind, the user's included.
+func (n *namespace) allOfKind(kind string) []*unstructured.Unstructured {
+	return slices.DeleteFunc(slices.Concat(n.Objects, n.Created), func(obj *unstructured.Unstructured) bool {
+		return obj.GetKind() != kind
+	})
 }
 
 // pod is the template of a workload or a Job.
@@ -112,18 +139,20 @@ type pod struct {
 	spec corev1.PodSpec
 }
 
+// pods returns the pod template of each rendered object that has one.
 func (n *namespace) pods() ([]pod, error) {
 	var out []pod
-	for _, o := range n.Objects {
+	for _, obj := range n.Objects {
 		path := []string{"spec", "template", "spec"}
-		if o.GetKind() == "CronJob" {
+		if obj.GetKind() == "CronJob" {
 			path = append([]string{"spec", "jobTemplate"}, path...)
 		}
-		spec, found := at(o.Object, path...).(map[string]any)
+		spec, found := valueAt(obj.Object, path...).(map[string]any)
 		if !found {
 			continue
 		}
-		p := pod{name: o.GetName(), hook: at(o.Object, "metadata", "annotations", "helm.sh/hook") != nil}
+
+		p := pod{name: obj.GetName(), hook: valueAt(obj.Object, "metadata", "annotations", "helm.sh/hook") != nil}
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &p.spec); err != nil {
 			return nil, fmt.Errorf("read the pod of %s: %w", p.name, err)
 		}
@@ -132,7 +161,8 @@ func (n *namespace) pods() ([]pod, error) {
 	return out, nil
 }
 
-func at(value any, path ...string) any {
+// valueAt returns the value at a path of nested maps, or nil.
+func valueAt(value any, path ...string) any {
 	for _, key := range path {
 		table, _ := value.(map[string]any)
 		value = table[key]
@@ -140,12 +170,25 @@ func at(value any, path ...string) any {
 	return value
 }
 
-func text(value any) string {
+// textAt returns the string at a path of nested maps, or "".
+func textAt(value any, path ...string) string {
+	return asString(valueAt(value, path...))
+}
+
+// listAt returns the list at a path of nested maps, or nil.
+func listAt(value any, path ...string) []any {
+	items, _ := valueAt(value, path...).([]any)
+	return items
+}
+
+// asString returns a value that is a string, or "".
+func asString(value any) string {
 	s, _ := value.(string)
 	return s
 }
 
-func encoded(value any) string {
+// toJSON encodes a value, for searches and comparisons.
+func toJSON(value any) string {
 	out, _ := json.Marshal(value) // All values here were decoded from JSON.
 	return string(out)
 }

@@ -1,7 +1,6 @@
 package startup
 
 import (
-	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -21,74 +20,98 @@ type volume struct {
 	files files
 	// opaque says that the volume may have further files: it is a claim, or all of a Secret of the user.
 	opaque bool
-	// lasts says that it outlives the pod.
-	lasts bool
+	// persists says that it outlives the pod.
+	persists bool
 }
 
 // mount fills the volumes of a pod, and reports whether the kubelet would.
 func (n *namespace) mount(p pod) (map[string]*volume, bool) {
-	before := len(n.failures)
-	out := map[string]*volume{}
-	for _, v := range p.spec.Volumes {
-		mounted := &volume{files: files{}}
-		out[v.Name] = mounted
-		switch {
-		case v.ConfigMap != nil:
-			n.project(p, mounted, "ConfigMap", v.ConfigMap.Name, v.ConfigMap.Items, v.ConfigMap.Optional)
-		case v.Secret != nil:
-			n.project(p, mounted, "Secret", v.Secret.SecretName, v.Secret.Items, v.Secret.Optional)
-		case v.Projected != nil:
-			for _, s := range v.Projected.Sources {
-				if s.ConfigMap != nil {
-					n.project(p, mounted, "ConfigMap", s.ConfigMap.Name, s.ConfigMap.Items, s.ConfigMap.Optional)
-				}
-				if s.Secret != nil {
-					n.project(p, mounted, "Secret", s.Secret.Name, s.Secret.Items, s.Secret.Optional)
-				}
-			}
-		case v.EmptyDir == nil && v.VolumeSource != corev1.VolumeSource{}:
-			mounted.opaque, mounted.lasts = true, true
-		}
+	earlierFailures := len(n.failures)
+	volumes := map[string]*volume{}
+	for _, spec := range p.spec.Volumes {
+		volumes[spec.Name] = n.fillVolume(p, spec)
 	}
+
 	for _, c := range slices.Concat(p.spec.InitContainers, p.spec.Containers) {
-		for _, m := range c.VolumeMounts {
-			if out[m.Name] == nil { // A claim of a StatefulSet.
-				out[m.Name] = &volume{files: files{}, opaque: true, lasts: true}
+		for _, mount := range c.VolumeMounts {
+			if volumes[mount.Name] == nil { // A claim of a StatefulSet.
+				volumes[mount.Name] = &volume{files: files{}, opaque: true, persists: true}
 			}
 		}
-		for _, e := range c.Env {
-			if ref := cmp.Or(e.ValueFrom, &corev1.EnvVarSource{}).SecretKeyRef; ref != nil {
-				n.project(p, &volume{files: files{}}, "Secret", ref.Name, []corev1.KeyToPath{{Key: ref.Key}}, ref.Optional)
-			}
-		}
+		n.checkSecretVariables(p, c)
 	}
-	if account := p.spec.ServiceAccountName; account != "" && account != "default" && !n.named(account) && n.find("ServiceAccount", account) == nil {
-		n.fail("ServiceAccount", account, p.name)
-	}
-	return out, len(n.failures) == before
+	n.checkServiceAccount(p)
+
+	return volumes, len(n.failures) == earlierFailures
 }
 
-// project puts keys of a ConfigMap or Secret into a volume.
+// fillVolume returns a volume with the files of its sources.
+func (n *namespace) fillVolume(p pod, spec corev1.Volume) *volume {
+	mounted := &volume{files: files{}}
+	switch {
+	case spec.ConfigMap != nil:
+		n.project(p, mounted, "ConfigMap", spec.ConfigMap.Name, spec.ConfigMap.Items, spec.ConfigMap.Optional)
+	case spec.Secret != nil:
+		n.project(p, mounted, "Secret", spec.Secret.SecretName, spec.Secret.Items, spec.Secret.Optional)
+	case spec.Projected != nil:
+		for _, source := range spec.Projected.Sources {
+			if ref := source.ConfigMap; ref != nil {
+				n.project(p, mounted, "ConfigMap", ref.Name, ref.Items, ref.Optional)
+			}
+			if ref := source.Secret; ref != nil {
+				n.project(p, mounted, "Secret", ref.Name, ref.Items, ref.Optional)
+			}
+		}
+	case spec.EmptyDir == nil && spec.VolumeSource != corev1.VolumeSource{}:
+		// A claim, or other storage outside the pod.
+		mounted.opaque, mounted.persists = true, true
+	}
+	return mounted
+}
+
+// checkSecretVariables requires the key of each Secret that a container takes a variable from.
+func (n *namespace) checkSecretVariables(p pod, c corev1.Container) {
+	for _, variable := range c.Env {
+		if variable.ValueFrom == nil || variable.ValueFrom.SecretKeyRef == nil {
+			continue
+		}
+		ref := variable.ValueFrom.SecretKeyRef
+		n.project(p, &volume{files: files{}}, "Secret", ref.Name, []corev1.KeyToPath{{Key: ref.Key}}, ref.Optional)
+	}
+}
+
+// checkServiceAccount requires the ServiceAccount of a pod.
+func (n *namespace) checkServiceAccount(p pod) {
+	account := p.spec.ServiceAccountName
+	isDefault := account == "" || account == "default"
+	if !isDefault && !n.userNamed(account) && n.findRendered("ServiceAccount", account) == nil {
+		n.fail("ServiceAccount", account, p.name)
+	}
+}
+
+// project puts keys of a ConfigMap or Secret into a volume, and records a failure for a missing one that is required.
 func (n *namespace) project(p pod, into *volume, kind, name string, items []corev1.KeyToPath, optional *bool) {
 	content, exists := n.secrets[name]
 	if kind == "ConfigMap" {
-		content, exists = dataOf(n.find(kind, name))
+		content, exists = dataOf(n.findRendered(kind, name))
 	}
+
 	required := optional == nil || !*optional
-	if !exists && !n.named(name) {
+	if !exists && !n.userNamed(name) {
 		if required {
 			n.fail(kind, name, p.name)
 		}
 		return
 	}
+
 	if len(items) == 0 {
 		maps.Copy(into.files, content)
 		into.opaque = into.opaque || !exists
 	}
 	for _, item := range items {
 		switch value, found := content[item.Key]; {
-		case n.named(name) && (kind == "Secret" || !found):
-			into.files[path.Clean(item.Path)] = example(item.Path)
+		case n.userNamed(name) && (kind == "Secret" || !found):
+			into.files[path.Clean(item.Path)] = exampleContent(item.Path)
 		case found:
 			into.files[path.Clean(item.Path)] = value
 		case required:
@@ -97,8 +120,8 @@ func (n *namespace) project(p pod, into *volume, kind, name string, items []core
 	}
 }
 
-// example is what the manual tells a user to put into the Secret key that is mounted at a path.
-func example(file string) string {
+// exampleContent is what the manual tells a user to put into the Secret key that is mounted at a path.
+func exampleContent(file string) string {
 	switch {
 	case file == "storage/config":
 		return "s3:\n  bucket: images\n"
@@ -108,81 +131,4 @@ func example(file string) string {
 		return `["example-only"]`
 	}
 	return "example-only"
-}
-
-// container is one that has started, with its view of the volumes.
-type container struct {
-	pod     string
-	spec    corev1.Container
-	volumes map[string]*volume
-
-	// Files has the files of its mounts by their absolute paths, and Templates names those that Ruby evaluates.
-	Files     files
-	Templates []string
-	Env       map[string]string
-	// Results has the text of each template, and Errors why one has none.
-	Results, Errors map[string]string `json:"-"`
-}
-
-func newContainer(p pod, spec corev1.Container, volumes map[string]*volume) *container {
-	c := &container{pod: p.name, spec: spec, volumes: volumes, Files: files{}, Env: map[string]string{}}
-	for _, e := range spec.Env {
-		c.Env[e.Name] = e.Value
-	}
-	for _, m := range spec.VolumeMounts {
-		for name, content := range volumes[m.Name].files {
-			if below, found := within(name, m.SubPath); found {
-				c.Files[path.Join(m.MountPath, below)] = content
-			}
-		}
-	}
-	return c
-}
-
-// within returns the rest of a path that is a folder or lies in it.
-func within(file, folder string) (string, bool) {
-	if folder = strings.TrimSuffix(folder, "/"); folder == "" {
-		return file, true
-	}
-	if file == folder {
-		return "", true
-	}
-	return strings.CutPrefix(file, folder+"/")
-}
-
-// volumeAt returns the volume that holds a path. It is nil for a path of the image.
-func (c *container) volumeAt(file string) *volume {
-	var found corev1.VolumeMount
-	for _, m := range c.spec.VolumeMounts {
-		if _, inside := within(file, m.MountPath); inside && len(m.MountPath) > len(found.MountPath) {
-			found = m
-		}
-	}
-	return c.volumes[found.Name]
-}
-
-// lacks reports whether a path lies among the container's configuration and Secrets, and is not there.
-func (c *container) lacks(file string) bool {
-	file = path.Clean(file)
-	v := c.volumeAt(file)
-	if _, secret := within(file, "/etc/gitlab"); v == nil && !secret || v != nil && (v.opaque || len(v.files) == 0 && !secret) {
-		return false
-	}
-	for name := range c.Files {
-		if _, found := within(name, file); found {
-			return false
-		}
-	}
-	return true
-}
-
-// templates returns the files with a suffix that the image's entry point turns into configuration.
-func (c *container) templates(suffix string) []string {
-	var out []string
-	for _, name := range slices.Sorted(maps.Keys(c.Files)) {
-		if path.Dir(name) == c.Env["CONFIG_TEMPLATE_DIRECTORY"] && strings.HasSuffix(name, suffix) {
-			out = append(out, name)
-		}
-	}
-	return out
 }
