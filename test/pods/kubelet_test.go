@@ -1,5 +1,3 @@
-// Package pods_test runs the pods of the preflight and the backup, made from the published charts, under the scripts of GitLab's
-// images and against real servers. Only Rails is a stand-in.
 package pods_test
 
 import (
@@ -20,60 +18,73 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 )
 
-// kubelet plays a pod in bubblewrap, with the programs of this machine in place of an image.
+// kubelet runs a pod in bubblewrap, with the programs of this machine and the scripts of GitLab's images in place of
+// an image. Only Rails is a stand-in.
 type kubelet struct {
 	t             *testing.T
 	gitLabVersion string
-	// objects have the ConfigMaps, and secret gives the keys of Secrets.
+	// objects are the rendered objects, which include the ConfigMaps.
 	objects []*unstructured.Unstructured
-	secret  func(name, key string) (string, bool)
+	// secret returns the content of a key of a Secret, and whether it exists.
+	secret func(name, key string) (string, bool)
 }
 
-// job plays the pod of a Job, and returns what the operator makes of it, and the log.
-func (k kubelet) job(u *unstructured.Unstructured) (upgrade.Result, string) {
+// runJob runs the pod of a Job, and returns the result that the operator reads from it, and the log.
+func (k kubelet) runJob(manifest *unstructured.Unstructured) (upgrade.Result, string) {
 	k.t.Helper()
+
 	var job batchv1.Job
-	k.must(runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &job))
-	status, log := k.pod(&job.Spec.Template)
-	return upgrade.ResultOf(u, []corev1.Pod{{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}}}}), log
+	k.must(runtime.DefaultUnstructuredConverter.FromUnstructured(manifest.Object, &job))
+
+	status, log := k.runPod(&job.Spec.Template)
+	pod := corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}}}
+	return upgrade.ResultOf(manifest, []corev1.Pod{pod}), log
 }
 
-// pod runs the init container configure, and then the main container through the entry point of the toolbox image.
-func (k kubelet) pod(pod *corev1.PodTemplateSpec) (corev1.ContainerStatus, string) {
+// runPod runs the init container "configure" and then the main container, whose status and log it returns.
+func (k kubelet) runPod(pod *corev1.PodTemplateSpec) (corev1.ContainerStatus, string) {
 	k.t.Helper()
+
 	dir := k.t.TempDir()
-	for _, v := range pod.Spec.Volumes {
-		k.must(os.MkdirAll(filepath.Join(dir, v.Name), 0o750))
-		for path, text := range k.files(pod, v.VolumeSource) {
-			k.write(filepath.Join(dir, v.Name, path), text)
+	for _, volume := range pod.Spec.Volumes {
+		k.must(os.MkdirAll(filepath.Join(dir, volume.Name), 0o750))
+		for path, text := range k.volumeFiles(pod, volume.VolumeSource) {
+			k.writeFile(filepath.Join(dir, volume.Name, path), text)
 		}
 	}
-	named := func(list []corev1.Container, names ...string) corev1.Container {
-		return list[slices.IndexFunc(list, func(c corev1.Container) bool { return slices.Contains(names, c.Name) })]
-	}
-	for _, c := range pod.Spec.InitContainers {
-		if c.Name != "configure" {
+
+	for _, container := range pod.Spec.InitContainers {
+		if container.Name != "configure" {
 			continue
 		}
-		if ended, log := k.run(dir, c); ended.ExitCode != 0 {
+		if ended, log := k.runContainer(dir, container); ended.ExitCode != 0 {
 			k.t.Fatalf("configure failed:\n%s", log)
 		}
 	}
-	main := named(pod.Spec.Containers, "migrations", "toolbox")
-	ended, log := k.run(dir, main)
+
+	index := slices.IndexFunc(pod.Spec.Containers, func(container corev1.Container) bool {
+		return container.Name == "migrations" || container.Name == "toolbox"
+	})
+	main := pod.Spec.Containers[index]
+	ended, log := k.runContainer(dir, main)
 	return corev1.ContainerStatus{Name: main.Name, State: corev1.ContainerState{Terminated: &ended}}, log
 }
 
-func (k kubelet) files(pod *corev1.PodTemplateSpec, v corev1.VolumeSource) map[string]string {
+// volumeFiles returns the content of each file of a volume, by its path.
+func (k kubelet) volumeFiles(pod *corev1.PodTemplateSpec, volume corev1.VolumeSource) map[string]string {
 	var sources []corev1.VolumeProjection
 	switch {
-	case v.DownwardAPI != nil:
+	case volume.DownwardAPI != nil:
 		return servers.Files(pod)
-	case v.ConfigMap != nil:
-		sources = []corev1.VolumeProjection{{ConfigMap: &corev1.ConfigMapProjection{LocalObjectReference: v.ConfigMap.LocalObjectReference, Items: v.ConfigMap.Items}}}
-	case v.Projected != nil:
-		sources = v.Projected.Sources
+	case volume.ConfigMap != nil:
+		sources = []corev1.VolumeProjection{{ConfigMap: &corev1.ConfigMapProjection{
+			LocalObjectReference: volume.ConfigMap.LocalObjectReference,
+			Items:                volume.ConfigMap.Items,
+		}}}
+	case volume.Projected != nil:
+		sources = volume.Projected.Sources
 	}
+
 	files := map[string]string{}
 	for _, source := range sources {
 		if source.ConfigMap != nil {
@@ -91,16 +102,19 @@ func (k kubelet) files(pod *corev1.PodTemplateSpec, v corev1.VolumeSource) map[s
 	return files
 }
 
+// addConfigMap adds the listed keys of a ConfigMap to the files, or all keys if none are listed.
 func (k kubelet) addConfigMap(files map[string]string, source *corev1.ConfigMapProjection) {
-	for _, o := range k.objects {
-		if o.GetKind() != "ConfigMap" || o.GetName() != source.Name {
+	for _, obj := range k.objects {
+		if obj.GetKind() != "ConfigMap" || obj.GetName() != source.Name {
 			continue
 		}
-		data, _, _ := unstructured.NestedMap(o.Object, "data")
+
+		data, _, _ := unstructured.NestedMap(obj.Object, "data")
 		for key, value := range data {
 			text, _ := value.(string)
-			if at := slices.IndexFunc(source.Items, func(item corev1.KeyToPath) bool { return item.Key == key }); at >= 0 {
-				files[source.Items[at].Path] = text
+			index := slices.IndexFunc(source.Items, func(item corev1.KeyToPath) bool { return item.Key == key })
+			if index >= 0 {
+				files[source.Items[index].Path] = text
 			} else if len(source.Items) == 0 {
 				files[key] = text
 			}
@@ -108,60 +122,114 @@ func (k kubelet) addConfigMap(files map[string]string, source *corev1.ConfigMapP
 	}
 }
 
-func (k kubelet) run(volumes string, c corev1.Container) (corev1.ContainerStateTerminated, string) {
+// runContainer runs a container on a folder of volumes, and returns how it ended, and its log.
+func (k kubelet) runContainer(volumes string, container corev1.Container) (corev1.ContainerStateTerminated, string) {
 	k.t.Helper()
-	dir, scripts, postgresql := k.t.TempDir(), os.Getenv("IMAGE_SCRIPTS"), os.Getenv("POSTGRESQL_17")
-	standIns, err := filepath.Abs("testdata")
-	k.must(err)
+
+	dir := k.t.TempDir()
 	report := filepath.Join(dir, "report")
-	k.write(report, "")
-	k.write(filepath.Join(dir, "gitlab", "VERSION"), "18.11.4-ee\n")
-	k.write(filepath.Join(dir, "gitlab", "config", ".keep"), "")
-	args := []string{
-		"--unshare-user", "--unshare-pid", "--die-with-parent", "--uid", "1000", "--gid", "1000", "--dev", "/dev", "--proc", "/proc", "--tmpfs", "/tmp", "--dir", "/home/git",
-		"--bind", report, corev1.TerminationMessagePathDefault, "--bind", filepath.Join(dir, "gitlab"), "/srv/gitlab", "--ro-bind", standIns, "/opt/rails",
-		"--ro-bind", filepath.Join(scripts, "gitlab-base", "scripts"), "/scripts", "--ro-bind", filepath.Join(scripts, "gitlab-toolbox", "scripts"), "/opt/toolbox",
+	k.writeFile(report, "")
+	k.writeFile(filepath.Join(dir, "gitlab", "VERSION"), "18.11.4-ee\n")
+	k.writeFile(filepath.Join(dir, "gitlab", "config", ".keep"), "")
+
+	args := k.imageArgs(report, filepath.Join(dir, "gitlab"))
+	args = append(args, mountArgs(volumes, container.VolumeMounts)...)
+	if len(container.Command) == 0 {
+		container.Command = []string{"/opt/toolbox/bin/entrypoint.sh"}
 	}
-	for _, path := range []string{"/usr", "/bin", "/lib", "/lib64", "/etc/alternatives", "/etc/ld.so.cache", "/etc/magic", filepath.Dir(postgresql)} {
-		args = append(args, "--ro-bind-try", path, path)
-	}
-	for _, m := range slices.SortedFunc(slices.Values(c.VolumeMounts), func(a, b corev1.VolumeMount) int { return cmp.Compare(len(a.MountPath), len(b.MountPath)) }) {
-		args = append(args, map[bool]string{false: "--bind-try", true: "--ro-bind-try"}[m.ReadOnly], filepath.Join(volumes, m.Name, m.SubPath), m.MountPath)
-	}
-	if len(c.Command) == 0 {
-		c.Command = []string{"/opt/toolbox/bin/entrypoint.sh"}
-	}
-	for _, arg := range slices.Concat(c.Command, c.Args) {
+	for _, arg := range slices.Concat(container.Command, container.Args) {
 		args = append(args, strings.ReplaceAll(arg, "$$", "$"))
 	}
+
 	cmd := exec.Command("bwrap", args...)
-	cmd.Env = []string{"HOME=/home/git", "LANG=C.UTF-8", "RUBYLIB=/opt/toolbox/lib", "PATH=/opt/rails:/opt/toolbox/bin:" + postgresql + ":/usr/bin:/bin"}
-	for _, env := range c.Env {
+	cmd.Env = k.variables(container)
+	log, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		k.t.Fatal(err)
+	}
+
+	message, err := os.ReadFile(report)
+	k.must(err)
+	ended := corev1.ContainerStateTerminated{ExitCode: int32(cmd.ProcessState.ExitCode()), Message: string(message)}
+	return ended, string(log)
+}
+
+// imageArgs returns the arguments of bwrap that imitate the toolbox image.
+func (k kubelet) imageArgs(terminationLog, railsRoot string) []string {
+	k.t.Helper()
+
+	scripts := os.Getenv("IMAGE_SCRIPTS")
+	standIns, err := filepath.Abs("testdata")
+	k.must(err)
+	args := []string{
+		"--unshare-user", "--unshare-pid", "--die-with-parent",
+		"--uid", "1000", "--gid", "1000",
+		"--dev", "/dev", "--proc", "/proc", "--tmpfs", "/tmp",
+		"--dir", "/home/git",
+		"--bind", terminationLog, corev1.TerminationMessagePathDefault,
+		"--bind", railsRoot, "/srv/gitlab",
+		"--ro-bind", standIns, "/opt/rails",
+		"--ro-bind", filepath.Join(scripts, "gitlab-base", "scripts"), "/scripts",
+		"--ro-bind", filepath.Join(scripts, "gitlab-toolbox", "scripts"), "/opt/toolbox",
+	}
+
+	fromHost := []string{
+		"/usr", "/bin", "/lib", "/lib64", "/etc/alternatives", "/etc/ld.so.cache", "/etc/magic",
+		filepath.Dir(os.Getenv("POSTGRESQL_17")),
+	}
+	for _, path := range fromHost {
+		args = append(args, "--ro-bind-try", path, path)
+	}
+	return args
+}
+
+// mountArgs returns the arguments of bwrap that mount the volumes, outer folders first.
+func mountArgs(volumes string, mounts []corev1.VolumeMount) []string {
+	byPathLength := func(a, b corev1.VolumeMount) int { return cmp.Compare(len(a.MountPath), len(b.MountPath)) }
+
+	var args []string
+	for _, mount := range slices.SortedFunc(slices.Values(mounts), byPathLength) {
+		option := "--bind-try"
+		if mount.ReadOnly {
+			option = "--ro-bind-try"
+		}
+		args = append(args, option, filepath.Join(volumes, mount.Name, mount.SubPath), mount.MountPath)
+	}
+	return args
+}
+
+// variables returns the environment of a container, each entry as NAME=VALUE.
+func (k kubelet) variables(container corev1.Container) []string {
+	variables := []string{
+		"HOME=/home/git",
+		"LANG=C.UTF-8",
+		"RUBYLIB=/opt/toolbox/lib",
+		"PATH=/opt/rails:/opt/toolbox/bin:" + os.Getenv("POSTGRESQL_17") + ":/usr/bin:/bin",
+	}
+	for _, env := range container.Env {
 		value, found := strings.ReplaceAll(env.Value, "$$", "$"), true
 		if env.ValueFrom != nil && env.ValueFrom.SecretKeyRef != nil {
 			value, found = k.secret(env.ValueFrom.SecretKeyRef.Name, env.ValueFrom.SecretKeyRef.Key)
 		}
 		if found {
-			cmd.Env = append(cmd.Env, env.Name+"="+value)
+			variables = append(variables, env.Name+"="+value)
 		}
 	}
-	log, err := cmd.CombinedOutput()
-	if cmd.ProcessState == nil {
-		k.t.Fatal(err)
-	}
-	message, err := os.ReadFile(report)
-	k.must(err)
-	return corev1.ContainerStateTerminated{ExitCode: int32(cmd.ProcessState.ExitCode()), Message: string(message)}, string(log)
+	return variables
 }
 
-func (k kubelet) write(name, text string) {
+// writeFile creates a file and its folders.
+func (k kubelet) writeFile(name, text string) {
 	k.t.Helper()
+
 	k.must(os.MkdirAll(filepath.Dir(name), 0o750))
 	k.must(os.WriteFile(name, []byte(text), 0o600))
 }
 
+// must stops the test on an error.
 func (k kubelet) must(err error) {
 	k.t.Helper()
+
 	if err != nil {
 		k.t.Fatal(err)
 	}

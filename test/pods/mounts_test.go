@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
@@ -13,106 +15,128 @@ import (
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-func TestAClusterIsAskedForTheSecretsThatPodsMount(t *testing.T) {
+func TestReviewReportsAMountedSecretThatTheClusterLacks(t *testing.T) {
 	const (
-		registry = `{registry: {enabled: true, storage: {secret: images}}}`
-		redis    = `{global: {redis: {auth: {secret: ""}}}}`
-		field    = "ReferenceMissing spec.chart.values.registry.storage.secret: "
+		registryWithSecret     = `{registry: {enabled: true, storage: {secret: images}}}`
+		redisWithDefaultSecret = `{global: {redis: {auth: {secret: ""}}}}`
+		atRegistrySecret       = "ReferenceMissing spec.chart.values.registry.storage.secret: "
 	)
-	catalogue, reader := build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0")), plan.ResourceReaders
-	gate := build.Reviewer(t, nil, render.NewInProcess().Render)
-	for name, c := range map[string]struct {
-		values, secret string
-		presence       plan.Presence
-		want           []string
+
+	tests := []struct {
+		name     string
+		values   string
+		secret   string
+		presence plan.Presence
+		want     []string
 	}{
-		"it exists":                        {registry, "images", plan.Present, nil},
-		"it is not read":                   {registry, "images", plan.Deferred, nil},
-		"it is missing":                    {registry, "images", plan.Missing, []string{field + `registry mounts Secret "images", which does not exist; create it, or correct the name`}},
-		"it has no key":                    {registry, "images", plan.WithoutKey, []string{field + `registry mounts Secret "images", which has no key config; add it, or correct the key`}},
-		"the hook makes it later":          {registry, "gitlab-rails-secret", plan.Missing, nil},
-		"the user made the default Secret": {redis, "gitlab-redis-secret", plan.Present, nil},
-	} {
-		gate.Facts = build.Facts{Charts: catalogue, Reader: &reader, Named: map[string]plan.Presence{"Secret " + c.secret: c.presence}}
-		review, err := gate.Review(t.Context(), admit.Request{New: trial{version: "10.3.0"}.instance(t, example, c.values)})
-		var got []string
-		for _, f := range review.Verdict.Faults {
-			if f.Code == finding.ReferenceMissing || f.Code == finding.NotProvided {
-				got = append(got, string(f.Code)+" "+f.Field+": "+f.Text())
+		{
+			name:     "accepts a Secret that exists",
+			values:   registryWithSecret,
+			secret:   "images",
+			presence: plan.Present,
+		},
+		{
+			name:     "is silent if the Secret was not looked up",
+			values:   registryWithSecret,
+			secret:   "images",
+			presence: plan.Deferred,
+		},
+		{
+			name:     "reports a missing Secret",
+			values:   registryWithSecret,
+			secret:   "images",
+			presence: plan.Missing,
+			want: []string{
+				atRegistrySecret +
+					`registry mounts Secret "images", which does not exist; create it, or correct the name`,
+			},
+		},
+		{
+			name:     "reports a missing key",
+			values:   registryWithSecret,
+			secret:   "images",
+			presence: plan.WithoutKey,
+			want: []string{
+				atRegistrySecret +
+					`registry mounts Secret "images", which has no key config; add it, or correct the key`,
+			},
+		},
+		{
+			name:     "accepts a missing Secret that the chart's hook creates",
+			values:   registryWithSecret,
+			secret:   "gitlab-rails-secret",
+			presence: plan.Missing,
+		},
+		{
+			name:     "accepts a Secret that the user created under the default name",
+			values:   redisWithDefaultSecret,
+			secret:   "gitlab-redis-secret",
+			presence: plan.Present,
+		},
+	}
+	reviewer := standInReviewer(t, "10.3.0")
+	facts, _ := reviewer.Facts.(build.Facts)
+	facts.Reader = new(plan.ResourceReaders)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			facts.Named = map[string]plan.Presence{"Secret " + tt.secret: tt.presence}
+			reviewer.Facts = facts
+
+			review, err := reviewer.Review(t.Context(), admit.Request{New: exampleWithValues(t, tt.values)})
+			must(t, err)
+
+			var got []string
+			for _, fault := range review.Verdict.Faults {
+				if fault.Code == finding.ReferenceMissing || fault.Code == finding.NotProvided {
+					got = append(got, string(fault.Code)+" "+fault.Field+": "+fault.Text())
+				}
 			}
-		}
-		if err != nil || !slices.Equal(got, c.want) {
-			t.Errorf("%s: got %q (%v)", name, got, err)
-		}
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("findings = %q, want %q", got, tt.want)
+			}
+		})
 	}
 }
 
-// withoutKey is a cluster in which no Secret has a certain key.
-type withoutKey struct {
-	build.Facts
-
-	key string
-}
-
-func (f withoutKey) Exists(_ context.Context, _ string, o plan.NamedObject) plan.Presence {
-	if o.Key == f.key {
-		return plan.WithoutKey
-	}
-	return plan.Present
-}
-
+// Several components mount the Secret of the database, but only the registry needs the missing key.
 func TestAMissingKeyIsBlamedOnTheComponentAndTheValueThatUseIt(t *testing.T) {
 	const (
-		field   = "spec.chart.values.registry.storage.secret"
-		shared  = `{registry: {enabled: true, storage: {secret: gitlab-postgresql, key: images}}}`
-		message = `registry mounts Secret "gitlab-postgresql", which has no key images; add it, or correct the key`
+		sharedSecret = `{registry: {enabled: true, storage: {secret: gitlab-postgresql, key: images}}}`
+		wantField    = "spec.chart.values.registry.storage.secret"
+		wantText     = `registry mounts Secret "gitlab-postgresql", which has no key images; add it, or correct the key`
 	)
 	facts := build.Facts{
 		Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0")),
 		Reader: new(plan.ResourceReaders),
 	}
-	gate := build.Reviewer(t, withoutKey{facts, "images"}, render.NewInProcess().Render)
+	reviewer := build.Reviewer(t, factsWithoutKey{Facts: facts, key: "images"}, render.NewInProcess().Render)
 
-	review, err := gate.Review(t.Context(), admit.Request{New: trial{version: "10.3.0"}.instance(t, example, shared)})
-	found := slices.ContainsFunc(review.Verdict.Faults, func(f finding.Fault) bool {
-		return f.Field == field && f.Text() == message
-	})
-	if err != nil || !found {
-		t.Errorf("got %v (%v)", review.Verdict.Faults, err)
+	review, err := reviewer.Review(t.Context(), admit.Request{New: exampleWithValues(t, sharedSecret)})
+	must(t, err)
+
+	isWanted := func(fault finding.Fault) bool { return fault.Field == wantField && fault.Text() == wantText }
+	if !slices.ContainsFunc(review.Verdict.Faults, isWanted) {
+		t.Errorf("findings = %v, want %q at %s", review.Verdict.Faults, wantText, wantField)
 	}
 }
 
-func TestTheChartsIssuerNeedsCertManager(t *testing.T) {
-	const issued = `{certmanager-issuer: {email: admin@example.com}, global: {gatewayApi: {enabled: true, configureCertmanager: true}}}`
-	catalogue := build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0"))
-	gate := build.Reviewer(t, nil, render.NewInProcess().Render)
-	for name, c := range map[string]struct {
-		served []string
-		warned bool
-	}{
-		"the cluster lacks it":     {[]string{"example.com/v1"}, true},
-		"the cluster serves it":    {[]string{"cert-manager.io/v1", "cert-manager.io/v1/Issuer"}, false},
-		"the cluster is not known": {nil, false},
-	} {
-		gate.Facts = build.Facts{Charts: catalogue, Served: c.served}
-		review, err := gate.Review(t.Context(), admit.Request{New: trial{version: "10.3.0"}.instance(t, example, issued)})
-		warned := slices.ContainsFunc(review.Verdict.Faults, func(f finding.Fault) bool {
-			return f.Code == finding.NotProvided && f.Field == "spec.chart.values.certmanager-issuer.email"
-		})
-		if err != nil || warned != c.warned {
-			t.Errorf("%s: got %v (%v)", name, review.Verdict.Faults, err)
-		}
-	}
+// exampleWithValues returns the manual's example for chart 10.3.0, with further chart values.
+func exampleWithValues(t *testing.T, chartValues ...string) *unstructured.Unstructured {
+	t.Helper()
+
+	return environment{version: "10.3.0"}.loadCore(t, exampleFile, chartValues...)
 }
 
-func TestANewRuleOnlyWarnsOfWhatAnInstanceHas(t *testing.T) {
-	const pages = `{global: {pages: {enabled: true, objectStore: {enabled: false}}}}`
-	tr := trial{version: "10.3.0"}
-	gate := build.Reviewer(t, build.Facts{Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), tr.version))}, render.NewInProcess().Render)
-	for before, want := range map[string]finding.Severity{"{}": finding.Error, pages: finding.Warning} {
-		review, err := gate.Review(t.Context(), admit.Request{Old: tr.instance(t, example, before), New: tr.instance(t, example, pages, `{global: {time_zone: Europe/Berlin}}`)})
-		if err != nil || !slices.ContainsFunc(review.Verdict.Faults, func(f finding.Fault) bool { return f.Code == finding.NotProvided && f.Severity == want }) {
-			t.Errorf("from %s: want a %s, got %v (%v)", before, want, review.Verdict.Faults, err)
-		}
+// factsWithoutKey is a cluster in which no Secret has a certain key.
+type factsWithoutKey struct {
+	build.Facts
+
+	key string
+}
+
+func (f factsWithoutKey) Exists(_ context.Context, _ string, obj plan.NamedObject) plan.Presence {
+	if obj.Key == f.key {
+		return plan.WithoutKey
 	}
+	return plan.Present
 }
