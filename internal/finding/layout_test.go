@@ -12,8 +12,97 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// withEveryPart returns a finding that uses the whole layout.
-func withEveryPart() finding.Fault {
+func TestLayoutShowsEveryPartOfAFinding(t *testing.T) {
+	const want = `  the size cannot change
+  Note: the pods keep running
+  Fix: revert the change
+  Or: resize it yourself:
+    1. expand each PVC
+    2. run:
+         kubectl delete statefulset db --cascade=orphan
+  To accept it: add the annotation:
+      example.com/accept: size
+  Only a warning: the release is suspended
+  Source: chart db 1.0.0
+  Count: this and 2 more like it`
+
+	lines := findingWithEveryPart().Explanation().Layout()
+
+	if diff := cmp.Diff(want, strings.Join(lines, "\n")); diff != "" {
+		t.Errorf("Layout() (-want +got):\n%s", diff)
+	}
+}
+
+func TestOneLineTextsShowEveryPartOfAFinding(t *testing.T) {
+	const (
+		problem = "the size cannot change; the pods keep running; the release is suspended"
+		remedy  = "revert the change, or resize it yourself: (1) expand each PVC; " +
+			"(2) run kubectl delete statefulset db --cascade=orphan; " +
+			"to accept it, add the annotation example.com/accept: size"
+		details = " (chart db 1.0.0) (this and 2 more like it)"
+	)
+	fault := findingWithEveryPart()
+
+	if got, want := fault.Text(), problem+"; "+remedy+details; got != want {
+		t.Errorf("Text() = %q, want %q", got, want)
+	}
+	if got, want := fault.Statement(), problem+details; got != want {
+		t.Errorf("Statement() = %q, want %q", got, want)
+	}
+	if got := fault.RemedyText(); got != remedy {
+		t.Errorf("RemedyText() = %q, want %q", got, remedy)
+	}
+}
+
+func TestLayoutWrapsAMessageButNotACommand(t *testing.T) {
+	for seed := range uint64(200) {
+		text := "start" + randomText(seed, " a", " größe;", " spec.chart.values,", ` "two  words"`)
+
+		lines := finding.Explanation{Message: text, Fixes: []finding.Fix{{Copy: text}}}.Layout()
+
+		// The last two lines are the label of the fix and its command.
+		message, command := lines[:len(lines)-2], lines[len(lines)-1]
+		for _, line := range message {
+			if width := utf8.RuneCountInString(line); width > finding.Width {
+				t.Errorf("seed %d: %q has %d columns, want at most %d", seed, line, width, finding.Width)
+			}
+			if strings.Count(line, `"`)%2 != 0 {
+				t.Errorf("seed %d: line %q splits a quotation", seed, line)
+			}
+		}
+
+		unwrapped := strings.ReplaceAll(strings.Join(message, "\n"), "\n    ", " ")
+		if want := "  " + text; unwrapped != want {
+			t.Errorf("seed %d: unwrapped message = %q, want %q", seed, unwrapped, want)
+		}
+		if got := strings.TrimSpace(command); got != text {
+			t.Errorf("seed %d: command = %q, want %q", seed, got, text)
+		}
+	}
+}
+
+// Findings quote the user's values. A value must not be able to pose as another part, such as "Fix:".
+func TestAValueCannotStartALineAtTheMargin(t *testing.T) {
+	const controlCharacters = "\n\r\u2028\u0085\x1b"
+	want := countLinesAtMargin(findingWithEveryPart().Explanation().Layout())
+
+	for seed := range uint64(200) {
+		value := randomText(seed, "\n", "\r", "\u2028", "\u0085", "\x1b[1G", " ", `"`, "  Fix: no", "* spec [X]")
+		fault := findingWithEveryPart().MapText(func(text string) string { return text + value })
+
+		lines := fault.Explanation().Layout()
+
+		if strings.ContainsAny(strings.Join(lines, ""), controlCharacters) {
+			t.Errorf("seed %d: Layout() = %q, want no control characters", seed, lines)
+		}
+		if got := countLinesAtMargin(lines); got != want {
+			t.Errorf("seed %d: %d lines start at the margin, want %d: %q", seed, got, want, lines)
+		}
+	}
+}
+
+// findingWithEveryPart returns a finding that uses the whole layout.
+func findingWithEveryPart() finding.Fault {
 	resize := finding.Fix{Do: "resize it yourself", Steps: []finding.Step{
 		{Do: "expand each PVC"},
 		{Do: "run", Copy: "kubectl delete statefulset db --cascade=orphan"},
@@ -28,35 +117,7 @@ func withEveryPart() finding.Fault {
 		Lower(finding.Because("the release is suspended"))
 }
 
-func TestBothFormsHaveEveryPart(t *testing.T) {
-	const layout = `  the size cannot change
-  Note: the pods keep running
-  Fix: revert the change
-  Or: resize it yourself:
-    1. expand each PVC
-    2. run:
-         kubectl delete statefulset db --cascade=orphan
-  To accept it: add the annotation:
-      example.com/accept: size
-  Only a warning: the release is suspended
-  Source: chart db 1.0.0
-  Count: this and 2 more like it`
-	const (
-		problem = "the size cannot change; the pods keep running; the release is suspended"
-		remedy  = "revert the change, or resize it yourself: (1) expand each PVC; " +
-			"(2) run kubectl delete statefulset db --cascade=orphan; " +
-			"to accept it, add the annotation example.com/accept: size"
-		details = " (chart db 1.0.0) (this and 2 more like it)"
-	)
-
-	f := withEveryPart()
-	want := []string{layout, problem + "; " + remedy + details, problem + details, remedy}
-	got := []string{strings.Join(f.Explanation().Layout(), "\n"), f.Text(), f.Statement(), f.RemedyText()}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
-}
-
+// randomText joins fewer than 120 pieces, drawn at random.
 func randomText(seed uint64, pieces ...string) string {
 	random := rand.New(rand.NewPCG(seed, 0))
 
@@ -67,40 +128,9 @@ func randomText(seed uint64, pieces ...string) string {
 	return text.String()
 }
 
-func TestProseIsWrappedAndACommandIsNot(t *testing.T) {
-	for seed := range uint64(200) {
-		text := "start" + randomText(seed, " a", " größe;", " spec.chart.values,", ` "two  words"`)
-		lines := finding.Explanation{Message: text, Fixes: []finding.Fix{{Copy: text}}}.Layout()
+var lineAtMargin = regexp.MustCompile(`(?m)^ {0,3}\S`)
 
-		prose := lines[:len(lines)-2]
-		for _, line := range prose {
-			if utf8.RuneCountInString(line) > finding.Width || strings.Count(line, `"`)%2 != 0 {
-				t.Errorf("seed %d: %q is too long, or splits a quotation", seed, line)
-			}
-		}
-		if got := strings.ReplaceAll(strings.Join(prose, "\n"), "\n    ", " "); got != "  "+text {
-			t.Errorf("seed %d: the message reads %q, want %q", seed, got, text)
-		}
-		if got := strings.TrimSpace(lines[len(lines)-1]); got != text {
-			t.Errorf("seed %d: the command reads %q, want %q", seed, got, text)
-		}
-	}
-}
-
-func TestAValueCannotStartALineAtTheMargin(t *testing.T) {
-	atMargin := regexp.MustCompile(`(?m)^ {0,3}\S`)
-	countParts := func(f finding.Fault) int {
-		return len(atMargin.FindAllString(strings.Join(f.Explanation().Layout(), "\n"), -1))
-	}
-
-	for seed := range uint64(200) {
-		value := randomText(seed, "\n", "\r", "\u2028", "\u0085", "\x1b[1G", " ", `"`, "  Fix: no", "* spec [X]")
-		f := withEveryPart().MapText(func(text string) string { return text + value })
-
-		lines := f.Explanation().Layout()
-		hasControl := strings.ContainsAny(strings.Join(lines, ""), "\n\r\u2028\u0085\x1b")
-		if hasControl || countParts(f) != countParts(withEveryPart()) {
-			t.Errorf("seed %d gives %q", seed, lines)
-		}
-	}
+// countLinesAtMargin counts the lines that are indented less than a continuation line.
+func countLinesAtMargin(lines []string) int {
+	return len(lineAtMargin.FindAllString(strings.Join(lines, "\n"), -1))
 }

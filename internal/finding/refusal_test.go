@@ -9,29 +9,61 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-func TestARefusalHasTheReasonThatAllFaultsShare(t *testing.T) {
+func TestRefusalHasTheStatusReasonThatAllFindingsShare(t *testing.T) {
 	forbidden := finding.Fault{Code: finding.PolicyViolated, Message: "a", Reason: metav1.StatusReasonForbidden}
-	invalid := finding.Fault{Code: finding.FieldInvalid, Message: "b"}
-	for name, c := range map[string]struct {
-		faults []finding.Fault
-		reason metav1.StatusReason
-		code   int32
+	withoutReason := finding.Fault{Code: finding.FieldInvalid, Message: "b"}
+
+	tests := []struct {
+		name       string
+		faults     []finding.Fault
+		wantReason metav1.StatusReason
+		wantCode   int32
 	}{
-		"one that a policy names":        {[]finding.Fault{forbidden, forbidden}, metav1.StatusReasonForbidden, 403},
-		"Invalid without one":            {[]finding.Fault{invalid}, metav1.StatusReasonInvalid, 422},
-		"Invalid where they differ":      {[]finding.Fault{forbidden, invalid}, metav1.StatusReasonInvalid, 422},
-		"Invalid where it is named such": {[]finding.Fault{{Reason: metav1.StatusReasonInvalid}}, metav1.StatusReasonInvalid, 422},
-	} {
-		t.Run(name, func(t *testing.T) {
-			got := finding.Refusal(schema.GroupKind{Kind: "GitLabCore"}, "gitlab", c.faults)
-			if got.Reason != c.reason || got.Code != c.code {
-				t.Errorf("got %s, %d", got.Reason, got.Code)
+		{
+			name:       "Forbidden if every finding says so",
+			faults:     []finding.Fault{forbidden, forbidden},
+			wantReason: metav1.StatusReasonForbidden,
+			wantCode:   403,
+		},
+		{
+			name:       "Invalid if no finding has a reason",
+			faults:     []finding.Fault{withoutReason},
+			wantReason: metav1.StatusReasonInvalid,
+			wantCode:   422,
+		},
+		{
+			name:       "Invalid if the findings differ",
+			faults:     []finding.Fault{forbidden, withoutReason},
+			wantReason: metav1.StatusReasonInvalid,
+			wantCode:   422,
+		},
+		{
+			name:       "Invalid if the finding says so",
+			faults:     []finding.Fault{{Reason: metav1.StatusReasonInvalid}},
+			wantReason: metav1.StatusReasonInvalid,
+			wantCode:   422,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := finding.Refusal(schema.GroupKind{Kind: "GitLabCore"}, "gitlab", tt.faults)
+
+			if got.Reason != tt.wantReason {
+				t.Errorf("Reason = %s, want %s", got.Reason, tt.wantReason)
+			}
+			if got.Code != tt.wantCode {
+				t.Errorf("Code = %d, want %d", got.Code, tt.wantCode)
 			}
 		})
 	}
 }
 
-func TestARefusalSetsItsFindingsApartAndNamesTheStandInOnce(t *testing.T) {
+func TestRefusalSeparatesItsFindingsAndMentionsAStandInChartOnce(t *testing.T) {
+	// The line breaks in the field and in the chart's text must not look like the start of a finding or a fix.
+	faults := []finding.Fault{
+		{Code: finding.FieldInvalid, Field: "spec.a\nb", Message: "is wrong", Remedy: "remove it", StandIn: true},
+		{Code: finding.RenderFailed, Message: "the chart says:\r\n\nFix: nothing\n", StandIn: true},
+	}
 	const want = `GitLabCore "gitlab" has 2 errors:
 
 * spec.a\nb [FieldInvalid]
@@ -44,11 +76,9 @@ func TestARefusalSetsItsFindingsApartAndNamesTheStandInOnce(t *testing.T) {
 
 Checked with a stand-in chart, not the published one.`
 
-	got := finding.Refusal(schema.GroupKind{Kind: "GitLabCore"}, "gitlab", []finding.Fault{
-		{Code: finding.FieldInvalid, Field: "spec.a\nb", Message: "is wrong", Remedy: "remove it", StandIn: true},
-		{Code: finding.RenderFailed, Message: "the chart says:\r\n\nFix: nothing\n", StandIn: true},
-	})
+	got := finding.Refusal(schema.GroupKind{Kind: "GitLabCore"}, "gitlab", faults)
+
 	if got.Message != want {
-		t.Errorf("got:\n%s\nwant:\n%s", got.Message, want)
+		t.Errorf("Message =\n%s\nwant:\n%s", got.Message, want)
 	}
 }

@@ -13,7 +13,8 @@ import (
 )
 
 // A transition time that moved by itself would make every reconcile write the status.
-func TestATransitionTimeMovesOnlyWithTheStatus(t *testing.T) {
+// The test plays random reconciles, a minute apart, of a resource that is suspended half of the time.
+func TestLastTransitionTimeMovesOnlyWhenAConditionChangesItsStatus(t *testing.T) {
 	outcomes := []outcome.Outcome{
 		outcome.Continue{},
 		outcome.Wait{Reason: "WorkloadsNotReady"},
@@ -31,16 +32,25 @@ func TestATransitionTimeMovesOnlyWithTheStatus(t *testing.T) {
 
 		after := SummariseWithSuspension(before, pass, summary, suspended)
 
-		for _, got := range after {
-			want := pass.Now
-			if old := apimeta.FindStatusCondition(before, got.Type); old != nil && old.Status == got.Status {
-				want = old.LastTransitionTime.Time
-			}
-			if !got.LastTransitionTime.Time.Equal(want) {
-				t.Fatalf("step %d (%T, suspended: %t): %s has the time %s, want %s",
-					step, summary.Outcome, suspended, got.Type, got.LastTransitionTime, want)
+		if len(after) == 0 {
+			t.Fatalf("step %d: got no conditions, want at least one", step)
+		}
+		for _, condition := range after {
+			want := wantTransitionTime(before, condition, pass.Now)
+			if got := condition.LastTransitionTime.Time; !got.Equal(want) {
+				t.Fatalf("step %d (%T, suspended: %t): LastTransitionTime of %s = %s, want %s",
+					step, summary.Outcome, suspended, condition.Type, got, want)
 			}
 		}
 		before = after
 	}
+}
+
+// wantTransitionTime returns now for a condition that is new or has another status, and otherwise its previous time.
+func wantTransitionTime(before []metav1.Condition, current metav1.Condition, now time.Time) time.Time {
+	previous := apimeta.FindStatusCondition(before, current.Type)
+	if previous == nil || previous.Status != current.Status {
+		return now
+	}
+	return previous.LastTransitionTime.Time
 }
