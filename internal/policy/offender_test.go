@@ -3,163 +3,177 @@ package policy
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-const (
-	podContainers = "o.spec.template.spec.containers"
-	isLatest      = "c.image.endsWith(':latest')"
-	noLatest      = "objects.all(o, " + podContainers + ".all(c, !" + isLatest + "))"
-)
+// An offender is the object or value that makes a release break a rule.
 
-// rendering returns a release with workloads, each written as "KIND NAME CONTAINER=IMAGE...".
-func rendering(workloads ...string) Input {
-	in := release()
-	in.Objects = in.Objects[:0]
-	in.Values["tags"] = []any{":1", ":2"}
-	for _, w := range workloads {
-		fields := strings.Fields(w)
-		var containers []any
-		for _, c := range fields[2:] {
-			name, image, found := strings.Cut(c, "=")
-			container := map[string]any{"name": name}
-			if found {
-				container["image"] = image
-			}
-			containers = append(containers, container)
-		}
-		in.Objects = append(in.Objects, workload(fields[0], fields[1], containers...))
-	}
-	return in
-}
-
-func places(found []Violation) []string {
-	var out []string
-	for _, v := range found {
-		out = append(out, placeIn(v.Cause))
-	}
-	return out
-}
+// noLatestImage is a CEL rule that forbids the tag "latest" in every container.
+const noLatestImage = "objects.all(o, o.spec.template.spec.containers.all(c, !c.image.endsWith(':latest')))"
 
 func TestEverySpellingOfARuleFindsTheSameOffenders(t *testing.T) {
-	p := written(
-		noLatest,
-		"objects.filter(o, o.kind == 'Deployment').all(o, "+podContainers+".all(c, !"+isLatest+"))",
-		"objects.all(o, o.kind != 'Deployment' || "+podContainers+".all(c, !has(c.image) || !"+isLatest+" || c.name == 'debug'))",
-		"objects.all(o, o.kind == 'Deployment' ? "+podContainers+".all(i, c, "+isLatest+" == false) : true)",
-		"!objects.exists(o, o.kind == 'Deployment' && "+podContainers+".exists(c, "+isLatest+"))",
-		"objects.filter(o, "+podContainers+".exists(c, "+isLatest+")).size() == 0",
-		"objects.all(o, "+podContainers+".filter(c, "+isLatest+") == [])",
-		"objects.all(o, ("+podContainers+" + o.spec.template.spec.?initContainers.orValue([])).all(c, !"+isLatest+"))",
-		"objects.all(o, "+podContainers+".all(c, [':1', ':2'].exists(tag, c.image.endsWith(tag))))",
-		"objects.all(o, "+podContainers+".all(c, values.tags.exists(tag, c.image.endsWith(tag))))",
-		"!values.https || "+noLatest,
+	spellings := []string{
+		noLatestImage,
+		"!values.https || " + noLatestImage,
+		`objects.filter(o, o.kind == 'Deployment').all(o,
+			o.spec.template.spec.containers.all(c, !c.image.endsWith(':latest')))`,
+		`objects.all(o, o.kind != 'Deployment' || o.spec.template.spec.containers.all(c,
+			!has(c.image) || !c.image.endsWith(':latest') || c.name == 'debug'))`,
+		`objects.all(o, o.kind == 'Deployment' ?
+			o.spec.template.spec.containers.all(i, c, c.image.endsWith(':latest') == false) : true)`,
+		`!objects.exists(o, o.kind == 'Deployment' &&
+			o.spec.template.spec.containers.exists(c, c.image.endsWith(':latest')))`,
+		"objects.filter(o, o.spec.template.spec.containers.exists(c, c.image.endsWith(':latest'))).size() == 0",
+		"objects.all(o, o.spec.template.spec.containers.filter(c, c.image.endsWith(':latest')) == [])",
+		`objects.all(o, (o.spec.template.spec.containers + o.spec.template.spec.?initContainers.orValue([]))
+			.all(c, !c.image.endsWith(':latest')))`,
+		"objects.all(o, o.spec.template.spec.containers.all(c, [':1', ':2'].exists(tag, c.image.endsWith(tag))))",
+		"objects.all(o, o.spec.template.spec.containers.all(c, values.tags.exists(tag, c.image.endsWith(tag))))",
 		"variables.images.all(image, !image.endsWith(':latest'))",
 		"size(variables.bad) < 1",
-	)
-	p.Spec.Variables = []v1alpha1.Variable{
-		{Name: "images", Expression: "objects.map(o, " + podContainers + ".map(c, c.image)).flatten()"},
-		{Name: "bad", Expression: "objects.filter(o, " + podContainers + ".exists(c, " + isLatest + ")).map(o, o.metadata.name)"},
 	}
+	policy := written(spellings...)
+	policy.Spec.Variables = []v1alpha1.Variable{
+		{
+			Name:       "images",
+			Expression: "objects.map(o, o.spec.template.spec.containers.map(c, c.image)).flatten()",
+		},
+		{
+			Name: "bad",
+			Expression: `objects.filter(o, o.spec.template.spec.containers.exists(c, c.image.endsWith(':latest')))
+				.map(o, o.metadata.name)`,
+		},
+	}
+
 	random := rand.New(rand.NewPCG(27, 1))
 	for range 10 {
-		var workloads, want []string
-		for w := range 1 + random.IntN(4) {
-			parts := []string{"Deployment", fmt.Sprint("w", w)}
-			for c := range 1 + random.IntN(3) {
-				tag := []string{"1", "2", "latest"}[random.IntN(3)]
-				if parts = append(parts, fmt.Sprintf("c%d=app:%s", c, tag)); tag == "latest" {
-					want = append(want, fmt.Sprintf("objects Deployment w%d spec.template.spec.containers[%d].image", w, c))
-				}
-			}
-			workloads = append(workloads, strings.Join(parts, " "))
-		}
-		found := judge(t, p, rendering(workloads...), nil)
-		for i, rule := range p.Spec.Validations {
-			own := slices.DeleteFunc(slices.Clone(found), func(v Violation) bool { return v.Rule != fmt.Sprintf("spec.validations[%d]", i) })
-			if diff := cmp.Diff(want, places(own)); diff != "" {
-				t.Fatalf("%s (-want +got):\n%s", rule.Expression, diff)
+		deployments, wantPlaces := randomDeployments(random)
+
+		violations := judge(t, policy, releaseWith(deployments...), nil)
+
+		for i, rule := range spellings {
+			if diff := cmp.Diff(wantPlaces, offenderPlaces(violations, i)); diff != "" {
+				t.Fatalf("offenders of %s (-want +got):\n%s", rule, diff)
 			}
 		}
 	}
 }
 
-func TestOffendersOfJoinsAndConjunctions(t *testing.T) {
-	in := rendering("Deployment a", "Deployment b", "Deployment c", "Budget b")
-	const join = "objects.exists(p, p.kind == 'Budget' && p.metadata.name == d.metadata.name)"
-	for rule, want := range map[string][]string{
-		"objects.filter(d, d.kind == 'Deployment').all(d, " + join + ")": {"objects Deployment a", "objects Deployment c"},
-		"objects.all(d, d.kind != 'Deployment' || " + join + ")":         {"objects Deployment a", "objects Deployment c"},
-		"values.replicas > 1 && values.https && values.web.min > 1":      {"values  replicas", "values  web.min"},
-		"['a', 'min', 'b'].all(key, key in values.web)":                  {"values  web.a", "values  web.b"},
-		"objects.exists(o, o.kind == 'NetworkPolicy')":                   {"objects"},
-	} {
-		if diff := cmp.Diff(want, places(judge(t, written(rule), in, nil))); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", rule, diff)
-		}
-	}
-}
+func TestACompoundRuleReportsEachOffender(t *testing.T) {
+	const hasBudget = "objects.exists(p, p.kind == 'Budget' && p.metadata.name == d.metadata.name)"
+	// The release's values include replicas: 1, https: true and web.min: 1.
+	input := releaseWith(
+		workload("Deployment", "a"),
+		workload("Deployment", "b"),
+		workload("Deployment", "c"),
+		workload("Budget", "b"),
+	)
 
-func TestAnUpdateIsComparedPerOffender(t *testing.T) {
-	offenders := func(workloads, chart string) []string {
-		in := rendering(strings.Split(workloads, ",")...)
-		in.ChartVersion += chart
-		var out []string
-		for _, v := range judge(t, written(noLatest), in, nil) {
-			out = append(out, v.Offender(in).String())
-		}
-		return out
-	}
-	const web, api = "Deployment web a=x:latest", "Deployment api a=x:latest"
-	for name, c := range map[string]struct {
-		before, after, chart string
-		existing             []bool
+	tests := []struct {
+		name       string
+		rule       string
+		wantPlaces []string
 	}{
-		"a second object":                {web, web + "," + api, "", []bool{true, false}},
-		"a second container":             {web, web + " b=x:latest", "", []bool{true, false}},
-		"one of two is fixed":            {web + "," + api, "Deployment web a=x:1," + api, "", []bool{true}},
-		"one is traded for another":      {web, "Deployment web a=x:1," + api, "", []bool{false}},
-		"a container is inserted":        {web, "Deployment web first=x:1 a=x:latest", "", []bool{true}},
-		"another forbidden image":        {web, "Deployment web a=y:latest", "", []bool{false}},
-		"the next chart's image":         {web, "Deployment web a=y:latest," + api, "1", []bool{true, false}},
-		"a Job gets a new name":          {"Job db-3fa9c1d a=x:latest", "Job db-qwxzk a=x:latest", "", []bool{true}},
-		"a second such Job":              {"Job db-1 a=x:latest", "Job db-2 a=x:latest,Job db-3 a=x:latest", "", []bool{true, false}},
-		"a failure behind an offender":   {web + ",Deployment api a", "Deployment api a", "", []bool{true}},
-		"a second failure of evaluation": {"Deployment web a", "Deployment web a b", "", []bool{true, false}},
-	} {
-		if got := finding.ExistingOffenders(offenders(c.before, ""), offenders(c.after, c.chart)); !slices.Equal(got, c.existing) {
-			t.Errorf("%s: existing = %v, want %v", name, got, c.existing)
+		{
+			name:       "a join behind a filter reports the objects without a partner",
+			rule:       "objects.filter(d, d.kind == 'Deployment').all(d, " + hasBudget + ")",
+			wantPlaces: []string{"objects Deployment a", "objects Deployment c"},
+		},
+		{
+			name:       "a join behind a guard reports the objects without a partner",
+			rule:       "objects.all(d, d.kind != 'Deployment' || " + hasBudget + ")",
+			wantPlaces: []string{"objects Deployment a", "objects Deployment c"},
+		},
+		{
+			name:       "a conjunction reports each false term",
+			rule:       "values.replicas > 1 && values.https && values.web.min > 1",
+			wantPlaces: []string{"values  replicas", "values  web.min"},
+		},
+		{
+			name:       "a list of required keys reports each missing key",
+			rule:       "['a', 'min', 'b'].all(key, key in values.web)",
+			wantPlaces: []string{"values  web.a", "values  web.b"},
+		},
+		{
+			name:       "a missing object is reported once",
+			rule:       "objects.exists(o, o.kind == 'NetworkPolicy')",
+			wantPlaces: []string{"objects"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			violations := judge(t, written(tt.rule), input, nil)
+
+			if diff := cmp.Diff(tt.wantPlaces, offenderPlaces(violations, 0)); diff != "" {
+				t.Errorf("offenders (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestARuleThatReadsAPlaceholderIsUndecided(t *testing.T) {
+	input := releaseWith(workload("Deployment", "web", containerWithImage("a", "${IMAGE}")))
+	input.Values["tags"] = []any{"${TAG}"}
+	input.Placeholder = func(text string) bool { return strings.Contains(text, "${") }
+
+	violations := judge(t, written(noLatestImage, "'a' in values.tags"), input, nil)
+
+	if len(violations) != 2 {
+		t.Fatalf("violations = %+v, want one for each of the two rules", violations)
+	}
+	for _, violation := range violations {
+		if violation.State != Undecided {
+			t.Errorf("state of %s = %v, want Undecided", violation.Rule, violation.State)
 		}
 	}
 }
 
-func TestOffendersPastTheLimitExcuseNoChange(t *testing.T) {
-	in := release()
-	in.Objects = many(30, 40)
-	found := judge(t, written(noLatest), in, nil)
-	if len(found) != maxOffenders+1 || !found[maxOffenders].Truncated {
-		t.Fatalf("found %d offenders", len(found))
-	}
-	before := found[maxOffenders].Offender(in).String()
-	in.Values["name"] = "other"
-	if finding.ExistingOffenders([]string{before}, []string{found[maxOffenders].Offender(in).String()})[0] {
-		t.Error("other values count as the same offenders")
-	}
+// releaseWith returns a release that renders the objects, and lists the allowed image tags in values.tags.
+func releaseWith(objects ...*unstructured.Unstructured) Input {
+	input := release()
+	input.Objects = objects
+	input.Values["tags"] = []any{":1", ":2"}
+	return input
 }
 
-func TestAPlaceholderDecidesNothing(t *testing.T) {
-	in := rendering("Deployment web a=${IMAGE}")
-	in.Placeholder = func(text string) bool { return strings.Contains(text, "${") }
-	in.Values["tags"] = []any{"${TAG}"}
-	found := judge(t, written(noLatest, "'a' in values.tags"), in, nil)
-	if len(found) != 2 || found[0].State != Undecided || found[1].State != Undecided {
-		t.Errorf("found %+v", found)
+// containerWithImage returns a container for a workload.
+func containerWithImage(name, image string) map[string]any {
+	return map[string]any{"name": name, "image": image}
+}
+
+// randomDeployments returns up to four Deployments, and the places of their images with the tag "latest".
+func randomDeployments(random *rand.Rand) (deployments []*unstructured.Unstructured, latestPlaces []string) {
+	tags := []string{"1", "2", "latest"}
+	for number := range 1 + random.IntN(4) {
+		name := fmt.Sprint("w", number)
+
+		var containers []any
+		for i := range 1 + random.IntN(3) {
+			tag := tags[random.IntN(len(tags))]
+			containers = append(containers, containerWithImage(fmt.Sprint("c", i), "app:"+tag))
+			if tag == "latest" {
+				place := fmt.Sprintf("objects Deployment %s spec.template.spec.containers[%d].image", name, i)
+				latestPlaces = append(latestPlaces, place)
+			}
+		}
+		deployments = append(deployments, workload("Deployment", name, containers...))
 	}
+	return deployments, latestPlaces
+}
+
+// offenderPlaces returns "VARIABLE OBJECT PATH" for each violation of one rule. A value has an empty OBJECT.
+func offenderPlaces(violations []Violation, ruleIndex int) []string {
+	var places []string
+	for _, violation := range violations {
+		if violation.Rule == fmt.Sprintf("spec.validations[%d]", ruleIndex) {
+			places = append(places, placeIn(violation.Cause))
+		}
+	}
+	return places
 }

@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -9,44 +8,117 @@ import (
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
 )
 
-// resourceRules reads "GROUP VERSION RESOURCE OPERATION...".
-func resourceRules(text string) []v1alpha1.ResourceRule {
-	if f := strings.Fields(text); len(f) > 0 {
-		return []v1alpha1.ResourceRule{{APIGroups: f[:1], APIVersions: f[1:2], Resources: f[2:3], Operations: f[3:]}}
+func TestAPolicyCoversAHelmReleaseOnlyIfARuleNamesItsGroupOrResource(t *testing.T) {
+	const fluxGroup = "helm.toolkit.fluxcd.io"
+	helmRelease := Target{
+		Resource: schema.GroupVersionResource{Group: fluxGroup, Version: "v2beta2", Resource: "helmreleases"},
 	}
-	return nil
+	compiler := NewCompiler()
+
+	tests := []struct {
+		name         string
+		include      []v1alpha1.ResourceRule
+		exclude      []v1alpha1.ResourceRule
+		matchPolicy  string
+		wantCovered  bool
+		wantSkipped  bool // The rules seem to select the HelmRelease, but do not.
+		wantWarnings int
+		wantErrors   int
+	}{
+		{
+			name:        "wildcards alone skip it",
+			include:     resourceRules("*", "*", "*"),
+			wantSkipped: true,
+		},
+		{
+			name:    "an explicit exclusion is not a skip",
+			include: resourceRules("*", "*", "*"),
+			exclude: resourceRules("*", "*", "helmreleases"),
+		},
+		{
+			name:    "another resource does not cover it",
+			include: resourceRules("*", "*", "applications"),
+		},
+		{
+			name:        "its resource covers it",
+			include:     resourceRules("*", "*", "helmreleases", "CREATE", "UPDATE"),
+			wantCovered: true,
+		},
+		{
+			name:        "its group covers it",
+			include:     resourceRules(fluxGroup, "*", "*", "*"),
+			wantCovered: true,
+		},
+		{
+			name:        "another version covers it by default",
+			include:     resourceRules("*", "v2", "helmreleases"),
+			wantCovered: true,
+		},
+		{
+			name:        "another version does not cover it with an exact match",
+			include:     resourceRules("*", "v2", "helmreleases"),
+			matchPolicy: "Exact",
+		},
+		{
+			name:    "wildcards alone exclude it",
+			include: resourceRules("*", "*", "helmreleases"),
+			exclude: resourceRules("*", "*", "*"),
+		},
+		{
+			name:         "excluding only UPDATE leaves it covered, with a warning",
+			include:      resourceRules("*", "*", "helmreleases"),
+			exclude:      resourceRules("*", "*", "*", "UPDATE"),
+			wantCovered:  true,
+			wantWarnings: 1,
+		},
+		{
+			name:         "including only CREATE covers it, with a warning",
+			include:      resourceRules("*", "*", "helmreleases", "CREATE"),
+			wantCovered:  true,
+			wantWarnings: 1,
+		},
+		{
+			name:       "a rule for DELETE is an error",
+			include:    resourceRules("*", "*", "gitlabcores", "DELETE"),
+			wantErrors: 1,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			releasePolicy := written("true")
+			releasePolicy.Spec.MatchConstraints = v1alpha1.MatchConstraints{
+				ResourceRules:        tt.include,
+				ExcludeResourceRules: tt.exclude,
+				MatchPolicy:          tt.matchPolicy,
+			}
+
+			compiled, err := compiler.Compile(releasePolicy)
+			if err != nil {
+				t.Fatalf("Compile() error = %v", err)
+			}
+
+			if got := compiled.match.selects(helmRelease); got != tt.wantCovered {
+				t.Errorf("selects() = %t, want %t", got, tt.wantCovered)
+			}
+			if got := compiled.Skips(helmRelease); got != tt.wantSkipped {
+				t.Errorf("Skips() = %t, want %t", got, tt.wantSkipped)
+			}
+			if len(compiled.warnings) != tt.wantWarnings {
+				t.Errorf("warnings = %v, want %d", compiled.warnings, tt.wantWarnings)
+			}
+			if len(compiled.faults) != tt.wantErrors {
+				t.Errorf("errors = %v, want %d", compiled.faults, tt.wantErrors)
+			}
+		})
+	}
 }
 
-func TestAHelmReleaseIsCoveredOnlyWhenNamed(t *testing.T) {
-	target := Target{Resource: schema.GroupVersionResource{Group: "helm.toolkit.fluxcd.io", Version: "v2beta2", Resource: "helmreleases"}}
-	compiler := NewCompiler()
-	for _, c := range []struct {
-		include, exclude, matchPolicy string
-		covered, skipped              bool
-		warnings, errors              int
-	}{
-		{include: "* * *", skipped: true},
-		{include: "* * *", exclude: "* * helmreleases"},
-		{include: "* * applications"},
-		{include: "* * helmreleases CREATE UPDATE", covered: true},
-		{include: "helm.toolkit.fluxcd.io * * *", covered: true},
-		{include: "* v2 helmreleases", covered: true},
-		{include: "* v2 helmreleases", matchPolicy: "Exact"},
-		{include: "* * helmreleases", exclude: "* * *"},
-		{include: "* * helmreleases", exclude: "* * * UPDATE", covered: true, warnings: 1},
-		{include: "* * helmreleases CREATE", covered: true, warnings: 1},
-		{include: "* * gitlabcores DELETE", errors: 1},
-	} {
-		from := written("true")
-		from.Spec.MatchConstraints = v1alpha1.MatchConstraints{
-			ResourceRules: resourceRules(c.include), ExcludeResourceRules: resourceRules(c.exclude), MatchPolicy: c.matchPolicy,
-		}
-		p, err := compiler.Compile(from)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if p.match.selects(target) != c.covered || p.Skips(target) != c.skipped || len(p.warnings) != c.warnings || len(p.faults) != c.errors {
-			t.Errorf("%+v: covered %v, skipped %v, %v, %v", c, p.match.selects(target), p.Skips(target), p.warnings, p.faults)
-		}
-	}
+// resourceRules returns a list with one rule.
+func resourceRules(group, version, resource string, operations ...string) []v1alpha1.ResourceRule {
+	return []v1alpha1.ResourceRule{{
+		APIGroups:   []string{group},
+		APIVersions: []string{version},
+		Resources:   []string{resource},
+		Operations:  operations,
+	}}
 }
