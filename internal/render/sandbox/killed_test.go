@@ -2,7 +2,6 @@ package sandbox
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -11,81 +10,99 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// poolWithKills returns a pool whose processes are killed at their start, for as long as the returned file exists.
-// With once, the first such process removes the file.
-func poolWithKills(t *testing.T, once bool) (pool *Pool, marker string) {
-	t.Helper()
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	marker = filepath.Join(t.TempDir(), "kill")
-	script := fmt.Sprintf(`if [ -e "$1" ]; then if %t; then /bin/rm "$1"; fi; kill -KILL $$; fi; exec "$2" "$3"`, once)
-	pool = poolOf(t, roleWorker, Config{Workers: 1, Command: []string{"/bin/sh", "-c", script, "sh", marker, self, roleWorker}})
-
-	first := settled(pool)[0].process
-	if err := os.WriteFile(marker, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	first.kill()
-	<-first.ended
-	return pool, marker
-}
+// These shell scripts start a worker, but kill it instead while the marker file $1 exists.
+const (
+	killOnce      = `if [ -e "$1" ]; then /bin/rm "$1"; kill -KILL $$; fi; exec "$2" "$3"`
+	killEveryTime = `if [ -e "$1" ]; then kill -KILL $$; fi; exec "$2" "$3"`
+)
 
 func TestAProcessThatIsKilledAtItsStartIsReplaced(t *testing.T) {
-	pool, _ := poolWithKills(t, true)
-	if _, err := pool.Render(t.Context(), oneTemplate(t, configMap, nil)); err != nil {
-		t.Errorf("Render = %v", err)
+	pool, _ := poolWithKills(t, killOnce)
+
+	_, err := pool.Render(t.Context(), oneTemplate(t, configMap, nil))
+	if err != nil {
+		t.Errorf("Render() error = %v, want a new process to render the chart", err)
 	}
 }
 
-func TestARenderThatIsKilledAgainAndAgainIsNoVerdictAndIsNotRemembered(t *testing.T) {
-	pool, marker := poolWithKills(t, false)
+func TestRepeatedKillsAreNeitherBlamedOnTheChartNorCached(t *testing.T) {
+	pool, marker := poolWithKills(t, killEveryTime)
 	request := oneTemplate(t, configMap, nil)
 
 	_, err := pool.ForReviews().Render(t.Context(), request)
-	if _, isVerdict := errors.AsType[*render.Error](err); isVerdict || !errors.Is(err, render.ErrInterrupted) {
-		t.Fatalf("Render = %#v, want ErrInterrupted", err)
+	if !errors.Is(err, render.ErrInterrupted) {
+		t.Fatalf("Render() error = %#v, want ErrInterrupted", err)
+	}
+	if _, blamesChart := errors.AsType[*render.Error](err); blamesChart {
+		t.Fatalf("Render() error = %#v, want no *render.Error, which would blame the chart", err)
 	}
 
 	if err := os.Remove(marker); err != nil {
-		t.Fatal(err)
+		t.Fatalf("ending the kills: %v", err)
 	}
-	if _, err := pool.ForReviews().Render(t.Context(), request); err != nil {
-		t.Errorf("the same request afterwards: %v", err)
+	_, err = pool.ForReviews().Render(t.Context(), request)
+	if err != nil {
+		t.Errorf("Render() error after the kills have ended = %v, want none", err)
 	}
 }
 
 func TestARenderWhoseProcessGetsASignalIsRepeated(t *testing.T) {
 	needsHardLimits(t)
-	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGQUIT, syscall.SIGABRT, syscall.SIGSEGV} {
+
+	signals := []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGQUIT, syscall.SIGABRT, syscall.SIGSEGV}
+	for _, signal := range signals {
 		t.Run(signal.String(), func(t *testing.T) {
 			pool := poolOf(t, roleWorker, Config{Workers: 1})
 			victim := settled(pool)[0].process
+			slowRequest := oneTemplate(t, "{{ range 1000000 }}{{ end }}"+configMap, nil)
 
 			// A stopped process cannot answer before the signal reaches it.
-			send(t, victim, syscall.SIGSTOP)
-			request := oneTemplate(t, "{{ range 1000000 }}{{ end }}"+configMap, nil)
+			sendSignal(t, victim, syscall.SIGSTOP)
 			result := make(chan error)
 			go func() {
-				_, err := pool.Render(t.Context(), request)
+				_, err := pool.Render(t.Context(), slowRequest)
 				result <- err
 			}()
-			busy(pool, 1)
-			send(t, victim, signal)
+			busy(pool, 1) // Wait until the worker has taken the request.
+
+			sendSignal(t, victim, signal)
 			_ = victim.command.Process.Signal(syscall.SIGCONT) // SIGKILL may have ended it already.
 
 			if err := <-result; err != nil {
-				t.Errorf("Render = %v; the process wrote %q", err, victim.stderr)
+				t.Errorf("Render() error = %v, want none; the process wrote %q", err, victim.stderr)
 			}
 		})
 	}
 }
 
-func send(t *testing.T, to *process, signal syscall.Signal) {
+// poolWithKills returns a pool that must start its next process through the script, and the script's marker file.
+func poolWithKills(t *testing.T, script string) (pool *Pool, marker string) {
 	t.Helper()
+
+	testBinary, err := os.Executable()
+	if err != nil {
+		t.Fatalf("finding the test binary: %v", err)
+	}
+	marker = filepath.Join(t.TempDir(), "kill")
+	command := []string{"/bin/sh", "-c", script, "sh", marker, testBinary, roleWorker}
+	pool = poolOf(t, roleWorker, Config{Workers: 1, Command: command})
+
+	// Let the first process start unharmed, and end it once the marker exists.
+	first := settled(pool)[0].process
+	if err := os.WriteFile(marker, nil, 0o600); err != nil {
+		t.Fatalf("writing the marker: %v", err)
+	}
+	first.kill()
+	<-first.ended
+
+	return pool, marker
+}
+
+// sendSignal signals a worker's process, which must still exist.
+func sendSignal(t *testing.T, to *process, signal syscall.Signal) {
+	t.Helper()
+
 	if err := to.command.Process.Signal(signal); err != nil {
-		t.Fatal(err)
+		t.Fatalf("sending %v: %v", signal, err)
 	}
 }

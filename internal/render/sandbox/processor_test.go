@@ -7,13 +7,18 @@ import (
 	"time"
 )
 
-func TestWaitingForAProcessorIsNotChargedToANamespace(t *testing.T) {
+// A namespace whose renders exceed an allowance of time loses its priority. Only CPU time counts, or a busy machine
+// would use up the allowance with a few ordinary renders.
+func TestStopwatchDoesNotCountTimeInWhichAProcessWaits(t *testing.T) {
 	pool := poolOf(t, roleWorker, Config{Workers: 1})
-	pool.tasks.Wait()
+	pool.tasks.Wait() // Until the worker's process has started.
+	idleProcess := pool.idle[0].process
+
 	now := time.Unix(0, 0)
-	took := pool.idle[0].process.stopwatch(func() time.Time { return now })
+	chargedTime := idleProcess.stopwatch(func() time.Time { return now })
 	now = now.Add(time.Hour)
-	if got := took(); got >= allowance {
-		t.Errorf("a process that did nothing for an hour is charged %s", got)
+
+	if got := chargedTime(); got >= allowance {
+		t.Errorf("time charged for an idle hour = %s, want less than the allowance of %s", got, allowance)
 	}
 }

@@ -9,65 +9,108 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-func TestOnlyAdmissionRepeatsARender(t *testing.T) {
+// The charts of these tests print random text, so two results are equal only if the second came from the cache.
+
+func TestOnlyAReviewWithTheSameValuesGetsACachedRender(t *testing.T) {
 	pool := poolOf(t, roleWorker, Config{Workers: 1})
-	name := func(with func(context.Context, render.Request) (render.Result, error), value string) string {
-		rendered, err := with(t.Context(), oneTemplate(t, "{apiVersion: v1, kind: Secret, metadata: {name: s{{ randAlpha 20 }}}}", map[string]any{"v": value}))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer rendered.Objects[0].SetName("changed by the caller")
-		return rendered.Objects[0].GetName()
-	}
-	reviews, reconciles := pool.ForReviews().Render, pool.ForReconciles().Render
-	first := name(reviews, "a")
+	review, reconcile := pool.ForReviews().Render, pool.ForReconciles().Render
+
+	cached := renderRandomName(t, review, "a")
+
 	for range 2 {
-		if again := name(reviews, "a"); again != first {
-			t.Errorf("the same request gives %q after %q", again, first)
+		if got := renderRandomName(t, review, "a"); got != cached {
+			t.Errorf("a review with the same values rendered %q, want the cached %q", got, cached)
 		}
 	}
-	if name(reviews, "b") == first || name(reconciles, "a") == first {
-		t.Error("other values or a reconcile got the kept render")
+	if got := renderRandomName(t, review, "b"); got == cached {
+		t.Errorf("a review with other values got the cached %q, want a new render", got)
+	}
+	if got := renderRandomName(t, reconcile, "a"); got == cached {
+		t.Errorf("a reconcile got the cached %q, want a new render", got)
 	}
 }
 
-func TestOnlyAdmissionRepeatsARefusal(t *testing.T) {
+func TestOnlyAReviewGetsACachedChartError(t *testing.T) {
 	pool := poolOf(t, roleWorker, Config{Workers: 1})
-	refusal := func(with func(context.Context, render.Request) (render.Result, error)) string {
-		_, err := with(t.Context(), oneTemplate(t, "{{ fail (randAlpha 20) }}", nil))
-		if err == nil {
-			t.Fatal("the chart rendered")
-		}
-		return err.Error()
+	review, reconcile := pool.ForReviews().Render, pool.ForReconciles().Render
+
+	cached := renderRandomError(t, review)
+
+	if got := renderRandomError(t, review); got != cached {
+		t.Errorf("a second review failed with %q, want the cached %q", got, cached)
 	}
-	first := refusal(pool.ForReviews().Render)
-	if again := refusal(pool.ForReviews().Render); again != first {
-		t.Errorf("the same request gives %q after %q", again, first)
-	}
-	if refusal(pool.ForReconciles().Render) == first {
-		t.Error("a reconcile got the kept refusal")
+	if got := renderRandomError(t, reconcile); got == cached {
+		t.Errorf("a reconcile got the cached %q, want a new render", got)
 	}
 }
 
-func TestAFailureOfTheProcessIsNotKept(t *testing.T) {
-	var r recent
-	for _, err := range []error{ErrBusy, ErrTimeout, &render.Error{Kind: render.Internal}, &render.Error{Kind: render.Canceled}, &render.Error{Kind: render.Limit}} {
-		r.putFailure("digest", err)
-		if _, kept := r.get("digest"); kept {
-			t.Fatalf("kept %#v", err)
-		}
+func TestAFailureOfTheProcessIsNotCached(t *testing.T) {
+	tests := []struct {
+		name string
+		err  error
+	}{
+		{name: "a busy pool", err: ErrBusy},
+		{name: "a timeout", err: ErrTimeout},
+		{name: "an internal error", err: &render.Error{Kind: render.Internal}},
+		{name: "a canceled render", err: &render.Error{Kind: render.Canceled}},
+		{name: "an exceeded limit", err: &render.Error{Kind: render.Limit}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var cache recent
+
+			cache.putFailure("digest", tt.err)
+
+			if _, cached := cache.get("digest"); cached {
+				t.Errorf("the cache kept %#v, want it dropped", tt.err)
+			}
+		})
 	}
 }
 
-func TestTheRenderUsedLeastRecentlyIsDropped(t *testing.T) {
-	var r recent
+func TestAFullCacheDropsTheLeastRecentlyUsedRender(t *testing.T) {
+	var cache recent
+	quarterOfTheCache := render.Result{Notes: strings.Repeat("x", recentSize/4)}
+
 	for i := range 10 {
-		r.put(strconv.Itoa(i), render.Result{Notes: strings.Repeat("x", recentSize/4)})
-		r.get("0")
+		cache.put(strconv.Itoa(i), quarterOfTheCache)
+		cache.get("0")
 	}
-	for digest, want := range map[string]bool{"0": true, "6": false, "7": true, "9": true} {
-		if _, got := r.get(digest); got != want {
-			t.Errorf("render %s kept: %v, want %v", digest, got, want)
+
+	// There is room for render 0, which stayed in use, and for the last three.
+	wantCached := map[string]bool{"0": true, "6": false, "7": true, "9": true}
+	for digest, want := range wantCached {
+		if _, got := cache.get(digest); got != want {
+			t.Errorf("render %s is cached = %t, want %t", digest, got, want)
 		}
 	}
+}
+
+// renderMethod is the Render method for reviews or for reconciles.
+type renderMethod func(context.Context, render.Request) (render.Result, error)
+
+// renderRandomName renders a Secret with a random name, and returns the name. The chart does not use the value.
+func renderRandomName(t *testing.T, renderChart renderMethod, value string) string {
+	t.Helper()
+
+	const template = "{apiVersion: v1, kind: Secret, metadata: {name: s{{ randAlpha 20 }}}}"
+	result, err := renderChart(t.Context(), oneTemplate(t, template, map[string]any{"v": value}))
+	if err != nil {
+		t.Fatalf("Render() error = %v", err)
+	}
+
+	name := result.Objects[0].GetName()
+	result.Objects[0].SetName("changed by the caller") // This must not reach the cache.
+	return name
+}
+
+// renderRandomError renders a chart that fails with a random message, and returns the error's text.
+func renderRandomError(t *testing.T, renderChart renderMethod) string {
+	t.Helper()
+
+	_, err := renderChart(t.Context(), oneTemplate(t, "{{ fail (randAlpha 20) }}", nil))
+	if err == nil {
+		t.Fatal("Render() succeeded, want the chart's error")
+	}
+	return err.Error()
 }

@@ -10,21 +10,46 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func TestOnlyLinuxNeedsProc(t *testing.T) {
-	for name, c := range map[string]struct {
-		goos    string
-		proc    fstest.MapFS
-		bounded bool
-		err     error
+// The limit is added to the size that the process already has, which Linux reports in /proc/self/statm.
+func TestTheAddressSpaceIsLimitedOnlyOnLinuxAndNeedsProc(t *testing.T) {
+	const memoryLimit = 1 << 30
+
+	tests := []struct {
+		name        string
+		goos        string
+		proc        fstest.MapFS
+		wantLimited bool
+		wantErr     error
 	}{
-		"Linux":               {goos: "linux", proc: fstest.MapFS{"self/statm": {Data: []byte("100 2 3")}}, bounded: true},
-		"Linux without /proc": {goos: "linux", err: fs.ErrNotExist},
-		"macOS":               {goos: "darwin"},
-	} {
-		limits, err := resourceLimits(c.proc, c.goos, 1<<30)
-		bounded := slices.ContainsFunc(limits, func(l resourceLimit) bool { return l.resource == unix.RLIMIT_AS })
-		if !errors.Is(err, c.err) || bounded != c.bounded {
-			t.Errorf("%s: limits %v, error %v", name, limits, err)
-		}
+		{
+			name:        "Linux limits the address space",
+			goos:        "linux",
+			proc:        fstest.MapFS{"self/statm": {Data: []byte("100 2 3")}},
+			wantLimited: true,
+		},
+		{
+			name:    "Linux without proc is an error",
+			goos:    "linux",
+			wantErr: fs.ErrNotExist,
+		},
+		{
+			name: "macOS needs no proc and has no such limit",
+			goos: "darwin",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			limits, err := resourceLimits(tt.proc, tt.goos, memoryLimit)
+			if !errors.Is(err, tt.wantErr) {
+				t.Errorf("resourceLimits() error = %v, want %v", err, tt.wantErr)
+			}
+
+			limited := slices.ContainsFunc(limits, func(limit resourceLimit) bool {
+				return limit.resource == unix.RLIMIT_AS
+			})
+			if limited != tt.wantLimited {
+				t.Errorf("RLIMIT_AS is set = %t, want %t; limits: %v", limited, tt.wantLimited, limits)
+			}
+		})
 	}
 }
