@@ -1,19 +1,20 @@
 package values
 
 import (
-	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
-func TestMaskAllReachesEveryStringAndCopies(t *testing.T) {
-	type code string
+func TestMaskAllMasksEveryPlainStringInACopy(t *testing.T) {
+	type enumeration string
 	type part struct {
 		Name string
 		Kind string `mask:"-"`
 	}
 	type output struct {
-		Code    code
+		Code    enumeration
 		Text    string
 		One     *part
 		Several []part
@@ -21,14 +22,26 @@ func TestMaskAllReachesEveryStringAndCopies(t *testing.T) {
 		Empty   []string
 		Count   int
 	}
-	with := func(text string) output {
-		return output{"a", text, &part{text, "a"}, []part{{text, "a"}}, [][]string{{text}, nil}, []string{}, 1}
+	// outputWith puts the text wherever the mask applies. An enumeration and a tagged field are exempt.
+	outputWith := func(text string) output {
+		return output{
+			Code:    "a",
+			Text:    text,
+			One:     &part{Name: text, Kind: "a"},
+			Several: []part{{Name: text, Kind: "a"}},
+			Lists:   [][]string{{text}, nil},
+			Empty:   []string{},
+			Count:   1,
+		}
 	}
-	given := with("a")
-	if got := MaskAll(given, strings.ToUpper); !reflect.DeepEqual(got, with("A")) {
-		t.Errorf("got %+v", got)
+	original := outputWith("a")
+
+	masked := MaskAll(original, strings.ToUpper)
+
+	if diff := cmp.Diff(outputWith("A"), masked); diff != "" {
+		t.Errorf("MaskAll() (-want +got):\n%s", diff)
 	}
-	if !reflect.DeepEqual(given, with("a")) {
-		t.Errorf("the argument has become %+v", given)
+	if diff := cmp.Diff(outputWith("a"), original); diff != "" {
+		t.Errorf("MaskAll() changed its argument (-before +after):\n%s", diff)
 	}
 }
