@@ -1,5 +1,5 @@
-// Package casefile reads the small repositories of test/cases, whose README.md describes the format. A case is the archive
-// NAME.txtar or the folder NAME, and its path is written without the extension.
+// Package casefile reads the small repositories of test/cases, whose README.md describes the format. A case is the
+// archive NAME.txtar or the folder NAME, and its path is written without the extension.
 package casefile
 
 import (
@@ -27,12 +27,14 @@ func List(pattern string) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list the cases of %s: %w", pattern, err)
 	}
+
 	var paths []string
 	for _, entry := range entries {
 		if path, archived := strings.CutSuffix(entry, extension); archived || isFolder(path) {
 			paths = append(paths, path)
 		}
 	}
+
 	slices.Sort(paths)
 	return slices.Compact(paths), nil
 }
@@ -48,11 +50,13 @@ func Open(path string) (fs.FS, error) {
 	case isFolder(path):
 		return nil, fmt.Errorf("the case %s is both an archive and a folder; keep one", path)
 	}
+
 	for i, file := range archive.Files {
 		if name, marked := strings.CutSuffix(file.Name, noFinalNewline); marked {
 			archive.Files[i] = txtar.File{Name: name, Data: bytes.TrimSuffix(file.Data, []byte("\n"))}
 		}
 	}
+
 	files, err := txtar.FS(archive)
 	if err != nil {
 		return nil, fmt.Errorf("open the case %s: %w", path, err)

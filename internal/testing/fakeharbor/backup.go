@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Backup saves the database and returns what restores it. As in PostgreSQL, the sequences go back too, so ids are given out a second time.
+// Backup saves the database and returns what restores it. As in PostgreSQL, the sequences go back too, so ids are
+// given out a second time.
 func (h *Harbor) Backup() (restore func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -26,13 +27,16 @@ func (h *Harbor) Backup() (restore func()) {
 
 // stamp gives an object a creation time that no other has, if Harbor shows one for its sort.
 func (h *Harbor) stamp(sort string, o Object) {
-	if !slices.Contains([]string{"projects", "labels", "quotas", "registries", "replications", "users", "webhooks"}, sort) {
+	withCreationTime := []string{"projects", "labels", "quotas", "registries", "replications", "users", "webhooks"}
+	if !slices.Contains(withCreationTime, sort) {
 		return
 	}
+
 	now := h.now().Truncate(time.Millisecond)
 	if !now.After(h.created) {
 		now = h.created.Add(time.Millisecond)
 	}
+
 	h.created = now
 	o["creation_time"] = now.Format("2006-01-02T15:04:05.000Z")
 }
@@ -44,6 +48,7 @@ func (h *Harbor) Advance(by time.Duration) {
 	h.ahead += by
 }
 
+// now returns the time on Harbor's clock.
 func (h *Harbor) now() time.Time {
 	return time.Now().Add(h.ahead).UTC()
 }

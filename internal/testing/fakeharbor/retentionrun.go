@@ -10,33 +10,45 @@ import (
 	"github.com/bmatcuk/doublestar"
 )
 
-// runRetention deletes what a run of a policy deletes in Harbor. The suite test/envtest/harbor compares it with real runs.
+// runRetention deletes what a run of a policy deletes in Harbor. The suite test/envtest/harbor compares it with real
+// runs.
 func (h *Harbor) runRetention(policy Object) {
 	project := h.objects["projects"][whole(policy, "project")]
 	done := map[string]bool{}
-	for _, o := range h.sorted("artifacts") {
-		repository := text(o, "repository")
-		name, ours := strings.CutPrefix(repository, text(project, "name")+"/")
-		if !ours || done[repository] {
+	for _, artifact := range h.sorted("artifacts") {
+		repository := text(artifact, "repository")
+		shortName, inProject := strings.CutPrefix(repository, text(project, "name")+"/")
+		if inProject && !done[repository] {
+			done[repository] = true
+			h.pruneRepository(policy, repository, shortName)
+		}
+	}
+}
+
+// pruneRepository deletes the artifacts that no rule retains. A repository that no rule covers keeps all of them.
+func (h *Harbor) pruneRepository(policy Object, repository, shortName string) {
+	rules := slices.DeleteFunc(entriesOf(policy, "rules"), func(rule Object) bool {
+		return rule["disabled"] == true || !inScope(rule, shortName)
+	})
+	if len(rules) == 0 {
+		return
+	}
+
+	artifacts := h.listed(repository)
+	retained := map[any]bool{}
+	for _, rule := range rules {
+		for _, kept := range h.retainedBy(rule, slices.Clone(artifacts)) {
+			retained[kept["digest"]] = true
+		}
+	}
+
+	immutable := func(tags []string) bool { return h.isImmutable(whole(policy, "project"), shortName, tags) }
+	for _, artifact := range artifacts {
+		if retained[artifact["digest"]] || immutable(texts(artifact, "tags", "name")) {
 			continue
 		}
-		done[repository] = true
-		rules := slices.DeleteFunc(entriesOf(policy, "rules"), func(rule Object) bool { return rule["disabled"] == true || !inScope(rule, name) })
-		if len(rules) == 0 {
-			continue
-		}
-		listed, retained := h.listed(repository), map[any]bool{}
-		for _, rule := range rules {
-			for _, kept := range h.retainedBy(rule, slices.Clone(listed)) {
-				retained[kept["digest"]] = true
-			}
-		}
-		immutable := func(tags []string) bool { return h.isImmutable(whole(policy, "project"), name, tags) }
-		for _, artifact := range listed {
-			gone := map[int64]bool{}
-			if retained[artifact["digest"]] || immutable(texts(artifact, "tags", "name")) || !h.collect(artifact, gone, immutable) {
-				continue
-			}
+		gone := map[int64]bool{}
+		if h.collect(artifact, gone, immutable) {
 			for id := range gone {
 				delete(h.objects["artifacts"], id)
 			}
@@ -49,42 +61,53 @@ func (h *Harbor) collect(o Object, gone map[int64]bool, immutable func(tags []st
 	if tags := texts(o, "tags", "name"); h.hasParent(o, gone) || len(tags) > 0 && immutable(tags) {
 		return false
 	}
+
 	gone[whole(o, "id")] = true
 	for _, digest := range texts(o, "accessories", "digest") {
-		if accessory := h.artifact(text(o, "repository"), digest); accessory != nil && !h.collect(accessory, gone, immutable) {
+		accessory := h.artifact(text(o, "repository"), digest)
+		if accessory != nil && !h.collect(accessory, gone, immutable) {
 			return false
 		}
 	}
+
 	for _, digest := range texts(o, "references", "child_digest") {
 		child := h.artifact(text(o, "repository"), digest)
-		if child != nil && len(texts(child, "tags", "name")) == 0 && !h.hasParent(child, gone) && !h.collect(child, gone, immutable) {
+		orphaned := child != nil && len(texts(child, "tags", "name")) == 0 && !h.hasParent(child, gone)
+		if orphaned && !h.collect(child, gone, immutable) {
 			return false
 		}
 	}
 	return true
 }
 
+// hasParent reports whether an index that is not being deleted refers to an artifact.
 func (h *Harbor) hasParent(child Object, gone map[int64]bool) bool {
 	for id, o := range h.objects["artifacts"] {
-		if !gone[id] && o["repository"] == child["repository"] && slices.Contains(texts(o, "references", "child_digest"), text(child, "digest")) {
+		remains := !gone[id] && o["repository"] == child["repository"]
+		if remains && slices.Contains(texts(o, "references", "child_digest"), text(child, "digest")) {
 			return true
 		}
 	}
 	return false
 }
 
+// isImmutable reports whether an immutability rule protects an artifact with these tags.
 func (h *Harbor) isImmutable(project int64, repository string, tags []string) bool {
 	return slices.ContainsFunc(h.sorted("tagrules"), func(rule Object) bool {
 		selectors := entriesOf(rule, "tag_selectors")
-		return whole(rule, "project") == project && rule["disabled"] != true && len(selectors) > 0 && inScope(rule, repository) &&
-			passes(selectors[0], tags, `{"untagged":false}`)
+		applies := whole(rule, "project") == project && rule["disabled"] != true && inScope(rule, repository)
+		return applies && len(selectors) > 0 && passes(selectors[0], tags, `{"untagged":false}`)
 	})
 }
 
+// retainedBy returns the artifacts that a rule keeps: all that it selects, the latest n, or those of the last n days.
 func (h *Harbor) retainedBy(rule Object, artifacts []Object) []Object {
 	for _, selector := range entriesOf(rule, "tag_selectors") {
-		artifacts = slices.DeleteFunc(artifacts, func(o Object) bool { return !passes(selector, texts(o, "tags", "name"), text(selector, "extras")) })
+		artifacts = slices.DeleteFunc(artifacts, func(o Object) bool {
+			return !passes(selector, texts(o, "tags", "name"), text(selector, "extras"))
+		})
 	}
+
 	template := text(rule, "template")
 	params, _ := rule["params"].(Object)
 	n := whole(params, template)
@@ -97,6 +120,7 @@ func (h *Harbor) retainedBy(rule Object, artifacts []Object) []Object {
 		}
 		return latest(o, "push_time")
 	}
+
 	switch {
 	case template == "always":
 		return artifacts
@@ -105,7 +129,10 @@ func (h *Harbor) retainedBy(rule Object, artifacts []Object) []Object {
 		sort.Slice(artifacts, func(i, j int) bool { return used(artifacts[i]) > used(artifacts[j]) })
 		return artifacts[:min(int(n), len(artifacts))]
 	}
-	return slices.DeleteFunc(artifacts, func(o Object) bool { return used(o) < h.now().Unix()-n*24*60*60 })
+
+	const secondsPerDay = 24 * 60 * 60
+	oldest := h.now().Unix() - n*secondsPerDay
+	return slices.DeleteFunc(artifacts, func(o Object) bool { return used(o) < oldest })
 }
 
 // latest is the last time in a field of an artifact or of its tags, in seconds.
@@ -119,14 +146,17 @@ func latest(o Object, field string) int64 {
 	return seconds
 }
 
+// inScope reports whether a repository passes all repository selectors of a rule.
 func inScope(rule Object, repository string) bool {
 	scope, _ := rule["scope_selectors"].(Object)
-	return !slices.ContainsFunc(entriesOf(scope, "repository"), func(selector Object) bool { return !passes(selector, []string{repository}, "") })
+	return !slices.ContainsFunc(entriesOf(scope, "repository"), func(selector Object) bool {
+		return !passes(selector, []string{repository}, "")
+	})
 }
 
 // passes reports whether a selector chooses something with these names. Without a name, the extras decide.
 func passes(selector Object, names []string, extras string) bool {
-	excludes := strings.HasSuffix(text(selector, "decoration"), "xcludes")
+	excludes := strings.HasSuffix(text(selector, "decoration"), "xcludes") // "excludes" or "repoExcludes".
 	if len(names) == 0 {
 		var given struct{ Untagged bool }
 		return json.Unmarshal([]byte(extras), &given) != nil || given.Untagged != excludes

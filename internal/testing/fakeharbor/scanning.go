@@ -20,7 +20,11 @@ func (h *Harbor) scanning() {
 		}
 	})
 	h.handle("GET /system/CVEAllowlist", func(w http.ResponseWriter, _ *http.Request) {
-		send(w, append(h.sorted("allowlist"), Object{"items": []any{}})[0])
+		allowlist := Object{"items": []any{}}
+		if stored := h.sorted("allowlist"); len(stored) > 0 {
+			allowlist = stored[0]
+		}
+		send(w, allowlist)
 	})
 	h.handle("PUT /system/CVEAllowlist", func(w http.ResponseWriter, r *http.Request) {
 		if o, ok := body(w, r); ok {
@@ -35,11 +39,15 @@ func (h *Harbor) projectScanner(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
+
 	found := Object{}
 	for _, o := range h.sorted("scanners") {
-		if o["uuid"] == project["scanner"] || len(found) == 0 && o["is_default"] == true {
+		isChosen := o["uuid"] == project["scanner"]
+		isFallback := len(found) == 0 && o["is_default"] == true
+		if isChosen || isFallback {
 			found = without(o, "access_credential", "id")
 		}
 	}
+
 	send(w, found)
 }

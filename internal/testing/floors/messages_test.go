@@ -9,89 +9,102 @@ import (
 	"testing"
 )
 
-// mayReadText lists the files and folders below internal/ that search or cut a message, each with its reason.
-func mayReadText() map[string]string {
-	const foreign, stored, layout = "the words are not ours: ", "a stored format: ", "it lays out text, whatever that says: "
-	return map[string]string{
-		"gitlab/plan/placeholder.go":    foreign + "a value that the chart quotes",
-		"gitops/fluxrelease.go":         foreign + "the chart version in a value that the API server quotes",
-		"gitops/postrender.go":          foreign + "Kustomize's, and a quoted variable",
-		"harbor/kind":                   foreign + "Harbor's",
-		"harborclient":                  foreign + "Harbor's",
-		"kube/definition/duration.go":   foreign + "the CEL expression of a CRD",
-		"kube/objectcheck/custom.go":    foreign + "the API server's",
-		"kube/objectcheck/problem.go":   foreign + "the API server's",
-		"kube/readiness":                foreign + "those of the scheduler and the controllers of Kubernetes",
-		"kube/references/provides.go":   foreign + "the When of a provider, which is a field path",
-		"lint/checks/numbers.go":        foreign + "the Text of a value",
-		"lint/workspace/policytest.go":  foreign + "the user's policy and its test",
-		"policy/compile.go":             foreign + "CEL's",
-		"policy/validating/evaluate.go": foreign + "the API server's",
-
-		"gitlab/status": stored + "conditions, which any release of the operator may have written",
-
-		"finding/lower.go":         layout + "the reason of a warning stands once",
-		"gitlab/secretgen/plan.go": layout + "a full stop",
-	}
-}
-
+// The wording of a message must be free to change, so no code may search, cut or compare it.
 func TestNoCodeReadsOurOwnMessages(t *testing.T) {
-	for _, at := range productCodeThat(t, readsText, mayReadText()) {
-		t.Errorf("%s reads a message; give the finding or error a field that holds the fact", at)
+	// Files and folders below internal/, each with its reason.
+	exceptions := map[string]string{
+		// These read words that are not ours.
+		"gitlab/plan/placeholder.go":    "a value that the chart quotes",
+		"gitops/fluxrelease.go":         "the chart version in a value that the API server quotes",
+		"gitops/postrender.go":          "Kustomize's messages, and a quoted variable",
+		"harbor/kind":                   "Harbor's messages",
+		"harborclient":                  "Harbor's messages",
+		"kube/definition/duration.go":   "the CEL expression of a CRD",
+		"kube/objectcheck/custom.go":    "the API server's messages",
+		"kube/objectcheck/problem.go":   "the API server's messages",
+		"kube/readiness":                "messages of the scheduler and the controllers of Kubernetes",
+		"kube/references/provides.go":   "the When of a provider, which is a field path",
+		"lint/checks/numbers.go":        "the Text of a value",
+		"lint/workspace/policytest.go":  "the user's policy and its test",
+		"policy/compile.go":             "CEL's messages",
+		"policy/validating/evaluate.go": "the API server's messages",
+
+		// This reads a stored format.
+		"gitlab/status": "conditions, which any release of the operator may have written",
+
+		// These lay out text, whatever it says.
+		"finding/lower.go":         "the reason of a warning stands once",
+		"gitlab/secretgen/plan.go": "a full stop",
+	}
+
+	for _, position := range findInProduct(t, readsMessage, exceptions) {
+		t.Errorf("%s reads a message; give the finding or error a field that holds the fact", position)
 	}
 }
 
-func TestReadingAMessageIsToldFromWritingOne(t *testing.T) {
-	for expression, want := range map[string]int{
-		`strings.HasSuffix(f.Message, "more like it")`: 1,
-		`strings.Contains(f.Text()+f.Value, "x")`:      1,
-		`strings.CutPrefix(p.Remedy, "did you mean ")`: 1,
-		`pattern.FindStringSubmatch(p.Rule)`:           1,
-		`f.Remedy == "remove it"`:                      1,
-		`f.Remedy == ""`:                               0,
-		`a.Message == b.Message`:                       0,
-		`strings.TrimPrefix(f.Field+f.Message, ": ")`:  0,
-		`strings.HasPrefix(f.Field, "spec.")`:          0,
-	} {
-		if got := nodesThat(t, readsText, "a.go", "package a\nvar _ = "+expression); len(got) != want {
-			t.Errorf("%s: got %v, want %d", expression, got, want)
-		}
+func TestReadsMessageMatchesOnlyCodeThatDependsOnTheWording(t *testing.T) {
+	tests := []struct {
+		name        string
+		code        string
+		wantMatches int
+	}{
+		{name: "testing a suffix", code: `strings.HasSuffix(f.Message, "more like it")`, wantMatches: 1},
+		{name: "searching a concatenation", code: `strings.Contains(f.Text()+f.Value, "x")`, wantMatches: 1},
+		{name: "cutting a prefix", code: `strings.CutPrefix(p.Remedy, "did you mean ")`, wantMatches: 1},
+		{name: "matching a pattern", code: `pattern.FindStringSubmatch(p.Rule)`, wantMatches: 1},
+		{name: "comparing with a literal", code: `f.Remedy == "remove it"`, wantMatches: 1},
+		{name: "testing for emptiness is allowed", code: `f.Remedy == ""`},
+		{name: "comparing two messages is allowed", code: `a.Message == b.Message`},
+		{name: "dropping a separator is allowed", code: `strings.TrimPrefix(f.Field+f.Message, ": ")`},
+		{name: "reading another field is allowed", code: `strings.HasPrefix(f.Field, "spec.")`},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			matches := findInFile(t, readsMessage, "a.go", "package a\nvar _ = "+tt.code)
+
+			if len(matches) != tt.wantMatches {
+				t.Errorf("%s has %d matches, want %d", tt.code, len(matches), tt.wantMatches)
+			}
+		})
 	}
 }
 
-// searches matches the functions of package strings and the methods of a regular expression that look into their first argument.
-var searches = regexp.MustCompile(`^(Contains|Has(Pre|Suf)fix|Cut(Prefix|Suffix)?|Trim(Pre|Suf)fix|(Last)?Index|Split(N|Seq)?|Count|` +
-	`Replace(All)?|(Match|Find|FindAll|ReplaceAll)String\w*)$`)
+// searchFunction matches the names in the packages strings and regexp that look into their first argument.
+var searchFunction = regexp.MustCompile(`^(Contains|Has(Pre|Suf)fix|Cut(Prefix|Suffix)?|Trim(Pre|Suf)fix|` +
+	`(Last)?Index|Split(N|Seq)?|Count|Replace(All)?|(Match|Find|FindAll|ReplaceAll)String\w*)$`)
 
-// readsText reports whether code searches or cuts a message, or compares it with a literal. It goes by the names of fields, so it
-// sees no message that was copied to a variable, and no text of an error.
-func readsText(n ast.Node) bool {
-	switch n := n.(type) {
+// readsMessage reports whether code searches or cuts a message, or compares it with a literal.
+// It goes by the names of fields, so it sees no message that was copied to a variable, and no text of an error.
+func readsMessage(node ast.Node) bool {
+	switch node := node.(type) {
 	case *ast.BinaryExpr:
-		_, literal := text(n.Y)
-		return (n.Op == token.EQL || n.Op == token.NEQ) && literal != "" && isMessage(n.X)
+		compares := node.Op == token.EQL || node.Op == token.NEQ
+		_, literal := text(node.Y)
+		return compares && literal != "" && isMessage(node.X)
 	case *ast.CallExpr:
-		called, ok := n.Fun.(*ast.SelectorExpr)
-		if !ok || len(n.Args) == 0 || !searches.MatchString(called.Sel.Name) {
+		called, ok := node.Fun.(*ast.SelectorExpr)
+		if !ok || len(node.Args) == 0 || !searchFunction.MatchString(called.Sel.Name) {
 			return false
 		}
-		_, joined := n.Args[0].(*ast.BinaryExpr)
+		_, joined := node.Args[0].(*ast.BinaryExpr)
 		dropsSeparator := joined && strings.HasPrefix(called.Sel.Name, "Trim")
-		return !dropsSeparator && isMessage(n.Args[0])
+		return !dropsSeparator && isMessage(node.Args[0])
 	}
 	return false
 }
 
-func isMessage(e ast.Expr) bool {
-	switch e := e.(type) {
+// isMessage reports whether an expression is, or concatenates, a field or method that holds a message.
+func isMessage(expr ast.Expr) bool {
+	switch expr := expr.(type) {
 	case *ast.SelectorExpr:
-		return slices.Contains([]string{"Message", "Remedy", "Rule", "Note", "baseExplanation", "When", "Do", "Copy"}, e.Sel.Name)
+		fields := []string{"Message", "Remedy", "Rule", "Note", "baseExplanation", "When", "Do", "Copy"}
+		return slices.Contains(fields, expr.Sel.Name)
 	case *ast.BinaryExpr:
-		return isMessage(e.X) || isMessage(e.Y)
+		return isMessage(expr.X) || isMessage(expr.Y)
 	case *ast.CallExpr:
-		called, ok := e.Fun.(*ast.SelectorExpr)
-		texts := []string{"Message", "Text", "Statement", "RemedyText"}
-		return ok && len(e.Args) == 0 && slices.Contains(texts, called.Sel.Name)
+		methods := []string{"Message", "Text", "Statement", "RemedyText"}
+		called, ok := expr.Fun.(*ast.SelectorExpr)
+		return ok && len(expr.Args) == 0 && slices.Contains(methods, called.Sel.Name)
 	}
 	return false
 }

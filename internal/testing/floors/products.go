@@ -2,12 +2,15 @@ package floors
 
 import "fmt"
 
-// separation forbids the packages below from to import those below to, other than those below except.
+// separation forbids some imports. Each path stands for a package and everything below it.
 type separation struct {
-	from, to, except []string
-	why              string
+	from   []string // The importers.
+	to     []string // What they may not import.
+	except []string // What they may import all the same.
+	why    string   // The rule in words, for the failure message.
 }
 
+// separations lists the rules that keep the two operators and the checker apart.
 func separations() []separation {
 	return []separation{
 		{
@@ -17,8 +20,17 @@ func separations() []separation {
 		},
 		{
 			from: []string{
-				"internal/lint", "internal/gitops", "internal/repo", "internal/chartcheck", "internal/render", "internal/chart",
-				"internal/policy", "internal/runtime", "internal/kube", "internal/values", "internal/finding",
+				"internal/lint",
+				"internal/gitops",
+				"internal/repo",
+				"internal/chartcheck",
+				"internal/render",
+				"internal/chart",
+				"internal/policy",
+				"internal/runtime",
+				"internal/kube",
+				"internal/values",
+				"internal/finding",
 				"internal/gitlabchart",
 			},
 			to:  []string{"internal/gitlab", "internal/harbor", "internal/harborclient"},
@@ -30,14 +42,21 @@ func separations() []separation {
 			why:  "repo knows files and positions, not charts",
 		},
 		{
-			from: []string{"internal/gitops"}, to: []string{"internal/repo"},
+			from: []string{"internal/gitops"},
+			to:   []string{"internal/repo"},
 			// Generators, sources, post-renderers and URLs.
-			except: []string{"internal/repo/applicationset", "internal/repo/argosource", "internal/repo/build", "internal/repo/remote"},
-			why:    "gitops knows releases, not line numbers",
+			except: []string{
+				"internal/repo/applicationset",
+				"internal/repo/argosource",
+				"internal/repo/build",
+				"internal/repo/remote",
+			},
+			why: "gitops knows releases, not line numbers",
 		},
 		{
-			from: []string{"internal/lint/checks", "internal/lint/changechecks"}, to: []string{"internal/lint/fleet", "internal/lint/config"},
-			why: "a check reads the model in internal/lint, however that was assembled",
+			from: []string{"internal/lint/checks", "internal/lint/changechecks"},
+			to:   []string{"internal/lint/fleet", "internal/lint/config"},
+			why:  "a check reads the model in internal/lint, however that was assembled",
 		},
 	}
 }
@@ -45,11 +64,11 @@ func separations() []separation {
 // crossings reports the imports that go down but cross from one product into another.
 func crossings(packages []source) []string {
 	var found []string
-	for _, s := range separations() {
+	for _, rule := range separations() {
 		for _, p := range packages {
 			for _, name := range p.inside {
-				if within(p.path, s.from) && within(name, s.to) && !within(name, s.except) {
-					found = append(found, fmt.Sprintf("%s may not import %s: %s", p.path, name, s.why))
+				if within(p.path, rule.from) && within(name, rule.to) && !within(name, rule.except) {
+					found = append(found, fmt.Sprintf("%s may not import %s: %s", p.path, name, rule.why))
 				}
 			}
 		}

@@ -57,7 +57,12 @@ func table() []room {
 		{path: "internal/gitlab/secretgen/*", floor: 5, nature: pure},
 		{path: "internal/harbor/wake", floor: 5, nature: mixed},
 		{path: "internal/harborclient", floor: 5, nature: effect},
-		{path: "internal/kube/apiserver", floor: 5, nature: pure, also: []string{"k8s.io/client-go/applyconfigurations", "k8s.io/client-go/kubernetes/scheme"}},
+		{
+			path:   "internal/kube/apiserver",
+			floor:  5,
+			nature: pure,
+			also:   []string{"k8s.io/client-go/applyconfigurations", "k8s.io/client-go/kubernetes/scheme"},
+		},
 		{path: "internal/kube/builtin", floor: 5, nature: pure},
 		{path: "internal/lint/diskcache", floor: 5, nature: effect},
 		{path: "internal/memo", floor: 5, nature: pure},
@@ -189,10 +194,10 @@ type cone struct {
 	reaches []string
 }
 
-// sealedCones are the packages from which no effect may be reached, however many imports lie between: the webhook cannot pull a chart,
-// and the offline command cannot touch a cluster even by mistake. Its program alone may pull charts, when a flag says so,
-// run git, keep a cache and list a cluster for status; import harbor and plan harbor read a Harbor. The latter links the Harbor
-// reconcilers, and gives them a cluster in memory.
+// sealedCones are the packages from which no effect may be reached, however many imports lie between: the webhook
+// cannot pull a chart, and the offline command cannot touch a cluster even by mistake. Its program alone may pull
+// charts, when a flag says so, run git, keep a cache and list a cluster for status; import harbor and plan harbor read
+// a Harbor. The latter links the Harbor reconcilers, and gives them a cluster in memory.
 func sealedCones() []cone {
 	return []cone{
 		{root: "webhooks"},
@@ -201,8 +206,22 @@ func sealedCones() []cone {
 		{root: "internal/gitops"},
 		{root: "internal/lint"},
 		{root: "internal/lint/fleet"},
-		{root: "internal/cli", reaches: []string{"internal/harborclient", "internal/runtime/reconciler", "internal/runtime/refs"}},
-		{root: "cmd/portcullis", reaches: []string{"internal/chart/pull", "internal/harborclient", "internal/lint/diskcache", "internal/repo/gitfs", "internal/runtime/kubeconfig", "internal/runtime/reconciler", "internal/runtime/refs"}},
+		{
+			root:    "internal/cli",
+			reaches: []string{"internal/harborclient", "internal/runtime/reconciler", "internal/runtime/refs"},
+		},
+		{
+			root: "cmd/portcullis",
+			reaches: []string{
+				"internal/chart/pull",
+				"internal/harborclient",
+				"internal/lint/diskcache",
+				"internal/repo/gitfs",
+				"internal/runtime/kubeconfig",
+				"internal/runtime/reconciler",
+				"internal/runtime/refs",
+			},
+		},
 	}
 }
 

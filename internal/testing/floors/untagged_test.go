@@ -9,32 +9,51 @@ import (
 	"testing"
 )
 
-// A plain go test ./... says nothing of a package whose tests all need a build tag.
-func TestNoPackageLosesAllItsTestsWithoutBuildTags(t *testing.T) {
+// A plain "go test ./..." says nothing of a package whose tests all need a build tag, so nobody would miss them.
+func TestEveryTestedPackageHasATestFileWithoutBuildTags(t *testing.T) {
 	const root = "../../.."
-	hasUntagged := map[string]bool{}
+	linuxWithoutTags := build.Default
+	linuxWithoutTags.GOOS = "linux"
+
+	hasUntaggedTest := map[string]bool{}
+	for _, file := range testFilesBelow(t, root) {
+		folder := filepath.Dir(file)
+		isBuilt, err := linuxWithoutTags.MatchFile(filepath.Join(root, folder), filepath.Base(file))
+		if err != nil {
+			t.Fatalf("reading the build tags of %s: %v", file, err)
+		}
+		hasUntaggedTest[folder] = hasUntaggedTest[folder] || isBuilt
+	}
+
+	for folder, found := range hasUntaggedTest {
+		if !found {
+			t.Errorf("all tests of %s need a build tag; add one that skips with the command to use, "+
+				"as in test/cases/untagged_test.go", folder)
+		}
+	}
+}
+
+// testFilesBelow returns the Go test files outside testdata and hidden folders, relative to root.
+func testFilesBelow(t *testing.T, root string) []string {
+	t.Helper()
+
+	var files []string
 	err := fs.WalkDir(os.DirFS(root), ".", func(file string, entry fs.DirEntry, err error) error {
-		if err != nil || file == "." {
+		switch {
+		case err != nil || file == ".":
 			return err
-		}
-		if entry.IsDir() && (entry.Name() == "testdata" || strings.HasPrefix(entry.Name(), ".")) {
+		case entry.IsDir() && (entry.Name() == "testdata" || strings.HasPrefix(entry.Name(), ".")):
 			return fs.SkipDir
+		case strings.HasSuffix(file, "_test.go"):
+			files = append(files, file)
 		}
-		if !strings.HasSuffix(file, "_test.go") {
-			return nil
-		}
-		linux, folder := build.Default, filepath.Dir(file)
-		linux.GOOS = "linux"
-		matches, err := linux.MatchFile(filepath.Join(root, folder), entry.Name())
-		hasUntagged[folder] = hasUntagged[folder] || matches
-		return err
+		return nil
 	})
-	if err != nil || len(hasUntagged) == 0 {
-		t.Fatalf("found no tests: %v", err)
+	if err != nil {
+		t.Fatalf("listing the test files: %v", err)
 	}
-	for folder, has := range hasUntagged {
-		if !has {
-			t.Errorf("%s needs a test that skips with the command to use, as in test/cases/untagged_test.go", folder)
-		}
+	if len(files) == 0 {
+		t.Fatalf("found no test files below %s", root)
 	}
+	return files
 }

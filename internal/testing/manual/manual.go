@@ -1,4 +1,5 @@
-// Package manual takes commands and example files out of the manual's pages, so that tests run what a reader would copy.
+// Package manual takes commands and example files out of the manual's pages, so that tests run what a reader would
+// copy.
 package manual
 
 import (
@@ -34,26 +35,36 @@ var (
 // Procedures returns the shell blocks of a page without their indentation, by the heading that they stand under.
 func Procedures(tb testing.TB, page string) map[string][]string {
 	tb.Helper()
-	text := find(tb, page, "(?s)(.*)")
-	blocks := shellBlock.FindAllStringSubmatchIndex(text, -1)
-	out, title, from := map[string][]string{}, "", 0
-	for _, block := range blocks {
-		for _, found := range heading.FindAllStringSubmatch(text[from:block[0]], -1) {
+	text := find(tb, page, "(?s)(.*)") // The whole page.
+
+	scripts := map[string][]string{}
+	title := ""
+	previousEnd := 0
+	for _, block := range shellBlock.FindAllStringSubmatchIndex(text, -1) {
+		start, end := block[0], block[1]
+		indent := text[block[2]:block[3]]
+		script := text[block[4]:block[5]]
+
+		// Look only between the blocks, because a shell comment looks like a heading.
+		for _, found := range heading.FindAllStringSubmatch(text[previousEnd:start], -1) {
 			title = found[1]
 		}
-		indent, script := text[block[2]:block[3]], text[block[4]:block[5]]
-		out[title] = append(out[title], strings.ReplaceAll("\n"+script, "\n"+indent, "\n")[1:])
-		from = block[1]
+
+		unindented := strings.ReplaceAll(strings.TrimPrefix(script, indent), "\n"+indent, "\n")
+		scripts[title] = append(scripts[title], unindented)
+		previousEnd = end
 	}
-	return out
+	return scripts
 }
 
+// find returns the first group of a pattern's first match in a page, and fails the test if there is none.
 func find(tb testing.TB, page, pattern string) string {
 	tb.Helper()
 	text, err := os.ReadFile(page)
 	if err != nil {
 		tb.Fatal(err)
 	}
+
 	match := regexp.MustCompile(pattern).FindStringSubmatch(string(text))
 	if match == nil {
 		tb.Fatalf("nothing in %s matches %s", page, pattern)

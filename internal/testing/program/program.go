@@ -12,7 +12,8 @@ import (
 
 const module = "github.com/portcullis-operator/portcullis/"
 
-// Command returns the path of the command with the GitLab kinds: the absolute one in the variable PORTCULLIS, or else a new build.
+// Command returns the path of the command with the GitLab kinds: the absolute one in the variable PORTCULLIS, or else
+// a new build.
 func Command(tb testing.TB) string {
 	tb.Helper()
 	if built := os.Getenv("PORTCULLIS"); built != "" {
@@ -21,7 +22,8 @@ func Command(tb testing.TB) string {
 	return Build(tb, "cmd/portcullis", "bridge")
 }
 
-// Manager returns the path of the manager with the GitLab kinds: the absolute one in the variable MANAGER, or else a new build.
+// Manager returns the path of the manager with the GitLab kinds: the absolute one in the variable MANAGER, or else a
+// new build.
 func Manager(tb testing.TB) string {
 	tb.Helper()
 	if built := os.Getenv("MANAGER"); built != "" {
@@ -35,7 +37,8 @@ func Build(tb testing.TB, name, tags string) string {
 	tb.Helper()
 	DependOn(tb, name, tags)
 	binary := filepath.Join(tb.TempDir(), path.Base(name))
-	cmd := exec.CommandContext(tb.Context(), "go", "build", "-tags="+tags, "-buildvcs=false", "-ldflags=-w", "-o", binary, module+name)
+	cmd := exec.CommandContext(tb.Context(), "go", "build",
+		"-tags="+tags, "-buildvcs=false", "-ldflags=-w", "-o", binary, module+name)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		tb.Fatalf("build %s: %v\n%s", name, err, out)
 	}
@@ -48,14 +51,16 @@ const sources = `{{if and .Module .Module.Main}}{{$dir := .Dir}}{{.Module.GoMod}
 {{end}}{{range .EmbedFiles}}{{$dir}}/{{.}}
 {{end}}{{end}}`
 
-// DependOn makes go test repeat a test when the source of a program changes. It sees the files that a test looks at, but not
-// those that a go command reads for the test, and would otherwise report the result of an earlier build.
+// DependOn makes go test repeat a test when the source of a program changes. It sees the files that a test looks at,
+// but not those that a go command reads for the test, and would otherwise report the result of an earlier build.
 func DependOn(tb testing.TB, name, tags string) {
 	tb.Helper()
-	files, err := exec.CommandContext(tb.Context(), "go", "list", "-deps", "-tags="+tags, "-f", sources, module+name).Output()
+	cmd := exec.CommandContext(tb.Context(), "go", "list", "-deps", "-tags="+tags, "-f", sources, module+name)
+	files, err := cmd.Output()
 	if err != nil {
 		tb.Fatalf("list the sources of %s: %v", name, err)
 	}
+
 	for file := range strings.Lines(string(files)) {
 		if _, err := os.Stat(strings.TrimSpace(file)); err != nil {
 			tb.Fatal(err)

@@ -24,6 +24,7 @@ func FreePort(tb testing.TB) int {
 	if err != nil {
 		tb.Fatal(err)
 	}
+
 	// The side that closes first is the one that keeps its port.
 	_ = accepted.Close()
 	return address.Port

@@ -40,7 +40,9 @@ func Files(pod *corev1.PodTemplateSpec) map[string]string {
 			continue
 		}
 		for _, item := range v.DownwardAPI.Items {
-			files[item.Path] = pod.Annotations[strings.TrimSuffix(strings.TrimPrefix(item.FieldRef.FieldPath, "metadata.annotations['"), "']")]
+			key := strings.TrimPrefix(item.FieldRef.FieldPath, "metadata.annotations['")
+			key = strings.TrimSuffix(key, "']")
+			files[item.Path] = pod.Annotations[key]
 		}
 	}
 	return files
@@ -58,35 +60,51 @@ type Container struct {
 }
 
 // entryPoint renders the templates as that of GitLab's images does.
-const entryPoint = `Dir.glob('*.erb') { |name| File.write(name.delete_suffix('.erb'), ERB.new(File.read(name)).result) }`
+const entryPoint = `Dir.glob('*.erb') { |name|
+  File.write(name.delete_suffix('.erb'), ERB.new(File.read(name)).result)
+}`
 
 // Run runs the container as a process, and returns how it ended and its log.
 func (c Container) Run(tb testing.TB) (corev1.ContainerStateTerminated, string) {
 	tb.Helper()
 	dir := tb.TempDir()
+	c.writeConfiguration(tb, dir)
+
+	report := filepath.Join(dir, "report")
+	args := slices.Clone(c.Args)
+	args[slices.Index(args, corev1.TerminationMessagePathDefault)] = report
+	path := programs(17)
+	if c.WithoutPsql {
+		path = dir
+	}
+
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Env = append([]string{"CONFIG_DIRECTORY=" + dir, "PATH=" + path, "WAIT_FOR_TIMEOUT=0"}, c.Env...)
+	log, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		tb.Fatalf("start the container: %v", err)
+	}
+
+	message, _ := os.ReadFile(report) // A container that crashes leaves none.
+	state := corev1.ContainerStateTerminated{ExitCode: int32(cmd.ProcessState.ExitCode()), Message: string(message)}
+	return state, string(log)
+}
+
+// writeConfiguration puts the passwords and the rendered templates into a folder that stands for /etc/gitlab.
+func (c Container) writeConfiguration(tb testing.TB, dir string) {
+	tb.Helper()
 	for _, database := range []string{"main", "ci"} {
 		write(tb, filepath.Join(dir, "postgres", "psql-password-"+database), c.PostgreSQLPassword)
 	}
+
 	write(tb, filepath.Join(dir, "redis", "redis-password"), c.RedisPassword)
 	for name, text := range c.Templates {
 		write(tb, filepath.Join(dir, name), strings.ReplaceAll(text, "/etc/gitlab", dir))
 	}
+
 	render := exec.Command("ruby", "-rerb", "-rjson", "-e", entryPoint)
 	render.Dir = dir
 	if out, err := render.CombinedOutput(); err != nil {
 		tb.Fatalf("render the configuration: %v\n%s", err, out)
 	}
-	args, report := slices.Clone(c.Args), filepath.Join(dir, "report")
-	args[slices.Index(args, corev1.TerminationMessagePathDefault)] = report
-	cmd := exec.Command(args[0], args[1:]...)
-	if cmd.Env = []string{"CONFIG_DIRECTORY=" + dir, "PATH=" + programs(17), "WAIT_FOR_TIMEOUT=0"}; c.WithoutPsql {
-		cmd.Env[1] = "PATH=" + dir
-	}
-	cmd.Env = append(cmd.Env, c.Env...)
-	log, err := cmd.CombinedOutput()
-	if cmd.ProcessState == nil {
-		tb.Fatal(err)
-	}
-	message, _ := os.ReadFile(report) // A container that crashes leaves none.
-	return corev1.ContainerStateTerminated{ExitCode: int32(cmd.ProcessState.ExitCode()), Message: string(message)}, string(log)
 }

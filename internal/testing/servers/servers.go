@@ -1,5 +1,5 @@
-// Package servers runs real PostgreSQL, PgBouncer, Redis and MinIO on loopback, and the pods of an upgrade's Jobs against them. It also
-// finds ports for other servers. Test only.
+// Package servers runs real PostgreSQL, PgBouncer, Redis and MinIO on loopback, and the pods of an upgrade's Jobs
+// against them. It also finds ports for other servers. Test only.
 package servers
 
 import (
@@ -22,6 +22,7 @@ const (
 	// Database is the chart's default.
 	Database = "gitlabhq_production"
 
+	// nobody is the user and group of the servers that refuse to run as root.
 	nobody = 65534
 )
 
@@ -32,6 +33,7 @@ func Missing() string {
 			return program + " is not on the PATH"
 		}
 	}
+
 	for _, major := range []int{16, 17} {
 		if _, err := os.Stat(filepath.Join(programs(major), "postgres")); err != nil || programs(major) == "" {
 			return fmt.Sprintf("POSTGRESQL_%d does not name the bin directory of PostgreSQL %d", major, major)
@@ -40,6 +42,7 @@ func Missing() string {
 	return ""
 }
 
+// programs returns the bin directory of a major version of PostgreSQL, or "" if no variable names it.
 func programs(major int) string { return os.Getenv("POSTGRESQL_" + strconv.Itoa(major)) }
 
 // PostgreSQL is a server with GitLab's user and database, and its table of batched background migrations.
@@ -60,11 +63,12 @@ func StartPostgreSQL(tb testing.TB, major, port int) *PostgreSQL {
 	return s
 }
 
-// StartManagedPostgreSQL starts a server as providers do: it has no database of GitLab, and its administrator postgres is no superuser.
-// Each setting is NAME=VALUE. Exec acts as the provider.
+// StartManagedPostgreSQL starts a server as providers do: it has no database of GitLab, and its administrator postgres
+// is no superuser. Each setting is NAME=VALUE. Exec acts as the provider.
 func StartManagedPostgreSQL(tb testing.TB, major, port int, settings ...string) *PostgreSQL {
 	tb.Helper()
-	return startPostgreSQL(tb, major, port, "provider", "CREATE ROLE postgres LOGIN CREATEDB CREATEROLE NOSUPERUSER PASSWORD '"+Password+"'", settings...)
+	const createAdministrator = "CREATE ROLE postgres LOGIN CREATEDB CREATEROLE NOSUPERUSER PASSWORD '" + Password + "'"
+	return startPostgreSQL(tb, major, port, "provider", createAdministrator, settings...)
 }
 
 // startPostgreSQL returns once a first statement has succeeded.
@@ -78,29 +82,38 @@ func startPostgreSQL(tb testing.TB, major, port int, superuser, first string, se
 	tb.Cleanup(func() { _ = os.RemoveAll(dir) })
 	write(tb, filepath.Join(dir, "password"), Password)
 	command := func(program string, args ...string) *exec.Cmd {
-		cmd := exec.Command(filepath.Join(s.bin, program), append([]string{"-D", filepath.Join(dir, "data")}, args...)...)
-		if cmd.Dir = dir; os.Geteuid() == 0 { // PostgreSQL does not run as root.
+		args = append([]string{"-D", filepath.Join(dir, "data")}, args...)
+		cmd := exec.Command(filepath.Join(s.bin, program), args...)
+		cmd.Dir = dir
+		if os.Geteuid() == 0 { // PostgreSQL does not run as root.
 			cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
 			_ = os.Chown(dir, nobody, nobody)
 			_ = os.Chown(filepath.Join(dir, "password"), nobody, nobody)
 		}
 		return cmd
 	}
-	if out, err := command("initdb", "--no-sync", "--no-locale", "--auth=scram-sha-256", "--username="+superuser, "--pwfile=password").CombinedOutput(); err != nil {
+
+	initdb := command("initdb", "--no-sync", "--no-locale",
+		"--auth=scram-sha-256", "--username="+superuser, "--pwfile=password")
+	if out, err := initdb.CombinedOutput(); err != nil {
 		tb.Fatalf("initdb: %v\n%s", err, out)
 	}
+
 	args := []string{"-F", "-h", "127.0.0.1", "-p", strconv.Itoa(port), "-k", "", "-c", "shared_buffers=16MB"}
 	for _, setting := range settings {
 		args = append(args, "-c", setting)
 	}
+
 	s.Stop = serve(tb, command("postgres", args...), func() bool {
 		return s.psql("postgres", first).Run() == nil
 	})
 	return s
 }
 
+// psql returns a command that runs statements as the superuser.
 func (s *PostgreSQL) psql(database, sql string) *exec.Cmd {
-	cmd := exec.Command(filepath.Join(s.bin, "psql"), "-XqtA", "-h", "127.0.0.1", "-p", strconv.Itoa(s.Port), "-U", s.superuser, "-d", database, "-c", sql)
+	cmd := exec.Command(filepath.Join(s.bin, "psql"), "-XqtA",
+		"-h", "127.0.0.1", "-p", strconv.Itoa(s.Port), "-U", s.superuser, "-d", database, "-c", sql)
 	cmd.Env = []string{"PGPASSWORD=" + Password}
 	return cmd
 }
@@ -125,11 +138,13 @@ func StartRedis(tb testing.TB) int {
 func StartRedisFrom(tb testing.TB, program string) int {
 	tb.Helper()
 	port := FreePort(tb)
-	cmd := exec.Command(program, "--bind", "127.0.0.1", "--port", strconv.Itoa(port), "--save", "", "--dir", tb.TempDir(), "--requirepass", Password)
+	cmd := exec.Command(program, "--bind", "127.0.0.1", "--port", strconv.Itoa(port),
+		"--save", "", "--dir", tb.TempDir(), "--requirepass", Password)
 	serve(tb, cmd, listens(port))
 	return port
 }
 
+// listens returns a check of whether a port of loopback accepts connections.
 func listens(port int) func() bool {
 	return func() bool {
 		conn, err := net.DialTCP("tcp", nil, &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
@@ -143,6 +158,7 @@ func serve(tb testing.TB, cmd *exec.Cmd, ready func() bool) func() {
 	if err := cmd.Start(); err != nil {
 		tb.Fatal(err)
 	}
+
 	stop := func() {
 		_ = cmd.Process.Signal(syscall.SIGINT)
 		_ = cmd.Wait()
@@ -156,6 +172,7 @@ func serve(tb testing.TB, cmd *exec.Cmd, ready func() bool) func() {
 	return stop
 }
 
+// write creates a private file, and the folders above it.
 func write(tb testing.TB, name, text string) {
 	tb.Helper()
 	if err := os.MkdirAll(filepath.Dir(name), 0o750); err != nil {

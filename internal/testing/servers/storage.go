@@ -32,12 +32,14 @@ auth_type = scram-sha-256
 auth_file = users
 `, server.Port, port))
 	cmd := exec.Command("pgbouncer", "pgbouncer.ini")
-	if cmd.Dir = dir; os.Geteuid() == 0 { // PgBouncer does not run as root.
+	cmd.Dir = dir
+	if os.Geteuid() == 0 { // PgBouncer does not run as root.
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
 		for _, name := range []string{"", "users", "pgbouncer.ini"} {
 			_ = os.Chown(filepath.Join(dir, name), nobody, nobody)
 		}
 	}
+
 	serve(tb, cmd, listens(port))
 	return port
 }
@@ -57,20 +59,37 @@ func StartS3(tb testing.TB, buckets ...string) *S3 {
 	const key = "example-only"
 	dir, port := tb.TempDir(), FreePort(tb)
 	address := "127.0.0.1:" + strconv.Itoa(port)
-	s := &S3{tb: tb, file: filepath.Join(dir, "s3cfg"), Config: fmt.Sprintf(
-		"[default]\naccess_key = %[1]s\nsecret_key = %[1]s\nhost_base = %[2]s\nhost_bucket = %[2]s\nbucket_location = us-east-1\nuse_https = False\n", key, address)}
+	config := fmt.Sprintf(`[default]
+access_key = %[1]s
+secret_key = %[1]s
+host_base = %[2]s
+host_bucket = %[2]s
+bucket_location = us-east-1
+use_https = False
+`, key, address)
+	s := &S3{tb: tb, file: filepath.Join(dir, "s3cfg"), Config: config}
 	write(tb, s.file, s.Config)
+
 	cmd := exec.Command("minio", "server", "--quiet", "--address", address, filepath.Join(dir, "data"))
-	cmd.Env = []string{"HOME=" + dir, "MINIO_ROOT_USER=" + key, "MINIO_ROOT_PASSWORD=" + key, "MINIO_BROWSER=off", "MINIO_UPDATE=off"}
+	cmd.Env = []string{
+		"HOME=" + dir,
+		"MINIO_ROOT_USER=" + key,
+		"MINIO_ROOT_PASSWORD=" + key,
+		"MINIO_BROWSER=off",
+		"MINIO_UPDATE=off",
+	}
 	serve(tb, cmd, func() bool { return listens(port)() && s.command("ls").Run() == nil })
-	args := []string{"mb"}
+
+	args := []string{"mb"} // Make buckets.
 	for _, bucket := range buckets {
 		args = append(args, "s3://"+bucket)
 	}
+
 	s.Run(args...)
 	return s
 }
 
+// command returns an s3cmd command for this server.
 func (s *S3) command(args ...string) *exec.Cmd {
 	cmd := exec.Command("s3cmd", append([]string{"--config", s.file}, args...)...)
 	cmd.Env = []string{"PATH=/usr/bin:/bin"} // No proxy and no credentials of the caller.

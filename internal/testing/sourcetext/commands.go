@@ -10,11 +10,16 @@ const (
 
 	// word has variables and quoted parts. It ends before a punctuation mark that a space follows.
 	word = `(?:‹[^›]*›|'[^' ]*'|[,:]?[^\s,:;"'()‹` + "`" + `])+`
+
+	// commandStart is the start of a text, a line or a quotation, or a colon or the word "run".
+	commandStart = `(?:^ *|["'` + "`" + `]|: |\brun )`
+
+	// separator is spaces, or a pipe that continues on the next line.
+	separator = `(?: \|\n +| +)`
 )
 
 // command matches a program's name where a command can begin, and the words up to the end of that clause.
-// A command begins a text, a line or a quotation, or follows a colon or the word "run".
-var command = regexp.MustCompile(`(?m)(?:^ *|["'` + "`" + `]|: |\brun )((?:` + programs + `)(?:(?: \|\n +| +)` + word + `)+)`)
+var command = regexp.MustCompile(`(?m)` + commandStart + `((?:` + programs + `)(?:` + separator + word + `)+)`)
 
 // Commands returns the shell commands in the Texts.
 func Commands(tb testing.TB, root string) []Text {

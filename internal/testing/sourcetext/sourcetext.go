@@ -49,6 +49,7 @@ func Texts(tb testing.TB, root string) []Text {
 	return texts
 }
 
+// sourceFiles returns the product's Go files, relative to root.
 func sourceFiles(tb testing.TB, root string) []string {
 	tb.Helper()
 
@@ -89,6 +90,7 @@ func templateOf(node ast.Node) (template string, isText bool) {
 	return "", false
 }
 
+// templateOfCall returns the template of a call of Sprintf, Errorf or kubectl.
 func templateOfCall(call *ast.CallExpr) (template string, isText bool) {
 	function, isSelector := call.Fun.(*ast.SelectorExpr)
 	if !isSelector {
@@ -109,6 +111,7 @@ func templateOfCall(call *ast.CallExpr) (template string, isText bool) {
 	return "", false
 }
 
+// fillFormat replaces each verb of a format with the template of its argument.
 func fillFormat(format string, arguments []ast.Expr) string {
 	position := 0
 	return formatVerb.ReplaceAllStringFunc(format, func(verb string) string {
@@ -123,6 +126,7 @@ func fillFormat(format string, arguments []ast.Expr) string {
 	})
 }
 
+// templateOrVariable returns the template of a text, and any other expression between angle quotes.
 func templateOrVariable(expression ast.Expr) string {
 	if template, isText := templateOf(expression); isText {
 		return template

@@ -5,28 +5,40 @@ import (
 	"testing"
 )
 
-func TestSuccessiveSamplesCoverEveryInputOnce(t *testing.T) {
-	const n = 5
-	var inputs []int
-	for size := 1; size <= 3*n; size++ {
+// A run tries only every nth input, so n runs with successive seeds must try them all.
+func TestSamplesWithSuccessiveSeedsCoverEveryInputOnce(t *testing.T) {
+	const (
+		stride    = 5
+		firstSeed = 1000
+	)
+
+	var inputs []int // 1, 2, ..., size
+	for size := 1; size <= 3*stride; size++ {
 		inputs = append(inputs, size)
+		runs := min(stride, size) // A short list needs only one run for each input.
+
 		var covered []int
-		for seed := range uint64(min(n, size)) {
-			taken := everyNth(inputs, n, 1000+seed)
-			if len(taken) == 0 {
-				t.Errorf("seed %d takes none of %d inputs", 1000+seed, size)
+		for run := range runs {
+			seed := uint64(firstSeed + run)
+			sample := everyNth(inputs, stride, seed)
+			if len(sample) == 0 {
+				t.Errorf("everyNth(%v, %d, %d) is empty, want at least one input", inputs, stride, seed)
 			}
-			covered = append(covered, taken...)
+			covered = append(covered, sample...)
 		}
-		if slices.Sort(covered); !slices.Equal(covered, inputs) {
-			t.Errorf("the samples of %v cover %v", inputs, covered)
+
+		slices.Sort(covered)
+		if !slices.Equal(covered, inputs) {
+			t.Errorf("%d successive samples cover %v, want %v", runs, covered, inputs)
 		}
 	}
 }
 
-func TestAllTrialsTakesEveryInput(t *testing.T) {
+func TestSampleReturnsEveryInputIfAllTrialsIsSet(t *testing.T) {
 	t.Setenv("ALL_TRIALS", "1")
-	if got := Sample([]int{1, 2, 3}, 2); len(got) != 3 {
-		t.Errorf("got %v", got)
+	inputs := []int{1, 2, 3}
+
+	if got := Sample(inputs, 2); !slices.Equal(got, inputs) {
+		t.Errorf("Sample() = %v, want %v", got, inputs)
 	}
 }

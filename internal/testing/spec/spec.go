@@ -1,4 +1,5 @@
-// Package spec adds to Ginkgo what the suites need: trials that run side by side, short runs, and skips that go test knows of.
+// Package spec adds to Ginkgo what the suites need: trials that run side by side, short runs, and skips that go test
+// knows of.
 package spec
 
 import (
@@ -10,16 +11,17 @@ import (
 	"github.com/onsi/ginkgo/v2/types"
 )
 
-// lanes is how many trials run at once. A trial mostly waits for the API server, which also uses less processor time per call
-// when it does not go to sleep between two.
+// lanes is how many trials run at once. A trial mostly waits for the API server, which also uses less processor time
+// per call when it does not go to sleep between two.
 const lanes = 8
 
-// SideBySide runs a trial for each input, several at once. After a failure it names the input and starts no further trial.
+// SideBySide runs a trial for each input, several at once. After a failure it names the input and starts no further
+// trial.
 func SideBySide[T any](inputs []T, trial func(T)) {
 	var next atomic.Int64
 	var failed atomic.Bool
 	run := func(input T) {
-		passed := false
+		passed := false // A failed assertion panics, which leaves this false.
 		defer func() {
 			if !passed {
 				failed.Store(true)
@@ -29,15 +31,21 @@ func SideBySide[T any](inputs []T, trial func(T)) {
 		trial(input)
 		passed = true
 	}
+
 	var all sync.WaitGroup
 	for range lanes {
 		all.Go(func() {
 			defer ginkgo.GinkgoRecover()
-			for n := int(next.Add(1)); n <= len(inputs) && !failed.Load(); n = int(next.Add(1)) {
-				run(inputs[n-1])
+			for !failed.Load() {
+				index := int(next.Add(1)) - 1
+				if index >= len(inputs) {
+					return
+				}
+				run(inputs[index])
 			}
 		})
 	}
+
 	all.Wait()
 }
 
@@ -58,13 +66,15 @@ func SlowUnless(short bool) ginkgo.Labels {
 	return ginkgo.Label("slow")
 }
 
-// Run is ginkgo.RunSpecs, by default with Configuration. It repeats each call of Skip as a skipped subtest, because go test does not see Ginkgo's own skips.
+// Run is ginkgo.RunSpecs, by default with Configuration. It repeats each call of Skip as a skipped subtest, because go
+// test does not see Ginkgo's own skips.
 func Run(t *testing.T, description string, configurations ...any) {
 	t.Helper()
 	if len(configurations) == 0 {
 		suite, reporter := Configuration()
 		configurations = []any{suite, reporter}
 	}
+
 	var reports types.SpecReports
 	ginkgo.ReportAfterSuite("skipped specs", func(suite ginkgo.Report) { reports = suite.SpecReports })
 	ginkgo.RunSpecs(t, description, configurations...)

@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
+// The advice that a simulated person recognizes in the status.
 var (
 	deleteCommand   = regexp.MustCompile(`kubectl delete job -n gitlab (\S*[^\s;.])`)
 	annotateCommand = regexp.MustCompile(`kubectl annotate gitlabcore -n gitlab instance --overwrite \S+ (\S+)=(\S+)$`)
@@ -18,26 +19,31 @@ var (
 	applyFirst      = regexp.MustCompile(`to apply them now, set spec.version to ([\d.]+)( with type Static)?`)
 )
 
-// CheckWayOut lets a person take a copy of the instance to its target, knowing nothing but the status. A patient one removes the
-// causes that it names, in the values too, and waits for the window. The other one uses each annotation and switch that it offers.
+// CheckWayOut lets a person take a copy of the instance to its target, knowing nothing but the status. A patient one
+// removes the causes that it names, in the values too, and waits for the window. The other one uses each annotation
+// and switch that it offers.
 func (m *Model) CheckWayOut(patient bool) {
-	c := m.clone()
-	if c.core.Spec.Suspend {
-		c.Do(Event{Kind: Toggle, Text: "suspend"})
+	trial := m.clone()
+	if trial.core.Spec.Suspend {
+		trial.Do(Event{Kind: Toggle, Text: "suspend"})
 	}
-	for range 40 * len(c.history.Charts) {
-		if c.settle(); c.Violation != "" {
-			m.violate("while following the advice: %s", c.Violation)
+
+	for range 40 * len(trial.history.Charts) {
+		trial.settle()
+		if trial.Violation != "" {
+			m.violate("while following the advice: %s", trial.Violation)
 			return
 		}
-		if c.core.Status.Version == c.target() && c.blocked == "" {
+		if trial.core.Status.Version == trial.target() && trial.blocked == "" {
 			return
 		}
-		c.unblock(patient)
-		c.follow(c.message, patient)
-		c.progress()
+		trial.unblock(patient)
+		trial.follow(trial.message, patient)
+		trial.progress()
 	}
-	m.violate("G4: no way out of %s for a person (patient: %t) who reads %q and %q", c.reason, patient, c.message, c.blocked)
+
+	m.violate("no way out of %s for a person (patient: %t) who reads %q and %q",
+		trial.reason, patient, trial.message, trial.blocked)
 }
 
 // unblock does what the status says of a hook or a Secret. A person who is not patient gives the keys up.
@@ -57,16 +63,19 @@ func (m *Model) unblock(patient bool) {
 	if strings.Contains(m.blocked, "runs again at") {
 		m.now = m.pause.until
 	}
+
 	m.mend(func(name string) bool { return strings.Contains(m.blocked, name) })
 }
 
-// correctValues writes values that work, if a message names a workload or a Job that faulty ones break. It has held values applied
-// where they are the cure, or keep a deleted object from being recreated.
+// correctValues writes values that work, if a message names a workload or a Job that faulty ones break. It has held
+// values applied where they are the cure, or keep a deleted object from being recreated.
 func (m *Model) correctValues(message string) {
 	workloadNamed := slices.ContainsFunc(m.workloads, func(w workload) bool {
 		return Breaks(w.wanted.values, w.app) && strings.Contains(message, "instance-"+w.app)
 	})
-	jobNamed := slices.ContainsFunc(m.jobs, func(j job) bool { return Breaks(j.values, j.app) && strings.Contains(message, j.name) })
+	jobNamed := slices.ContainsFunc(m.jobs, func(j job) bool {
+		return Breaks(j.values, j.app) && strings.Contains(message, j.name)
+	})
 	if !workloadNamed && !jobNamed && !m.outage {
 		return
 	}
@@ -74,20 +83,26 @@ func (m *Model) correctValues(message string) {
 		m.Do(Event{Kind: SetValues})
 		return
 	}
-	asked, advice := m.core.Spec.Version, applyFirst.FindStringSubmatch(message)
-	if advice == nil || asked.Type != v2alpha1.VersionStatic && advice[2] == "" { // The definition refuses a version beside another type.
+
+	asked := m.core.Spec.Version
+	advice := applyFirst.FindStringSubmatch(message)
+	// The definition refuses a version beside another type.
+	if advice == nil || asked.Type != v2alpha1.VersionStatic && advice[2] == "" {
 		return
 	}
+
 	m.Do(Event{Kind: Ask, Text: advice[1]})
 	for range 4 {
 		m.settle()
 		m.unblock(true)
 		m.progress()
 	}
+
 	m.core.Spec.Version = asked
 	m.edited(Event{Kind: Ask})
 }
 
+// follow does what a status message advises about the upgrade.
 func (m *Model) follow(message string, patient bool) {
 	if strings.Contains(message, "no chart of") {
 		for _, chart := range m.history.Charts {
@@ -116,6 +131,7 @@ func (m *Model) follow(message string, patient bool) {
 	if strings.Contains(message, "checked again every 5 minutes") {
 		m.now = m.now.Add(5 * time.Minute)
 	}
+
 	m.mend(func(name string) bool { return strings.Contains(message, name) })
 	m.correctValues(message)
 }
@@ -125,7 +141,8 @@ func Run(h History, visit func(*Model, Event)) string {
 	m := New(h)
 	for _, e := range h.Events {
 		m.Do(e)
-		if visit(m, e); m.Violation != "" {
+		visit(m, e)
+		if m.Violation != "" {
 			break
 		}
 	}
@@ -136,7 +153,8 @@ func Run(h History, visit func(*Model, Event)) string {
 func Shrink(h History, visit func(*Model, Event)) History {
 	for i := range slices.Backward(h.Events) {
 		shorter := h
-		if shorter.Events = slices.Delete(slices.Clone(h.Events), i, i+1); Run(shorter, visit) != "" {
+		shorter.Events = slices.Delete(slices.Clone(h.Events), i, i+1)
+		if Run(shorter, visit) != "" {
 			h = shorter
 		}
 	}
@@ -151,17 +169,19 @@ func (m *Model) Situation() string {
 			causes = append(causes, fmt.Sprint(w.app, faulty))
 		}
 	}
+
 	for _, j := range m.jobs {
 		if j.pod != "" || j.state == readiness.Failed {
 			causes = append(causes, fmt.Sprint(j.step, j.app, j.state, j.pod, Breaks(j.values, j.app)))
 		}
 	}
+
 	slices.Sort(causes)
-	situation := fmt.Sprint(slices.Compact(causes), m.blocked != "", len(m.lost) > 0, len(m.replaced) > 0, m.rejects, m.workloadGone(),
-		m.move.to != "", m.move.copied)
-	if u := m.core.Status.Upgrade; u != nil {
-		heldForRelease := u.ValuesHeld && m.core.Spec.Version.Type != v2alpha1.VersionStatic
-		situation += fmt.Sprint(u.Step, u.ValuesHeld, heldForRelease, m.reason, m.core.Spec.Suspend, m.copyKept)
+	situation := fmt.Sprint(slices.Compact(causes), m.blocked != "", len(m.lost) > 0, len(m.replaced) > 0,
+		m.rejects, m.workloadGone(), m.move.to != "", m.move.copied)
+	if hop := m.core.Status.Upgrade; hop != nil {
+		heldForRelease := hop.ValuesHeld && m.core.Spec.Version.Type != v2alpha1.VersionStatic
+		situation += fmt.Sprint(hop.Step, hop.ValuesHeld, heldForRelease, m.reason, m.core.Spec.Suspend, m.copyKept)
 	}
 	return situation
 }

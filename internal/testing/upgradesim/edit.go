@@ -12,7 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// The numbers of faulty values. Those below work.
+// A number stands for a set of chart values. The numbers 0 to 2 work, and these are faulty.
 const (
 	gitalyCrashes = iota + 3
 	webserviceCrashes
@@ -32,33 +32,62 @@ func Breaks(values int, app string) bool {
 	return false
 }
 
-// valuesFormat puts the number into the variable NUMBER, and for Gitaly, which gets no variables, into its request of CPU.
-const valuesFormat = `{"shared-secrets": {"enabled": false}, "prometheus": {"install": false}, %[4]s
- "global": {"extraEnv": {"NUMBER": "%[1]d"}, %[5]s "ingress": {"enabled": true, "configureCertmanager": false, "tls": {"secretName": "tls"}}},
- "gitlab": {"gitaly": {"persistence": {"enabled": false}, "resources": {"requests": {"cpu": "1%[1]dm"}}},
-  "migrations": {"backoffLimit": 0, "ttlSecondsAfterFinished": 86400},
-  "toolbox": {"backups": {"objectStorage": {"config": {"secret": "storage", "key": "connection"}}}}},
- "registry": {"enabled": %[2]t, "database": {"enabled": true, "migrations": {"backoffLimit": 0}}}, "extraResources": [%[3]s]}`
+// valuesFormat puts the number into the variable NUMBER, and for Gitaly, which gets no variables, into its request of
+// CPU.
+const valuesFormat = `{
+  "shared-secrets": {"enabled": false},
+  "prometheus": {"install": false},
+  %[4]s
+  "global": {
+    "extraEnv": {"NUMBER": "%[1]d"},
+    %[5]s
+    "ingress": {"enabled": true, "configureCertmanager": false, "tls": {"secretName": "tls"}}
+  },
+  "gitlab": {
+    "gitaly": {"persistence": {"enabled": false}, "resources": {"requests": {"cpu": "1%[1]dm"}}},
+    "migrations": {"backoffLimit": 0, "ttlSecondsAfterFinished": 86400},
+    "toolbox": {"backups": {"objectStorage": {"config": {"secret": "storage", "key": "connection"}}}}
+  },
+  "registry": {"enabled": %[2]t, "database": {"enabled": true, "migrations": {"backoffLimit": 0}}},
+  "extraResources": [%[3]s]
+}`
 
-const hookManifest = `{"apiVersion": "batch/v1", "kind": "Job",
- "metadata": {"name": "instance-hook", "labels": {"app": "hook"}, "annotations": {"helm.sh/hook": "pre-install,pre-upgrade"}},
- "spec": {"backoffLimit": 0, "template": {"spec": {"restartPolicy": "Never", "containers": [{"name": "hook", "image": "registry.example.com/hook:1"}]}}}}`
+const hookManifest = `{
+  "apiVersion": "batch/v1",
+  "kind": "Job",
+  "metadata": {
+    "name": "instance-hook",
+    "labels": {"app": "hook"},
+    "annotations": {"helm.sh/hook": "pre-install,pre-upgrade"}
+  },
+  "spec": {
+    "backoffLimit": 0,
+    "template": {
+      "spec": {"restartPolicy": "Never", "containers": [{"name": "hook", "image": "registry.example.com/hook:1"}]}
+    }
+  }
+}`
 
+// values returns the chart values that a number stands for. It turns off the servers that chart 9 bundles.
 func (h History) values(n int) *v2alpha1.Chart {
 	var hook, noServers, noMinIO string
 	if majorOf(h.Charts[0]) == "9" {
-		noServers, noMinIO = `"postgresql": {"install": false}, "redis": {"install": false},`, `"minio": {"enabled": false},`
+		noServers = `"postgresql": {"install": false}, "redis": {"install": false},`
+		noMinIO = `"minio": {"enabled": false},`
 	}
 	if h.Hook {
 		hook = hookManifest
 	}
-	return &v2alpha1.Chart{Values: &apiextensionsv1.JSON{Raw: fmt.Appendf(nil, valuesFormat, n, h.RegistryJob, hook, noServers, noMinIO)}}
+
+	raw := fmt.Appendf(nil, valuesFormat, n, h.RegistryJob, hook, noServers, noMinIO)
+	return &v2alpha1.Chart{Values: &apiextensionsv1.JSON{Raw: raw}}
 }
 
 // Install writes the spec that the history begins with.
 func (h History) Install(core *v2alpha1.GitLabCore) {
 	core.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: h.Charts[0]}
-	core.Spec.Upgrade, core.Spec.Chart = &v2alpha1.Upgrade{}, h.values(0)
+	core.Spec.Upgrade = &v2alpha1.Upgrade{}
+	core.Spec.Chart = h.values(0)
 }
 
 // Edit makes the change of an event to a resource, and reports whether the event is one.
@@ -69,7 +98,8 @@ func (h History) Edit(core *v2alpha1.GitLabCore, e Event) bool {
 	case SetValues:
 		core.Spec.Chart = h.values(e.N)
 	case AskWithValues:
-		core.Spec.Version, core.Spec.Chart = e.version(), h.values(e.N)
+		core.Spec.Version = e.version()
+		core.Spec.Chart = h.values(e.N)
 	case Toggle:
 		toggle(&core.Spec, e.Text)
 	case Annotate:
@@ -90,6 +120,7 @@ func (e Event) Released(before []string) []string {
 	return append(slices.Clone(before), e.Text)
 }
 
+// version returns the spec.version that an event writes.
 func (e Event) version() v2alpha1.VersionSpec {
 	switch kind := v2alpha1.VersionType(e.Key); kind {
 	case "":
@@ -102,33 +133,36 @@ func (e Event) version() v2alpha1.VersionSpec {
 	}
 }
 
+// majorOf returns "10" for "10.4.1".
 func majorOf(chart string) string {
 	major, _, _ := strings.Cut(chart, ".")
 	return major
 }
 
+// minorOf returns "10.4" for "10.4.1".
 func minorOf(chart string) string { return chart[:strings.LastIndex(chart, ".")] }
 
+// toggle switches a setting of the spec on or off.
 func toggle(spec *v2alpha1.GitLabCoreSpec, setting string) {
-	u := spec.Upgrade
+	upgrade := spec.Upgrade
 	switch setting {
 	case "suspend":
 		spec.Suspend = !spec.Suspend
 	case "approval":
-		u.RequireApproval = !u.RequireApproval
+		upgrade.RequireApproval = !upgrade.RequireApproval
 	case "skipPreflight":
-		u.SkipPreflight = !u.SkipPreflight
+		upgrade.SkipPreflight = !upgrade.SkipPreflight
 	case "skipBatched":
-		u.SkipBatchedMigrationCheck = !u.SkipBatchedMigrationCheck
+		upgrade.SkipBatchedMigrationCheck = !upgrade.SkipBatchedMigrationCheck
 	case "keptAhead":
-		u.ExternalGitalyKeptAhead = !u.ExternalGitalyKeptAhead
+		upgrade.ExternalGitalyKeptAhead = !upgrade.ExternalGitalyKeptAhead
 	case "backup":
-		u.Backup = &v2alpha1.BackupBeforeUpgrade{Enabled: u.Backup == nil || !u.Backup.Enabled}
+		upgrade.Backup = &v2alpha1.BackupBeforeUpgrade{Enabled: upgrade.Backup == nil || !upgrade.Backup.Enabled}
 	case "window":
-		if u.Window != nil {
-			u.Window = nil
+		if upgrade.Window != nil {
+			upgrade.Window = nil
 		} else {
-			u.Window = &v2alpha1.MaintenanceWindow{Schedule: "0 1 * * *", Duration: "8h"}
+			upgrade.Window = &v2alpha1.MaintenanceWindow{Schedule: "0 1 * * *", Duration: "8h"}
 		}
 	}
 }

@@ -45,19 +45,23 @@ func (p *pass) runHook(version string) outcome.Outcome {
 		p.status.HooksVersion = version
 		return outcome.Continue{}
 	}
+
 	token := version + "/" + strconv.FormatInt(p.core.Generation, 10) + "/" + values
 	p.hookToken = token
 	reported := p.initializedReason() == v2alpha1.ReasonHooksFailed
 	if reported && p.pause.token == token && p.now.Before(p.pause.until) {
-		return outcome.Wait{Reason: v2alpha1.ReasonHooksFailed, Message: "Job " + hookName + " failed; it runs again at " + p.pause.until.Format(time.TimeOnly)}
+		message := "Job " + hookName + " failed; it runs again at " + p.pause.until.Format(time.TimeOnly)
+		return outcome.Wait{Reason: v2alpha1.ReasonHooksFailed, Message: message}
 	}
+
 	at := slices.IndexFunc(p.jobs, func(j job) bool { return j.app == appHook && j.spec == token })
 	if at < 0 {
 		return p.startHook(token)
 	}
+
 	hook := p.jobs[at]
 	late := !p.history.Replayable && p.now.Sub(hook.at) >= hookTimeout
-	// One that is late without a visible cause is left to finish.
+	// A hook that is late without a visible cause is left to finish.
 	runsOn := hook.state == readiness.Running && hook.pod != NoImage
 	switch {
 	case hook.state == readiness.Complete:
@@ -75,10 +79,14 @@ func (p *pass) runHook(version string) outcome.Outcome {
 	return outcome.Fail{Reason: v2alpha1.ReasonHooksFailed, Err: errors.New(hook.message())}
 }
 
+// startHook replaces the hook's Job with a new one for the run that the token identifies.
 func (p *pass) startHook(token string) outcome.Outcome {
 	p.checkKeysKept("a hook starts")
 	p.checkMoveAllowed("a hook starts")
 	hook := job{name: hookName, app: appHook, spec: token, values: p.values, at: p.now}
-	p.write(func() { p.jobs = append(slices.DeleteFunc(p.jobs, func(j job) bool { return j.app == appHook }), hook) })
+	p.write(func() {
+		p.jobs = slices.DeleteFunc(p.jobs, func(j job) bool { return j.app == appHook })
+		p.jobs = append(p.jobs, hook)
+	})
 	return outcome.Wait{Reason: v2alpha1.ReasonHooksRunning, Message: hook.message()}
 }

@@ -10,17 +10,26 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
+// This file checks the laws about upgrades and values, which the package comment lists. It imports nothing of the
+// operator, so that a bug there cannot hide in the check too. A hop is the upgrade from one chart to the next.
+
+// resultLifetime is how long the result of a preflight or a backup counts.
+const resultLifetime = 12 * time.Hour
+
 // facts are what has happened, whatever the operator has seen or deleted. The laws are checked against them.
 type facts struct {
 	successes []job
 	// failures are the migrations that have failed since a person last asked for another try.
 	failures []job
-	// valuesForTarget says that the values were written together with a later version, and that neither has changed since.
+	// valuesForTarget says that the values were written together with a later version, and that neither has changed
+	// since.
 	valuesForTarget bool
 	// valuesEdited says that a person may have changed the values since they were last applied.
 	valuesEdited bool
-	// visible are the lost Secrets that a whole reconcile could have seen, and accepted those that a person has given up.
-	visible, accepted []string
+	// visible are the lost Secrets that a whole reconcile could have seen.
+	visible []string
+	// accepted are the lost Secrets that a person has given up.
+	accepted []string
 	// unknown are those that were lost together with every trace of them.
 	unknown []string
 	// unapplied says that the resource was restored, and webservice was not applied since.
@@ -44,48 +53,76 @@ func (f *facts) succeeded(j job) { f.successes = append(f.successes, j) }
 
 func (f *facts) failed(j job) { f.failures = append(f.failures, j) }
 
+// mayRetry notes that a person has asked for another try of the failed migrations.
 func (f *facts) mayRetry() { f.failures = nil }
 
-func (m *Model) ignores(hop string, step v2alpha1.UpgradeStep) bool {
+// ignoresHealth reports whether a person has told a step of a hop to ignore the instance's health.
+func (m *Model) ignoresHealth(hop string, step v2alpha1.UpgradeStep) bool {
 	return m.core.Annotations[v2alpha1.AnnotationIgnoreHealth] == hop+"/"+string(step)
 }
 
-func (m *Model) recently(matches func(job) bool) bool {
-	return slices.ContainsFunc(m.facts.successes, func(s job) bool { return matches(s) && m.now.Sub(s.at) < 12*time.Hour })
+// succeededRecently reports whether a matching Job has succeeded, and its result still counts.
+func (m *Model) succeededRecently(matches func(job) bool) bool {
+	return slices.ContainsFunc(m.facts.successes, func(j job) bool {
+		return matches(j) && m.now.Sub(j.at) < resultLifetime
+	})
 }
 
-// checkBeginning is called before the floor rises.
+// stepSucceeded reports whether the Job of a step has ever succeeded for a version.
+func (m *Model) stepSucceeded(step v2alpha1.UpgradeStep, version string) bool {
+	return slices.ContainsFunc(m.facts.successes, func(j job) bool { return j.step == step && j.version == version })
+}
+
+// reportsPostponedValues reports whether the status says that the values of the spec wait.
+func (m *Model) reportsPostponedValues() bool {
+	return strings.Contains(m.message, "values are postponed")
+}
+
+// checkBeginning checks that a hop may begin. It is called before the step that cannot be undone.
 func (m *Model) checkBeginning(hop v2alpha1.UpgradeStatus, path []string) {
-	status, spec, to := m.core.Status, m.core.Spec.Upgrade, hop.Version
 	m.facts.valuesForTarget = false
 	if slices.ContainsFunc(m.jobs, func(j job) bool { return j.migrating() && j.pod == Hang }) {
-		m.violate("G3: %s begins under running migrations", to)
+		m.violate("%s begins under running migrations", hop.Version)
 	}
-	if status.RanVersion() != status.Version {
-		m.checkReplacement(to)
+
+	if m.core.Status.RanVersion() != m.core.Status.Version {
+		m.checkReplacement(hop.Version)
 		return
 	}
-	patch := minorOf(to) == minorOf(status.Version)
+
+	m.checkGates(hop.Version, path)
+}
+
+// checkGates checks health, approval, window, preflight and backup before a hop to a version begins.
+func (m *Model) checkGates(to string, path []string) {
+	spec := m.core.Spec.Upgrade
+	patch := minorOf(to) == minorOf(m.core.Status.Version)
 	approved := m.core.Annotations[v2alpha1.AnnotationApproveUpgrade] == to
 	unwell := slices.ContainsFunc(m.workloads, func(w workload) bool { return !w.healthy() }) ||
 		slices.ContainsFunc(m.jobs, func(j job) bool { return j.ordinary() && j.state != readiness.Complete })
-	switch hour := m.now.Hour(); {
-	case m.workloadGone() && !m.ignores(to, v2alpha1.UpgradePreflight):
-		m.violate("G3: %s begins without a workload", to)
-	case unwell && !patch && !m.ignores(to, v2alpha1.UpgradePreflight):
-		m.violate("G3: %s begins on an instance that is unwell", to)
+	inWindow := m.now.Hour() >= 1 && m.now.Hour() < 9
+	upgradeNow := slices.Contains(path, m.core.Annotations[v2alpha1.AnnotationUpgradeNow])
+	isPreflight := func(j job) bool {
+		return j.step == v2alpha1.UpgradePreflight && j.version == to && j.spec == m.spec && j.values == m.values
+	}
+
+	isBackup := func(j job) bool { return j.step == v2alpha1.UpgradeBackup && majorOf(j.version) == majorOf(to) }
+
+	switch {
+	case m.workloadGone() && !m.ignoresHealth(to, v2alpha1.UpgradePreflight):
+		m.violate("%s begins without a workload", to)
+	case unwell && !patch && !m.ignoresHealth(to, v2alpha1.UpgradePreflight):
+		m.violate("%s begins on an instance that is unwell", to)
 	case spec.RequireApproval && !approved:
-		m.violate("G3: %s begins without approval", to)
+		m.violate("%s begins without approval", to)
 	case m.history.ExternalGitaly && !patch && !approved && !spec.ExternalGitalyKeptAhead:
-		m.violate("G3: %s leaves the external Gitaly behind", to)
-	case spec.Window != nil && (hour < 1 || hour >= 9) && !slices.Contains(path, m.core.Annotations[v2alpha1.AnnotationUpgradeNow]):
-		m.violate("G3: %s begins outside the window", to)
-	case !spec.SkipPreflight && !m.recently(func(s job) bool {
-		return s.step == v2alpha1.UpgradePreflight && s.version == to && s.spec == m.spec && s.values == m.values
-	}):
-		m.violate("G3: %s begins without a preflight of this spec", to)
-	case spec.Backup != nil && spec.Backup.Enabled && !m.recently(func(s job) bool { return s.step == v2alpha1.UpgradeBackup && majorOf(s.version) == majorOf(to) }):
-		m.violate("G3: %s begins without a recent backup that outlasts it", to)
+		m.violate("%s leaves the external Gitaly behind", to)
+	case spec.Window != nil && !inWindow && !upgradeNow:
+		m.violate("%s begins outside the window", to)
+	case !spec.SkipPreflight && !m.succeededRecently(isPreflight):
+		m.violate("%s begins without a preflight of this spec", to)
+	case spec.Backup != nil && spec.Backup.Enabled && !m.succeededRecently(isBackup):
+		m.violate("%s begins without a recent backup that outlasts it", to)
 	}
 }
 
@@ -96,146 +133,171 @@ func (m *Model) checkReplacement(to string) {
 		return j.version == begun && !j.step.Prepares() && j.state == readiness.Failed && j.pod != Evict
 	})
 	if minorOf(to) != minorOf(begun) {
-		m.violate("G3: %s begins although %s is not complete", to, begun)
+		m.violate("%s begins although %s is not complete", to, begun)
 	}
 	if !failed && m.core.Annotations[v2alpha1.AnnotationReplaceHop] != to {
-		m.violate("G3: %s skips the gates although no migration of %s has failed", to, begun)
+		m.violate("%s skips the gates although no migration of %s has failed", to, begun)
 	}
 }
 
-// checkMigration is called before the Job of a step is created.
+// checkMigration checks, before the Job of a step is created, that the steps before it are done.
 func (m *Model) checkMigration(hop v2alpha1.UpgradeStatus) {
 	runs := func(app string) bool {
 		w := m.workload(app)
-		return w.wanted.version == hop.Version && w.rolled() || m.ignores(hop.Version, hop.Step)
+		return w.wanted.version == hop.Version && w.rolled() || m.ignoresHealth(hop.Version, hop.Step)
 	}
-	prepared := slices.ContainsFunc(m.facts.successes, func(s job) bool { return s.step == v2alpha1.UpgradePreMigrations && s.version == hop.Version })
+
+	prepared := m.stepSucceeded(v2alpha1.UpgradePreMigrations, hop.Version)
+	failedBefore := slices.ContainsFunc(m.facts.failures, func(j job) bool {
+		return j.step == hop.Step && j.version == hop.Version && j.spec == m.spec
+	})
+
 	switch {
 	case slices.ContainsFunc(m.jobs, job.migrating):
-		m.violate("G3: %s starts beside another Job on the database", hop.Step)
+		m.violate("%s starts beside another Job on the database", hop.Step)
 	case hop.Step != v2alpha1.UpgradeBatchedMigrations && !runs("gitaly"):
-		m.violate("G3: %s starts before Gitaly is rolled out", hop.Step)
+		m.violate("%s starts before Gitaly is rolled out", hop.Step)
 	case hop.Step == v2alpha1.UpgradeMigrations && (!runs("webservice") || !prepared):
-		m.violate("G3: all migrations start before the new pods run")
-	case slices.ContainsFunc(m.facts.failures, func(j job) bool { return j.step == hop.Step && j.version == hop.Version && j.spec == m.spec }):
-		m.violate("G3: the failed Job of %s runs again although nobody asked for that", hop.Step)
+		m.violate("all migrations start before the new pods run")
+	case failedBefore:
+		m.violate("the failed Job of %s runs again although nobody asked for that", hop.Step)
 	}
 }
 
-// checkDeletion is called before the decision deletes a Job.
+// checkDeletion checks that the operator deletes no migration or backup that is at work.
 func (m *Model) checkDeletion(name string) {
 	j := m.jobs[slices.IndexFunc(m.jobs, func(j job) bool { return j.name == name })]
 	backup := m.core.Spec.Upgrade.Backup
-	needed := j.migrating() && j.step != v2alpha1.UpgradeBatchedMigrations || j.step == v2alpha1.UpgradeBackup && backup != nil && backup.Enabled
-	if needed && j.state == readiness.Running && j.pod == Hang {
-		m.violate("G3: Job %s is deleted while it is at work", name)
+	neededMigration := j.migrating() && j.step != v2alpha1.UpgradeBatchedMigrations
+	neededBackup := j.step == v2alpha1.UpgradeBackup && backup != nil && backup.Enabled
+
+	if (neededMigration || neededBackup) && j.state == readiness.Running && j.pod == Hang {
+		m.violate("Job %s is deleted while it is at work", name)
 	}
 }
 
-// checkCompletion is called before a hop counts as complete.
+// checkCompletion checks that a hop counts as complete only once it is migrated and rolled out.
 func (m *Model) checkCompletion(hop v2alpha1.UpgradeStatus) {
-	unwell := slices.ContainsFunc(m.workloads, func(w workload) bool { return w.wanted.version != hop.Version || !w.rolled() }) ||
-		slices.ContainsFunc(m.jobs, func(j job) bool {
-			return j.state != readiness.Complete && slices.ContainsFunc(m.appliedJobs, func(a job) bool { return a.name == j.name })
-		})
-	if unwell && !m.ignores(hop.Version, hop.Step) {
-		m.violate("G3: %s is complete although a workload or a Job is not", hop.Version)
+	workloadPending := slices.ContainsFunc(m.workloads, func(w workload) bool {
+		return w.wanted.version != hop.Version || !w.rolled()
+	})
+	jobPending := slices.ContainsFunc(m.jobs, func(j job) bool {
+		return j.state != readiness.Complete && containsJob(m.appliedJobs, j.name)
+	})
+
+	if (workloadPending || jobPending) && !m.ignoresHealth(hop.Version, hop.Step) {
+		m.violate("%s is complete although a workload or a Job is not", hop.Version)
 	}
-	if !slices.ContainsFunc(m.facts.successes, func(s job) bool { return s.step == v2alpha1.UpgradeMigrations && s.version == hop.Version }) {
-		m.violate("G3: %s is complete without its migrations", hop.Version)
+	if !m.stepSucceeded(v2alpha1.UpgradeMigrations, hop.Version) {
+		m.violate("%s is complete without its migrations", hop.Version)
 	}
 }
 
-// checkRepaired is called after each reconcile that ran to its end.
+// checkRepaired checks, after a complete reconcile, that what was deleted is back or its outage is reported.
 func (m *Model) checkRepaired() {
 	makesRoom := m.workload("gitaly").wanted.size != m.size
-	repairable := m.copyKept && (!m.service || len(m.unaccepted()) == 0 && !makesRoom && !m.asksForCopy())
+	repairable := m.copyKept && (!m.service || len(m.unacceptedLosses()) == 0 && !makesRoom && !m.asksForCopy())
 	if (!m.service || m.workloadGone()) && (repairable || !m.outage) {
-		m.violate("G5: an object stays deleted while the status says %s %s", m.reason, m.blocked)
+		m.violate("an object stays deleted while the status says %s %s", m.reason, m.blocked)
 	}
-	mayBeOlder := m.reason == v2alpha1.ReasonDowngradeRefused || m.reason == v2alpha1.ReasonVersionUnresolved // Its database may be so too.
+
+	// If the requested version is older, the restored database may be older too.
+	mayBeOlder := m.reason == v2alpha1.ReasonDowngradeRefused || m.reason == v2alpha1.ReasonVersionUnresolved
 	// Values that were held while the restored pods still ran stay held. The outage is reported then.
-	heldBefore := m.refused() && m.outage && strings.Contains(m.message, "values are postponed")
+	heldBefore := m.refused() && m.outage && m.reportsPostponedValues()
 	if m.awaitsStart() && m.blocked == "" && !mayBeOlder && !heldBefore {
-		m.violate("G5: the restored instance stays down while the status says %s", m.reason)
+		m.violate("the restored instance stays down while the status says %s", m.reason)
 	}
-	if m.reason == v2alpha1.ReasonWaitingForApproval && !m.core.Spec.Upgrade.RequireApproval && !strings.Contains(m.message, "Gitaly") {
-		m.violate("G4: the status does not say why the hop needs approval")
+
+	unexpectedApproval := m.reason == v2alpha1.ReasonWaitingForApproval && !m.core.Spec.Upgrade.RequireApproval
+	if unexpectedApproval && !strings.Contains(m.message, "Gitaly") {
+		m.violate("the status does not say why the hop needs approval")
 	}
+
 	for _, j := range m.jobs {
 		hop := m.core.Status.Upgrade
-		if j.pod == Evict && hop != nil && j.version == hop.Version && j.step == hop.Step && strings.Contains(m.message, j.name) {
-			m.violate("G4: the evicted Job of %s is reported instead of being tried again", j.step)
+		ofCurrentStep := hop != nil && j.version == hop.Version && j.step == hop.Step
+		if j.pod == Evict && ofCurrentStep && strings.Contains(m.message, j.name) {
+			m.violate("the evicted Job of %s is reported instead of being tried again", j.step)
 		}
 	}
 }
 
 // refused reports whether the status says that the version cannot be gone to.
 func (m *Model) refused() bool {
-	return m.reason == v2alpha1.ReasonPreflightRejected || m.reason == v2alpha1.ReasonDowngradeRefused || m.reason == v2alpha1.ReasonVersionUnresolved
+	return m.reason == v2alpha1.ReasonPreflightRejected || m.reason == v2alpha1.ReasonDowngradeRefused ||
+		m.reason == v2alpha1.ReasonVersionUnresolved
 }
 
-// bothAreNew reports whether an edit of version and values has changed both, also against what the operator saw last, before any hop has begun.
-func (m *Model) bothAreNew(values int) bool {
+// versionAndValuesAreNew reports whether an edit of version and values has changed both, also against what the
+// operator saw last, before any hop has begun.
+func (m *Model) versionAndValuesAreNew(values int) bool {
 	status, target := &m.core.Status, m.target()
 	newValues := values != m.values && strconv.Itoa(values) != status.WrittenValuesDigest
 	seen := target == status.Version || target == status.TargetVersion || target == status.RejectedVersion
 	if m.unreleased() != nil {
 		seen = m.reason == v2alpha1.ReasonVersionUnresolved
 	}
+
 	known := status.EffectiveValuesDigest != "" && !m.facts.unapplied // After a restore, nothing says which values ran.
 	return newValues && status.RanVersion() == status.Version && !seen && known
 }
 
-// checkValuesFit is called before the running version gets the values of the spec.
+// checkValuesFit checks that the running chart does not get values that were written for another version.
 func (m *Model) checkValuesFit() {
 	changes := m.workload("webservice").wanted.values != m.values
 	asksOther := m.target() != m.core.Status.Version || m.unreleased() != nil
 	if changes && m.facts.valuesForTarget && asksOther && !m.awaitsStart() {
-		m.violate("G5: the running chart gets values that came with version %s", m.target())
+		m.violate("the running chart gets values that came with version %s", m.target())
 	}
 }
 
-// checkValuesApplied is called after each reconcile that ran to its end. Values are applied, or the status says what they wait for.
+// checkValuesApplied checks, after a complete reconcile, that the values are applied or the status says why not.
 func (m *Model) checkValuesApplied() {
 	hop := m.core.Status.Upgrade
-	held := (hop != nil && hop.ValuesHeld || m.refused()) && strings.Contains(m.message, "values are postponed")
+	held := (hop != nil && hop.ValuesHeld || m.refused()) && m.reportsPostponedValues()
 	if held && !m.facts.valuesEdited {
-		m.violate("G5: values wait although no person has changed them")
+		m.violate("values wait although no person has changed them")
 	}
+
 	held = held || m.recovered && m.refused() // Its spec would be refused as a new one.
 	jobRuns := m.reason == string(v2alpha1.UpgradePreflight) || m.reason == string(v2alpha1.UpgradeBackup)
 	if held || jobRuns || m.blocked != "" || strings.Contains(m.message, "waits for running migrations") {
 		return
 	}
 	if slices.ContainsFunc(m.workloads, func(w workload) bool { return w.wanted.values != m.values }) {
-		m.violate("G5: the values are not applied, and the status says only %s", m.reason)
+		m.violate("the values are not applied, and the status says only %s", m.reason)
 	}
 }
 
-// checkApplicable is called before the workloads get the values of the spec.
+// checkApplicable checks, before the workloads get new values, that Gitaly can take them and the hook has run.
 func (m *Model) checkApplicable() {
 	if gitaly := m.workload("gitaly"); !gitaly.gone && gitaly.wanted.size != m.size {
-		m.violate("G9: Gitaly was re-created with a volume that the change cannot update")
+		m.violate("Gitaly was re-created with a volume that the change cannot update")
 	}
-	if m.history.Hook && !slices.ContainsFunc(m.facts.successes, func(s job) bool { return s.app == appHook && s.values == m.values }) {
-		m.violate("G7: pods get values that no hook has run for")
+
+	isHookOfValues := func(j job) bool { return j.app == appHook && j.values == m.values }
+	if m.history.Hook && !slices.ContainsFunc(m.facts.successes, isHookOfValues) {
+		m.violate("pods get values that no hook has run for")
 	}
 }
 
-// checkRestarted is called after each reconcile that ran to its end. Only lost keys, a running hook and a pause excuse an old password.
+// checkRestarted checks, after a complete reconcile, that no pod keeps an old password. Only lost keys, a running hook
+// and a pause excuse one.
 func (m *Model) checkRestarted(keysWereMissing bool) {
-	hookRuns := slices.ContainsFunc(m.jobs, func(j job) bool { return j.app == appHook && j.state == readiness.Running })
+	hookRuns := slices.ContainsFunc(m.jobs, job.runningHook)
 	if keysWereMissing || m.recovered || hookRuns && m.initializedReason() == v2alpha1.ReasonHooksRunning {
 		return
 	}
+
 	for _, w := range m.workloads {
 		if w.stale && w.wanted.phase != "paused" {
-			m.violate("G5: %s keeps its old password while the status says %s %s", w.app, m.reason, m.blocked)
+			m.violate("%s keeps its old password while the status says %s %s", w.app, m.reason, m.blocked)
 		}
 	}
 }
 
+// noteDeletedBackup remembers a failed backup that the reconcile is about to delete.
 func (p *pass) noteDeletedBackup(name string) {
 	for _, j := range p.jobs {
 		if j.name == name && j.step == v2alpha1.UpgradeBackup && j.state == readiness.Failed && j.pod != Evict {
@@ -252,9 +314,9 @@ func (p *pass) checkBackupValues(valuesKnown bool) {
 	}
 
 	if !strings.Contains(p.message, "values are postponed") {
-		p.violate("G15: a backup starts before the values are applied")
+		p.violate("a backup starts before the values are applied")
 	}
-	if p.replacedBackup != nil && p.now.Sub(p.replacedBackup.at) < 12*time.Hour {
-		p.violate("G15: an edit that is postponed repeats the failed backup")
+	if p.replacedBackup != nil && p.now.Sub(p.replacedBackup.at) < resultLifetime {
+		p.violate("an edit that is postponed repeats the failed backup")
 	}
 }

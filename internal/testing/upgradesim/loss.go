@@ -10,6 +10,7 @@ import (
 // rejection is what the cluster says of the objects of a later chart.
 const rejection = "a policy denies the request"
 
+// delete removes a workload and its pods.
 func (w *workload) delete() {
 	w.gone = true
 	w.down = true
@@ -26,6 +27,7 @@ func (m *Model) loseSecret(name string, otherKeys bool) {
 	if slices.Contains(m.lost, name) {
 		return
 	}
+
 	m.now = m.now.Add(time.Second) // No two losses happen in one second.
 	m.lost = append(m.lost, name)
 	m.facts.visible = slices.DeleteFunc(m.facts.visible, func(seen string) bool { return seen == name })
@@ -33,31 +35,35 @@ func (m *Model) loseSecret(name string, otherKeys bool) {
 
 // keysAreBack ends the loss of the chosen Secrets: they have their earlier keys, or the new ones count from now on.
 func (m *Model) keysAreBack(chosen func(name string) bool) {
-	m.lost, m.replaced = slices.DeleteFunc(m.lost, chosen), slices.DeleteFunc(m.replaced, chosen)
+	m.lost = slices.DeleteFunc(m.lost, chosen)
+	m.replaced = slices.DeleteFunc(m.replaced, chosen)
 }
 
 // generateKeys is what the hook of a published chart does: it makes up every Secret that is missing.
 func (m *Model) generateKeys() {
 	m.checkGeneration()
 	m.replaced = slices.DeleteFunc(slices.Clone(m.lost), func(name string) bool {
-		return name == railsSecret && m.move.copied && !slices.Contains(m.replaced, name) // The hook knows only its new name.
+		// The hook knows only its new name.
+		return name == railsSecret && m.move.copied && !slices.Contains(m.replaced, name)
 	})
 }
 
-// restore replaces the resource with a copy without status and UID. The operator finds the version in the record. Without one the
-// namespace is a new installation, which no history is about.
+// restore replaces the resource with a copy without status and UID. The operator finds the version in the record.
+// Without one the namespace is a new installation, which no history is about.
 func (m *Model) restore(everything bool) {
 	if m.recordLost {
 		return
 	}
-	old := m.core.Status
-	status := v2alpha1.GitLabCoreStatus{Upgrade: old.BegunHop()}
-	status.Version = old.Version
-	status.LastAttemptedVersion = old.RanVersion()
-	status.TargetVersion = old.RanVersion()
+
+	stored := m.core.Status
+	status := v2alpha1.GitLabCoreStatus{Upgrade: stored.BegunHop()}
+	status.Version = stored.Version
+	status.LastAttemptedVersion = stored.RanVersion()
+	status.TargetVersion = stored.RanVersion()
 	if status.Upgrade != nil {
-		status.TargetVersion = old.TargetVersion
+		status.TargetVersion = stored.TargetVersion
 	}
+
 	m.core.Status = status
 	m.core.Generation = 1
 	m.recovered = true
@@ -69,16 +75,19 @@ func (m *Model) restore(everything bool) {
 	if m.core.Spec.Version.Type != v2alpha1.VersionStatic {
 		m.facts.valuesForTarget = false // Only the status said that they are not those of the running release.
 	}
+
 	m.jobs = slices.DeleteFunc(m.jobs, func(j job) bool { return !everything || j.app == appHook })
 	if everything {
 		return
 	}
+
 	m.service = false
 	for i := range m.workloads {
 		m.workloads[i].delete()
 	}
 }
 
+// workloadGone reports whether any workload does not exist.
 func (m *Model) workloadGone() bool {
 	return slices.ContainsFunc(m.workloads, func(w workload) bool { return w.gone })
 }

@@ -15,13 +15,13 @@ import (
 
 // Model is an instance, its cluster and its operator.
 type Model struct {
-	history History
-	core    *v2alpha1.GitLabCore
-	// spec is the digest of the spec, and values the number of its values.
-	spec   string
-	values int
-	// defaults counts the changes of the operator's own values, and size those of Gitaly's volume.
-	defaults, size int
+	history  History
+	core     *v2alpha1.GitLabCore
+	spec     string // The digest of the spec.
+	values   int    // The number that stands for the spec's values.
+	defaults int    // How often the operator's own values have changed.
+	size     int    // How often Gitaly's volume has grown.
+
 	// move is the Rails Secret that the spec names, until the pods use it.
 	move keyMove
 	now  time.Time
@@ -31,10 +31,12 @@ type Model struct {
 	workloads []workload
 	jobs      []job
 	service   bool
-	// lost are the Secrets whose keys are gone, and replaced those of them that exist with others. Recorded are those that the version
-	// record lists, and recordLost says that it is gone.
-	lost, replaced, recorded []string
-	recordLost               bool
+
+	lost       []string // The Secrets whose keys are gone.
+	replaced   []string // The lost Secrets that exist with other keys.
+	recorded   []string // The Secrets that the version record lists.
+	recordLost bool     // The version record is gone.
+
 	// rejects says that the cluster refuses the objects of later charts.
 	rejects bool
 	// recovered says that the version in the status comes from the record, and is not stored yet.
@@ -51,9 +53,11 @@ type Model struct {
 	pause   hookPause
 	// failure is what the operator remembers of a failed preflight or backup.
 	failure *decision.Failure
-	// writes counts the changes of the operator, and dieAt is the count at which it is killed, negative for never.
-	writes, dieAt int
-	facts         facts
+	// writes counts the changes that the operator has made.
+	writes int
+	// dieAt is the count of writes at which the operator is killed, negative for never.
+	dieAt int
+	facts facts
 	// Violation is the first law that was broken, empty for none.
 	Violation string
 }
@@ -65,19 +69,21 @@ type revision struct {
 }
 
 type workload struct {
-	app string
-	// wanted is its specification, and runs that of its pods.
-	wanted, runs revision
-	// down says that no pod is available, and broken that this lasts.
-	down, broken bool
+	app    string
+	wanted revision // Its specification.
+	runs   revision // The specification of its pods.
+	down   bool     // No pod is available.
+	broken bool     // It stays down until it is mended.
 	// gone says that it does not exist. It is down then, and keeps the specification that was applied last.
 	gone bool
 	// stale says that its pods have an old password.
 	stale bool
 }
 
+// rolled reports whether the pods are up, and have the wanted specification.
 func (w workload) rolled() bool { return !w.down && w.runs == w.wanted }
 
+// healthy reports whether the workload is rolled out, or is up while its rollout is paused.
 func (w workload) healthy() bool { return w.rolled() || !w.down && w.wanted.phase == "paused" }
 
 // The labels app of the pods of Jobs.
@@ -93,6 +99,7 @@ const (
 	hostKeys    = "instance-host-keys"
 )
 
+// job is a Job of the chart, of a step of an upgrade, or of the hook.
 type job struct {
 	name, app string
 	// version, step and spec are what a Job of an upgrade was created for. The spec of a hook is the token of its run.
@@ -106,6 +113,7 @@ type job struct {
 	mended bool
 }
 
+// migrating reports whether the Job may be changing the database.
 func (j job) migrating() bool {
 	return j.state == readiness.Running && j.app == appMigrations && !j.step.Prepares()
 }
@@ -115,16 +123,18 @@ func (j job) ordinary() bool { return j.step == "" && j.app != appHook }
 
 // New returns an instance that runs the first chart of a history.
 func New(h History) *Model {
-	m := &Model{history: h, released: h.Released, now: Start(), dieAt: -1, core: &v2alpha1.GitLabCore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "instance", Generation: 1},
-	}}
+	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "instance", Generation: 1}}
+	m := &Model{history: h, released: h.Released, now: Start(), dieAt: -1, core: core}
 	h.Install(m.core)
 	m.core.Spec.OnSecretChange = v2alpha1.SecretChangeRestart
 	m.recorded = []string{railsSecret, hostKeys}
 	for _, app := range Apps() {
 		m.workloads = append(m.workloads, workload{app: app})
 	}
-	m.spec, m.core.Status.LastAttemptedVersion, m.core.Status.Version = upgrade.SpecDigest(m.core.Spec), h.Charts[0], h.Charts[0]
+
+	m.spec = upgrade.SpecDigest(m.core.Spec)
+	m.core.Status.LastAttemptedVersion = h.Charts[0]
+	m.core.Status.Version = h.Charts[0]
 	for range 2 { // The hook comes first.
 		m.reconcile()
 		m.progress()
@@ -134,8 +144,12 @@ func New(h History) *Model {
 
 func (m *Model) clone() *Model {
 	out := *m
-	out.core, out.workloads, out.jobs = m.core.DeepCopy(), slices.Clone(m.workloads), slices.Clone(m.jobs)
-	out.lost, out.replaced, out.recorded = slices.Clone(m.lost), slices.Clone(m.replaced), slices.Clone(m.recorded)
+	out.core = m.core.DeepCopy()
+	out.workloads = slices.Clone(m.workloads)
+	out.jobs = slices.Clone(m.jobs)
+	out.lost = slices.Clone(m.lost)
+	out.replaced = slices.Clone(m.replaced)
+	out.recorded = slices.Clone(m.recorded)
 	out.facts = m.facts.clone()
 	return &out
 }
@@ -147,6 +161,7 @@ func (m *Model) Do(e Event) {
 		m.edited(e)
 		return
 	}
+
 	switch e.Kind {
 	case DeleteFailed:
 		m.deleteByHand(func(j job) bool { return j.state == readiness.Failed })
@@ -194,16 +209,18 @@ func (m *Model) Do(e Event) {
 	}
 }
 
+// edited updates the generation and the facts after an event has changed the resource.
 func (m *Model) edited(e Event) {
 	if e.Kind == Annotate {
 		return
 	}
 	if e.Kind != Toggle {
-		m.facts.valuesForTarget = e.Kind == AskWithValues && m.bothAreNew(e.N)
+		m.facts.valuesForTarget = e.Kind == AskWithValues && m.versionAndValuesAreNew(e.N)
 	}
 	if e.Kind == SetValues || e.Kind == AskWithValues {
 		m.values, m.facts.valuesEdited = e.N, true
 	}
+
 	spec := upgrade.SpecDigest(m.core.Spec)
 	if spec != m.spec {
 		m.facts.mayRetry()
@@ -211,6 +228,7 @@ func (m *Model) edited(e Event) {
 	if spec != m.spec || e.Kind == Toggle {
 		m.core.Generation++
 	}
+
 	m.spec = spec
 }
 
@@ -218,6 +236,7 @@ func (m *Model) workload(app string) *workload {
 	return &m.workloads[slices.IndexFunc(m.workloads, func(w workload) bool { return w.app == app })]
 }
 
+// progress rolls out the workloads and ends the Jobs, as far as nothing blocks them.
 func (m *Model) progress() {
 	for i, w := range m.workloads {
 		switch {
@@ -227,16 +246,20 @@ func (m *Model) progress() {
 		case w.wanted.phase == "paused":
 			m.workloads[i].down = false
 		default:
-			m.workloads[i].runs, m.workloads[i].down = w.wanted, false
+			m.workloads[i].runs = w.wanted
+			m.workloads[i].down = false
 		}
 	}
+
 	for i, j := range m.jobs {
 		switch {
 		case j.state != readiness.Running || j.pod != "" && !j.mended, Breaks(j.values, j.app):
 		case j.step == v2alpha1.UpgradeBackup && m.workload("gitaly").down:
-			m.jobs[i].state, m.jobs[i].at = readiness.Failed, m.now
+			m.jobs[i].state = readiness.Failed
+			m.jobs[i].at = m.now
 		default:
-			m.jobs[i].state, m.jobs[i].at = readiness.Complete, m.now
+			m.jobs[i].state = readiness.Complete
+			m.jobs[i].at = m.now
 			m.facts.succeeded(m.jobs[i])
 			if j.app == appHook {
 				m.generateKeys()
@@ -245,6 +268,7 @@ func (m *Model) progress() {
 	}
 }
 
+// hitJobs applies a fault to each running Job whose pod has not started.
 func (m *Model) hitJobs(fault Kind) {
 	for i, j := range m.jobs {
 		replaced := fault == Evict && j.step != "" && m.history.Replayable
@@ -255,7 +279,8 @@ func (m *Model) hitJobs(fault Kind) {
 			m.jobs[i].pod = fault
 		}
 		if fault == Fail || fault == Evict {
-			m.jobs[i].state, m.jobs[i].at = readiness.Failed, m.now
+			m.jobs[i].state = readiness.Failed
+			m.jobs[i].at = m.now
 		}
 		if fault == Fail {
 			m.facts.failed(j)
@@ -270,11 +295,13 @@ func (m *Model) mend(chosen func(name string) bool) {
 	for i, w := range m.workloads {
 		m.workloads[i].broken = w.broken && !chosen("instance-"+w.app)
 	}
+
 	for i, j := range m.jobs {
 		m.jobs[i].mended = j.mended || j.pod != "" && chosen(j.name)
 	}
 }
 
+// deleteByHand deletes Jobs as a person does, which asks for another try.
 func (m *Model) deleteByHand(chosen func(job) bool) {
 	m.jobs = slices.DeleteFunc(m.jobs, chosen)
 	m.facts.mayRetry()
@@ -284,13 +311,16 @@ func (m *Model) deleteByHand(chosen func(job) bool) {
 func (m *Model) settle() {
 	for range 30 {
 		before := m.writes
-		if m.reconcile(); m.writes == before {
+		m.reconcile()
+		if m.writes == before {
 			return
 		}
 	}
+
 	m.violate("the operator does not come to rest")
 }
 
+// violate records a broken law, unless an earlier one is recorded.
 func (m *Model) violate(format string, args ...any) {
 	if m.Violation == "" {
 		m.Violation = fmt.Sprintf(format, args...)

@@ -13,8 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// pass performs the actions of one reconcile on the model. Package decision gives their order. Its status is stored at its end, unless
-// the operator is killed before.
+// pass performs the actions of one reconcile on the model. Package decision gives their order. Its status is stored at
+// its end, unless the operator is killed before.
 type pass struct {
 	*Model
 	status v2alpha1.GitLabCoreStatus
@@ -27,9 +27,12 @@ type pass struct {
 	backupOfOldValues bool
 	// replacedBackup is the failed backup that the pass has deleted, or nil.
 	replacedBackup *job
-	// raised is the floor once this pass has raised it, and hookToken the run of the hooks that it has come to.
-	raised, hookToken string
-	reason, message   string
+	// raised is the version that this pass has recorded as attempted, if any.
+	raised string
+	// hookToken identifies the run of the hooks that this pass has come to.
+	hookToken string
+	// reason and message are what this pass will report of the upgrade.
+	reason, message string
 }
 
 // write makes one change, unless the operator is dead.
@@ -43,12 +46,16 @@ func (m *Model) write(change func()) {
 // restart forgets what the operator has only in memory.
 func (m *Model) restart() { m.dieAt, m.pause, m.failure = -1, hookPause{}, nil }
 
-// target is the version that is asked for or followed, or the one that is kept where that is a downgrade or has no chart.
+// target is the version that is asked for or followed, or the one that is kept where that is a downgrade or has no
+// chart.
 func (m *Model) target() string {
 	spec, status := m.core.Spec.Version, &m.core.Status
 	if spec.Type == v2alpha1.VersionStatic {
-		return m.history.Charts[max(slices.Index(m.history.Charts, spec.Version), slices.Index(m.history.Charts, status.RanVersion()))]
+		asked := slices.Index(m.history.Charts, spec.Version)
+		begun := slices.Index(m.history.Charts, status.RanVersion())
+		return m.history.Charts[max(asked, begun)]
 	}
+
 	target, err := version.Follow(spec, m.released, version.RunningOf(status))
 	switch {
 	case err == nil:
@@ -59,20 +66,23 @@ func (m *Model) target() string {
 	return status.RanVersion()
 }
 
+// reconcile runs the operator once, and checks the laws if the operator survives to the end.
 func (m *Model) reconcile() {
 	if m.core.Spec.Suspend {
 		return
 	}
+
 	m.noteUnknown()
 	keysMissing := len(m.lost) > 0
-	old := &m.core.Status
-	valuesKnown := old.EffectiveValuesDigest != ""
-	p := &pass{Model: m, status: *old.DeepCopy()}
+	stored := &m.core.Status
+	valuesKnown := stored.EffectiveValuesDigest != ""
+	p := &pass{Model: m, status: *stored.DeepCopy()}
 	state := p.read()
-	if old.Upgrade != nil {
+	if stored.Upgrade != nil {
 		p.hops = p.status.UpgradeHops
 	}
-	p.hops = p.hops.Planned(old.Version, p.path)
+
+	p.hops = p.hops.Planned(stored.Version, p.path)
 	var upgraded decision.UpgradeResult
 	summary := decision.Run(state, decision.Actions{
 		PatchJobs:    func() {}, // The model has no sidecars.
@@ -94,7 +104,8 @@ func (m *Model) reconcile() {
 		Restart: p.restartPods,
 	})
 	if p.raised != "" {
-		old.LastAttemptedVersion, p.status.LastAttemptedVersion = p.raised, p.raised
+		stored.LastAttemptedVersion = p.raised
+		p.status.LastAttemptedVersion = p.raised
 	}
 	if m.writes != m.dieAt {
 		p.report(summary, upgraded)
@@ -108,12 +119,14 @@ func (m *Model) reconcile() {
 	}
 }
 
+// upgrade takes the current hop as far as one reconcile can.
 func (p *pass) upgrade() (decision.UpgradeResult, decision.Ending) {
 	if p.recovered && decision.Cancelable(&p.core.Status) {
 		if end := p.render(); end.Stops() {
 			return decision.UpgradeResult{}, end
 		}
 	}
+
 	hop := decision.Hop(&p.core.Status, p.path, p.now)
 	observations := 0
 	return decision.RunUpgrade(decision.UpgradeActions{
@@ -152,6 +165,7 @@ func (p *pass) upgrade() (decision.UpgradeResult, decision.Ending) {
 	})
 }
 
+// render stands for rendering the chart, with the checks that can stop a reconcile there.
 func (p *pass) render() decision.Ending {
 	return decision.RunRender(decision.RenderActions{CheckPlan: p.checkMove, StoreRecovered: p.storeRecovered})
 }
@@ -161,41 +175,61 @@ func (p *pass) storeRecovered() decision.Ending {
 	if !p.recovered {
 		return decision.Ending{}
 	}
+
 	p.recovered = p.keys.Outcome.Stops()
 	return decision.Preparing.End(p.keys.Outcome)
 }
 
+// deleteJobs deletes the chosen Jobs in one write.
 func (p *pass) deleteJobs(chosen func(job) bool) {
 	if slices.ContainsFunc(p.jobs, chosen) {
 		p.write(func() { p.jobs = slices.DeleteFunc(p.jobs, chosen) })
 	}
 }
 
+// start creates the Job of a step of an upgrade.
 func (p *pass) start(version string, step v2alpha1.UpgradeStep) {
-	j := job{name: "instance-" + string(step) + "-" + strconv.Itoa(p.writes) + "x", app: appMigrations, version: version, step: step, spec: p.spec, values: p.values}
+	j := job{
+		name:    "instance-" + string(step) + "-" + strconv.Itoa(p.writes) + "x",
+		app:     appMigrations,
+		version: version,
+		step:    step,
+		spec:    p.spec,
+		values:  p.values,
+	}
 	if step == v2alpha1.UpgradeBackup {
 		j.app = "toolbox"
 	}
+
 	p.create(j)
 }
 
+// create adds a Job, whose pod lacks its image if the values break it.
 func (p *pass) create(j job) {
-	if j.at = p.now; Breaks(j.values, j.app) {
+	j.at = p.now
+	if Breaks(j.values, j.app) {
 		j.pod = NoImage
 	}
+
 	p.write(func() { p.jobs = append(p.jobs, j) })
 }
 
 func (m *Model) hasJob(name string) bool {
-	return slices.ContainsFunc(m.jobs, func(j job) bool { return j.name == name })
+	return containsJob(m.jobs, name)
 }
 
+func containsJob(jobs []job, name string) bool {
+	return slices.ContainsFunc(jobs, func(j job) bool { return j.name == name })
+}
+
+// noteAction records a completed hop or a passed backup in the status.
 func (p *pass) noteAction(action decision.Action) {
 	version := action.Upgrade.Version
 	if action.Kind == decision.CompleteHop {
 		p.checkCompletion(action.Upgrade)
 		p.status.Version = version
 	}
+
 	for _, j := range p.jobs {
 		if j.version == version && j.step == v2alpha1.UpgradeBackup && slices.Contains(action.Passed, j.step) {
 			p.hops.Pass(version, j.step, j.at, "")

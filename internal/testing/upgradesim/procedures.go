@@ -10,15 +10,18 @@ import (
 
 // keyMove is a change of the name of the Rails Secret. The zero value is none.
 type keyMove struct {
-	to string
-	// copied says that the new Secret has the keys, and givenUp that a person does without them.
-	copied, givenUp bool
+	to      string // The name of the new Secret.
+	copied  bool   // The new Secret has the keys.
+	givenUp bool   // A person has chosen to do without the keys.
 }
 
+// doProcedure plays an event that is routine work of an administrator.
 func (m *Model) doProcedure(e Event) {
 	switch e.Kind {
 	case SetValuesFrom:
-		m.values, m.facts.valuesEdited, m.facts.valuesForTarget = e.N, true, false
+		m.values = e.N
+		m.facts.valuesEdited = true
+		m.facts.valuesForTarget = false
 	case NewDefault:
 		m.defaults++
 		m.restart()
@@ -41,14 +44,17 @@ func (m *Model) doProcedure(e Event) {
 	}
 }
 
-// enlargeVolume deletes Gitaly's StatefulSet during a suspension, and resumes with another size. The manual asks for an instance at rest.
+// enlargeVolume deletes Gitaly's StatefulSet during a suspension, and resumes with another size. The manual asks for
+// an instance at rest.
 func (m *Model) enlargeVolume(hookFails bool) {
 	m.settle()
-	if m.core.Spec.Suspend || m.core.Status.Version != m.target() || m.reason != "" || m.blocked != "" || len(m.lost) > 0 {
+	atRest := m.core.Status.Version == m.target() && m.reason == "" && m.blocked == ""
+	if !atRest || m.core.Spec.Suspend || len(m.lost) > 0 {
 		return
 	}
+
 	m.workload("gitaly").delete()
-	m.core.Generation += 2
+	m.core.Generation += 2 // One edit suspends, and one resumes.
 	m.size++
 	m.settle()
 	if hookFails {
@@ -57,10 +63,11 @@ func (m *Model) enlargeVolume(hookFails bool) {
 		m.now = m.now.Add(hookRetry)
 		m.settle()
 	}
+
 	m.progress()
 	m.settle()
 	if gitaly := m.workload("gitaly"); gitaly.gone || gitaly.wanted.size != m.size {
-		m.violate("G9: Gitaly does not come back with the larger volume")
+		m.violate("Gitaly does not come back with the larger volume")
 	}
 }
 
@@ -69,11 +76,13 @@ func (p *pass) checkMove() decision.Ending {
 	if p.move.to == "" || slices.Contains(p.keys.Accepted, railsSecret) {
 		return decision.Ending{}
 	}
-	o := storeddata.CheckMoves(p.core, []storeddata.KeyMove{{From: railsSecret, To: storeddata.KeySecret{Name: p.move.to, Rails: true, Present: p.move.copied}}})
-	if o.Stops() {
+
+	newSecret := storeddata.KeySecret{Name: p.move.to, Rails: true, Present: p.move.copied}
+	result := storeddata.CheckMoves(p.core, []storeddata.KeyMove{{From: railsSecret, To: newSecret}})
+	if result.Stops() {
 		p.deleteJobs(job.runningHook)
 	}
-	return decision.Planning.End(o)
+	return decision.Planning.End(result)
 }
 
 // restartPods rolls the workloads that have an old password, except a paused one.
@@ -81,6 +90,7 @@ func (p *pass) restartPods(action decision.Restart) {
 	if p.recovered || action != decision.RestartPods {
 		return
 	}
+
 	for i, w := range p.workloads {
 		if w.stale && w.wanted.phase != "paused" {
 			p.checkKeysKept("pods are restarted")

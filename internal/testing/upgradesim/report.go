@@ -12,35 +12,47 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// report stores the status.
+// report stores the status at the end of a reconcile. A status that shows progress counts as a write.
 func (p *pass) report(summary decision.Summary, upgraded decision.UpgradeResult) {
-	s, old := &p.status, &p.core.Status
+	status, stored := &p.status, &p.core.Status
 	p.reportUpgrade(summary.Ending, upgraded)
-	if u := s.Upgrade; u != nil && u.Version != s.Version {
-		p.hops.Enter(u.Version, u.Step, u.StepStartedAt.Time)
+	if hop := status.Upgrade; hop != nil && hop.Version != status.Version {
+		p.hops.Enter(hop.Version, hop.Step, hop.StepStartedAt.Time)
 	}
+
 	initialized := p.reportInitialized(summary.Ending.Initialized())
-	s.UpgradeHops, s.Conditions = p.hops, []metav1.Condition{
-		{Type: v2alpha1.ConditionUpgradeable, Reason: p.reason, Message: p.message, ObservedGeneration: p.core.Generation},
+	status.UpgradeHops = p.hops
+	status.Conditions = []metav1.Condition{
+		{
+			Type:               v2alpha1.ConditionUpgradeable,
+			Reason:             p.reason,
+			Message:            p.message,
+			ObservedGeneration: p.core.Generation,
+		},
 		{Type: v2alpha1.ConditionInitialized, Reason: initialized},
 	}
 	if initialized == v2alpha1.ReasonChartRendered {
-		s.Conditions[1].Status = metav1.ConditionTrue
+		status.Conditions[1].Status = metav1.ConditionTrue
 	}
+
 	for _, c := range []*metav1.Condition{summary.HeldValues, summary.Keys} {
 		if c == nil {
 			continue
 		}
 		c.LastTransitionTime = metav1.NewTime(p.now)
-		if before := apimeta.FindStatusCondition(old.Conditions, c.Type); before != nil && before.Status == c.Status {
+		before := apimeta.FindStatusCondition(stored.Conditions, c.Type)
+		if before != nil && before.Status == c.Status {
 			c.LastTransitionTime = before.LastTransitionTime
 		}
-		s.Conditions = append(s.Conditions, *c)
+		status.Conditions = append(status.Conditions, *c)
 	}
-	if progressOf(s) != progressOf(old) || p.reason != p.Model.reason || initialized != p.initializedReason() {
+	if progressOf(status) != progressOf(stored) || p.reason != p.Model.reason || initialized != p.initializedReason() {
 		p.writes++
 	}
-	p.core.Status, p.Model.reason, p.Model.message = *s, p.reason, p.message
+
+	p.core.Status = *status
+	p.Model.reason = p.reason
+	p.Model.message = p.message
 }
 
 // reportUpgrade sets status.upgrade, and the reason and the message that a person reads of it.
@@ -64,6 +76,7 @@ func (p *pass) reportUpgrade(end decision.Ending, upgraded decision.UpgradeResul
 	if upgraded.Holds() {
 		p.failure = upgraded.Failure
 	}
+
 	p.status.Upgrade = upgraded.Status(&p.core.Status, &p.status.ReleaseStatus, begun, p.now)
 }
 
@@ -83,12 +96,15 @@ func (p *pass) reportInitialized(initialized outcome.Outcome) string {
 	if decision.ShouldRerunHooks(initialized) {
 		p.status.HooksGeneration = 0
 	}
-	if p.blocked = ""; message != p.message {
+
+	p.blocked = ""
+	if message != p.message {
 		p.blocked = message
 	}
 	return reason
 }
 
+// initializedReason returns the stored reason of the condition Initialized, if any.
 func (m *Model) initializedReason() string {
 	if c := apimeta.FindStatusCondition(m.core.Status.Conditions, v2alpha1.ConditionInitialized); c != nil {
 		return c.Reason
@@ -97,10 +113,10 @@ func (m *Model) initializedReason() string {
 }
 
 // progressOf has the fields of a status whose change makes another reconcile worthwhile.
-func progressOf(s *v2alpha1.GitLabCoreStatus) [4]string {
-	out := [4]string{s.Version, s.TargetVersion}
-	if u := s.Upgrade; u != nil {
-		out[2], out[3] = u.Version, string(u.Step)
+func progressOf(status *v2alpha1.GitLabCoreStatus) [4]string {
+	out := [4]string{status.Version, status.TargetVersion}
+	if hop := status.Upgrade; hop != nil {
+		out[2], out[3] = hop.Version, string(hop.Step)
 	}
 	return out
 }
