@@ -1,4 +1,4 @@
-package changes
+package changes_test
 
 import (
 	"flag"
@@ -6,12 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+	"github.com/portcullis-operator/portcullis/test/changes"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-const noisy = `apiVersion: apps/v1
+// noisyTemplate has random values, a time and a chart version, none of which a diff should show.
+const noisyTemplate = `apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: web
@@ -36,81 +39,191 @@ metadata: {name: web, annotations: {id: '{{ randAlpha 12 }}'}}
 stringData: {given: '{{ .Values.password }}'}
 `
 
-const defaults = "replicas: 1\ntag: v1\npassword: ''\nenv: []\n"
+const noisyDefaults = "replicas: 1\ntag: v1\npassword: ''\nenv: []\n"
 
-func web(spec string) Files { return Flux(noisy, spec).With(Files{"charts/web/values.yaml": defaults}) }
+// The output and the exit code of each case are in testdata/GOLDEN.txt. The flag -update rewrites those files.
+func TestDiff(t *testing.T) {
+	overlayPatchingValues := `resources: [../apps]
+patches:
+- target: {kind: HelmRelease}
+  patch: |
+    apiVersion: helm.toolkit.fluxcd.io/v2
+    kind: HelmRelease
+    metadata: {name: web}
+    spec:
+      values:
+        env: []
+`
+	withVendor := []string{"--charts", "new/vendor"}
+	const ignoreReplicasAndImage = `ignoreDifferences: [{group: apps, kind: "*", jsonPointers: [/spec/replicas], ` +
+		`jqPathExpressions: ['.spec.template.spec.containers[] | select(.name == "app").image']}]`
+	changedPostRenderer := "  postRenderers: [{kustomize: {images: [{name: web, newTag: " +
+		Changed("v3", "v4") + "}]}}]"
+	editedValues := "values:\n" +
+		"    tag: " + Changed("v1", "v2") + "\n" +
+		Removed("    replicas: 3\n") +
+		"    env:\n" +
+		Added("    - {name: A, value: a}\n") +
+		"    - {name: B, value: " + Changed("b", "c") + "}"
 
-// published returns a release of a chart repository, whose charts the folder vendor holds.
-func published(version string) Files {
-	files := Flux("", "").With(Files{"apps/web.yaml": Object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web, namespace: web",
-		"spec:\n  interval: 1m\n  chartRef: {kind: OCIRepository, name: web}\n  values: {tag: <<v1|v2>>}") +
-		Object("source.toolkit.fluxcd.io/v1", "OCIRepository", "web, namespace: web", "spec:\n  interval: 1m\n  url: oci://example.com/web\n  ref: {tag: "+version+"}")})
-	for name, text := range Bumped(Chart(noisy+"<<|"+ConfigMap("a: b")+">>"), strings.Replace(defaults, "1", "<<1|2>>", 1)) {
+	tests := []struct {
+		name   string
+		files  Files
+		golden string
+		flags  []string
+	}{
+		{
+			name:   "shows nothing for equal revisions",
+			files:  noisyRelease(""),
+			golden: "same",
+		},
+		{
+			name:   "hides the noise of a new chart version",
+			files:  changes.Bumped(noisyRelease(""), noisyDefaults),
+			golden: "only-noise",
+		},
+		{
+			name:   "shows changed, added and removed values",
+			files:  noisyRelease(editedValues),
+			golden: "values",
+		},
+		{
+			name:   "shows the restart that a new password causes",
+			files:  noisyRelease("values: {password: " + Changed("one", "two") + "}"),
+			golden: "restart",
+		},
+		{
+			name: "shows edits of a chart and of its values",
+			files: noisyRelease("values: {tag: " + Changed("v1", "v2") + "}").With(Files{
+				"charts/web/values.yaml":         strings.Replace(noisyDefaults, "1", Changed("1", "2"), 1),
+				"charts/web/templates/more.yaml": ConfigMap{Data: "a: " + Changed("b", "c")}.YAML(),
+			}),
+			golden: "chart-edit",
+		},
+		{
+			name:   "compares two versions of a published chart",
+			files:  publishedRelease(Changed("1.0.0", "2.0.0")),
+			golden: "chart-bump",
+			flags:  withVendor,
+		},
+		{
+			name:   "says that the chart is not available",
+			files:  publishedRelease("3.0.0"),
+			golden: "chart-missing",
+			flags:  withVendor,
+		},
+		{
+			name:   "says that the chart of the base is not available",
+			files:  publishedRelease(Changed("0.1.0", "2.0.0")),
+			golden: "base-missing",
+			flags:  withVendor,
+		},
+		{
+			name: "shows what each of two clusters gets",
+			files: noisyRelease("values:\n    tag: " + Changed("v1", "v2") + "\n    replicas: 2").With(Files{
+				"clusters/test/sync.yaml": FluxBootstrap("test") + pruningKustomization("apps", "./test"),
+				"apps/kustomization.yaml": "resources: [web.yaml]\n",
+				"test/kustomization.yaml": overlayPatchingValues + Removed("        replicas: 5\n"),
+			}),
+			golden: "clusters",
+		},
+		{
+			name: "shows the effect of a Flux variable",
+			files: noisyRelease("values: {tag: '${tag}'}").With(Files{
+				"clusters/prod/apps.yaml": Kustomization{
+					Name: "apps",
+					Path: "./apps",
+					Spec: "prune: true, postBuild: {substitute: {tag: " + Changed("v1", "v2") + "}}",
+				}.YAML(),
+			}),
+			golden: "variable",
+		},
+		{
+			name:   "shows the effect of a post-renderer",
+			files:  noisyRelease("values: {replicas: " + Changed("1", "2") + "}\n" + changedPostRenderer),
+			golden: "post-renderer",
+		},
+		{
+			name: "takes ignoreDifferences into account",
+			files: ArgoRelease{
+				Template: Workload{
+					Kind:     "Deployment",
+					Name:     "web",
+					AppLabel: "a",
+					Image:    Changed("a:1", "a:2"),
+					Spec:     "replicas: " + Changed("1", "2") + ", minReadySeconds: " + Changed("1", "2"),
+				}.YAML(),
+				Name: "web",
+				Spec: ignoreReplicasAndImage,
+			}.Files(),
+			golden: "ignore-differences",
+		},
+		{
+			name: "says that the source of a plugin is not built",
+			files: Files{
+				"a/x.txt": "x",
+				"app.yaml": Application{
+					Name:   "web",
+					Path:   "a",
+					Source: "plugin: {name: " + Changed("a", "b") + "}",
+				}.YAML(),
+			},
+			golden: "plugin",
+		},
+		{
+			name: "tells a removed claim from one that Helm keeps",
+			files: FluxRelease{
+				Template: "{{ if .Values.enabled }}\n" +
+					Claim{Name: "a"}.YAML() +
+					Claim{Name: "b", Annotations: "helm.sh/resource-policy: keep"}.YAML() +
+					"{{ end }}",
+				Spec: "values: {enabled: " + Changed("true", "false") + "}",
+			}.Files(),
+			golden: "removed",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			args := append([]string{"diff", "--exit-code"}, tt.flags...)
+
+			output, exitCode := changes.Run(t, tt.files.Write(t), args...)
+
+			got := fmt.Sprintf("%sexit code %d\n", output, exitCode)
+			testfile.Golden(t, *update, "testdata/"+tt.golden+".txt", got)
+		})
+	}
+}
+
+// noisyRelease returns a Flux release of noisyTemplate with further fields of its spec.
+func noisyRelease(spec string) Files {
+	return FluxRelease{Template: noisyTemplate, Spec: spec}.Files().With(Files{"charts/web/values.yaml": noisyDefaults})
+}
+
+// publishedRelease returns a release of a chart in a registry. The folder vendor has 1.0.0, and then 2.0.0.
+func publishedRelease(version string) Files {
+	files := FluxRelease{}.Files()
+	files["apps/web.yaml"] = `---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: web, namespace: web}
+spec:
+  interval: 1m
+  chartRef: {kind: OCIRepository, name: web}
+  values: {tag: ` + Changed(`v1`, `v2`) + `}
+---
+apiVersion: source.toolkit.fluxcd.io/v1
+kind: OCIRepository
+metadata: {name: web, namespace: web}
+spec:
+  interval: 1m
+  url: oci://example.com/web
+  ref: {tag: ` + version + "}\n"
+
+	chart := WebChart(noisyTemplate + Added(ConfigMap{Data: "a: b"}.YAML()))
+	moreReplicas := strings.Replace(noisyDefaults, "replicas: 1", "replicas: "+Changed("1", "2"), 1)
+	for name, text := range changes.Bumped(chart, moreReplicas) {
 		files[strings.Replace(name, "charts/", "vendor/", 1)] = text
 	}
+
 	return files
-}
-
-func TestDiff(t *testing.T) {
-	patch := "resources: [../apps]\npatches:\n- target: {kind: HelmRelease}\n  patch: |\n    apiVersion: helm.toolkit.fluxcd.io/v2\n    kind: HelmRelease\n    metadata: {name: web}\n    spec:\n      values:\n        env: []\n"
-	for name, files := range map[string]Files{
-		"same":       web(""),
-		"only-noise": Bumped(web(""), defaults),
-		"values":     web("values:\n    tag: <<v1|v2>>\n<<    replicas: 3\n|>>    env:\n<<|    - {name: A, value: a}\n>>    - {name: B, value: <<b|c>>}"),
-		"restart":    web("values: {password: <<one|two>>}"),
-		"chart-edit": web("values: {tag: <<v1|v2>>}").With(Files{
-			"charts/web/values.yaml": strings.Replace(defaults, "1", "<<1|2>>", 1), "charts/web/templates/more.yaml": ConfigMap("a: <<b|c>>"),
-		}),
-		"chart-bump":    published("<<1.0.0|2.0.0>>"),
-		"chart-missing": published("3.0.0"),
-		"base-missing":  published("<<0.1.0|2.0.0>>"),
-		"clusters": web("values:\n    tag: <<v1|v2>>\n    replicas: 2").With(Files{
-			"clusters/test/sync.yaml": Cluster("test") + Kustomization("apps", "./test", "prune: true"),
-			"apps/kustomization.yaml": "resources: [web.yaml]\n", "test/kustomization.yaml": patch + "<<        replicas: 5\n|>>",
-		}),
-		"variable": web("values: {tag: '${tag}'}").With(Files{
-			"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, postBuild: {substitute: {tag: <<v1|v2>>}}"),
-		}),
-		"post-renderer": web("values: {replicas: <<1|2>>}\n  postRenderers: [{kustomize: {images: [{name: web, newTag: <<v3|v4>>}]}}]"),
-		"ignore-differences": Argo(Workload("Deployment", "web", "a", "a:<<1|2>>", "replicas: <<1|2>>, minReadySeconds: <<1|2>>"), "web",
-			`ignoreDifferences: [{group: apps, kind: "*", jsonPointers: [/spec/replicas], jqPathExpressions: ['.spec.template.spec.containers[] | select(.name == "app").image']}]`),
-		"plugin":  {"a/x.txt": "x", "app.yaml": Application("web", "a, plugin: {name: <<a|b>>}", "")},
-		"removed": Flux("{{ if .Values.enabled }}\n"+Claim("a", "1Gi", "")+Claim("b"+keep, "1Gi", "")+"{{ end }}", "values: {enabled: <<true|false>>}"),
-	} {
-		t.Run(name, func(t *testing.T) {
-			args := []string{"diff", "--exit-code"}
-			if files["vendor/web/Chart.yaml"] != "" {
-				args = append(args, "--charts", "new/vendor")
-			}
-			out, code := Run(t, files.Write(t), args...)
-			testfile.Golden(t, *update, "testdata/"+name+".txt", fmt.Sprintf("%sexit code %d\n", out, code))
-		})
-	}
-}
-
-func TestSecretsAppearInNoFormat(t *testing.T) {
-	leaky := "a: '{{ .Values.motto }}', b: '{{ b64enc .Values.password }}', c: '{{ .Values.pin }}', d: '{{ .Values.host }}', e: '{{ .Values.secrets.db }}'"
-	dir := Flux(ConfigMap(leaky)+"<<|"+Object("v1", "ConfigMap", "added", "data: {"+leaky+"}")+">>",
-		"valuesFrom: [{kind: Secret, name: more}]\n  values: {password: zqzqzq<<1|2>>, host: '${host}', secrets: {db: zqdatabase<<1|2>>}}").With(Files{
-		"apps/secret.yaml": Object("v1", "Secret", "more, namespace: web", "stringData: {values.yaml: '{motto: zqmotto<<1|2>>, pin: zq<<1|2>>}'}"),
-		"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, postBuild: {substituteFrom: [{kind: Secret, name: vars}]}") +
-			Object("v1", "Secret", "vars, namespace: flux-system", "stringData: {host: zqhost<<1|2>>}"),
-	}).Write(t)
-	for _, format := range []string{"text", "json", "markdown", "html"} {
-		if out, code := Run(t, dir, "diff", "-o", format); code != 0 || strings.Contains(out, "zq") || strings.Contains(out, "enF6") || !strings.Contains(out, "data.c") {
-			t.Fatalf("%s, exit code %d:\n%s", format, code, out)
-		}
-	}
-}
-
-func TestUnchangedReleasesAreNotRendered(t *testing.T) {
-	files := Flux(`{{ if .Values.broken }}{{ fail "rendered" }}{{ end }}`, "values: {broken: true}").
-		With(Files{
-			"clusters/test/sync.yaml": Cluster("test") + Kustomization("apps", "./test", "prune: true"),
-			"test/other.yaml":         HelmRelease("other", "values: {<<|broken: false>>}"),
-		})
-	// The change does not reach the cluster of the broken release, whose render would count as an existing finding.
-	if out, code := Run(t, files.Write(t), "validate", "-o", "json"); code != 0 || !strings.Contains(out, `"unchanged": 1`) || strings.Contains(out, `"existing"`) {
-		t.Errorf("exit code %d:\n%s", code, out)
-	}
 }

@@ -1,32 +1,83 @@
-package changes
+package changes_test
 
 import (
 	"strings"
 	"testing"
+
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestAFurtherObjectWithADuplicateKeyIsNew(t *testing.T) {
-	twice := func(name string, keys ...string) string {
-		lines := []string{"data:\n"}
-		for _, key := range keys {
-			lines = append(lines, "  "+key+": one\n", "  "+key+": two\n")
-		}
-		return Object("v1", "ConfigMap", name, strings.Join(lines, ""))
+// The duplicate keys of a chart are grouped into one finding. A change is blamed for it only if it adds a duplicate.
+func TestADuplicateKeyIsReportedOnlyIfTheChangeAddsOne(t *testing.T) {
+	const twoDuplicates = `error: .*sets a key twice.*and 1 more like it.*FieldDuplicate`
+	sizeInA := configMapRepeating("a", "size")
+	sizeInB := configMapRepeating("b", "size")
+	sizeAndZoneInA := configMapRepeating("a", "size", "zone")
+	sizeAndZoneInB := configMapRepeating("b", "size", "zone")
+
+	RunCases(t, []Case{
+		{
+			Name:         "refuses a further object after the old one",
+			Files:        changeTemplate(sizeInA, sizeInA+sizeInB),
+			WantExitCode: 1,
+			WantFindings: []string{"error FieldDuplicate"},
+			WantMatch:    twoDuplicates,
+		},
+		{
+			Name:         "refuses a further object before the old one",
+			Files:        changeTemplate(sizeInB, sizeInA+sizeInB),
+			WantExitCode: 1,
+			WantFindings: []string{"error FieldDuplicate"},
+			WantMatch:    twoDuplicates,
+		},
+		{
+			Name:         "refuses a key that only another object repeated before",
+			Files:        changeTemplate(sizeAndZoneInA+sizeInB, sizeAndZoneInA+configMapRepeating("b", "zone")),
+			WantExitCode: 1,
+			WantFindings: []string{"error FieldDuplicate"},
+			WantMatch:    twoDuplicates,
+		},
+		{
+			Name:         "refuses another duplicate in place of the old one",
+			Files:        changeTemplate(sizeInA, configMapRepeating("a", "zone")),
+			WantExitCode: 1,
+			WantFindings: []string{"error FieldDuplicate"},
+			WantOutput:   `key "zone"`,
+		},
+		{
+			Name:        "accepts a renamed object",
+			Files:       changeTemplate(sizeInA, sizeInB),
+			WantNoMatch: "FieldDuplicate",
+		},
+		{
+			Name:        "accepts an object that moves to another template",
+			Files:       changeTemplate(sizeInA, "").With(Files{"charts/web/templates/other.yaml": Added(sizeInA)}),
+			WantNoMatch: "FieldDuplicate",
+		},
+		{
+			Name:        "accepts one object fewer",
+			Files:       changeTemplate(sizeInA+sizeInB, sizeInB),
+			WantNoMatch: "FieldDuplicate",
+		},
+		{
+			Name:        "accepts objects in a new order",
+			Files:       changeTemplate(sizeInA+sizeAndZoneInB, sizeAndZoneInB+sizeInA),
+			WantNoMatch: "FieldDuplicate",
+		},
+	})
+}
+
+// configMapRepeating returns a ConfigMap that sets each of the keys twice.
+func configMapRepeating(name string, keys ...string) string {
+	lines := []string{"data:\n"}
+	for _, key := range keys {
+		lines = append(lines, "  "+key+": one\n", "  "+key+": two\n")
 	}
-	changed := func(before, after string) Files { return Flux("<<"+before+"|"+after+">>", "") }
-	a, b := twice("a", "size"), twice("b", "size")
-	moved := changed(a, "").With(Files{"charts/web/templates/other.yaml": "<<|" + a + ">>"})
-	const reported = `error: .*sets a key twice.*and 1 more like it.*FieldDuplicate`
-	for name, v := range map[string]verdict{
-		"a further object":         {changed(a, a+b), 1, reported, ""},
-		"one before the old one":   {changed(b, a+b), 1, reported, ""},
-		"a further key of one":     {changed(twice("a", "size", "zone")+b, twice("a", "size", "zone")+twice("b", "zone")), 1, reported, ""},
-		"a renamed object":         {changed(a, b), 0, "", "FieldDuplicate"},
-		"a moved object":           {moved, 0, "", "FieldDuplicate"},
-		"one object fewer":         {changed(a+b, b), 0, "", "FieldDuplicate"},
-		"objects in a new order":   {changed(a+twice("b", "size", "zone"), twice("b", "size", "zone")+a), 0, "", "FieldDuplicate"},
-		"another key in its place": {changed(a, twice("a", "zone")), 1, `key "zone"`, ""},
-	} {
-		t.Run(name, v.check)
-	}
+
+	return Object{Kind: "ConfigMap", Name: name, Body: strings.Join(lines, "")}.YAML()
+}
+
+// changeTemplate returns a Flux release whose only template is replaced.
+func changeTemplate(before, after string) Files {
+	return FluxRelease{Template: Changed(before, after)}.Files()
 }

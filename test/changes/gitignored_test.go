@@ -1,72 +1,152 @@
-package changes
+package changes_test
 
 import (
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 
+	. "github.com/onsi/gomega"
+
 	"github.com/portcullis-operator/portcullis/internal/cli"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-// written is a file of the overlay setup that a script writes, with the lines of the kustomization file that name it.
-type written struct{ file, text, lines string }
-
-func writtenFiles() map[string]written {
-	const patch = "patches: [{patch: '{apiVersion: v1, kind: Secret, metadata: {name: login, labels: {a: b}}}'}]\n"
-	login := Object("v1", "Secret", "login", "stringData: {user: admin}")
-	return map[string]written{
-		"resource":         {"local.yaml", login, "resources: [all.yaml, local.yaml]\n"},
-		"patched resource": {"local.yaml", login, "resources: [all.yaml, local.yaml]\n" + patch},
-		"folder":           {"local/kustomization.yaml", "secretGenerator: [{name: login, literals: [user=admin]}]\n", "resources: [all.yaml, local]\n"},
-		"generator's file": {"local.txt", "admin", "resources: [all.yaml]\nsecretGenerator: [{name: login, files: [user=local.txt]}]\n"},
-		"generator's env":  {"local.env", "user=admin\n", "resources: [all.yaml]\nsecretGenerator: [{name: login, envs: [local.env]}]\n"},
-		"patch":            {"local.yaml", Object("apps/v1", "Deployment", "web", "spec: {replicas: 2}"), "resources: [all.yaml]\npatches: [{path: local.yaml}]\n"},
-		"replacement": {
-			"local.yaml", "source: {kind: Deployment}\ntargets: [{select: {kind: Deployment}, fieldPaths: [metadata.name]}]\n",
-			"resources: [all.yaml]\nreplacements: [{path: local.yaml}]\n",
-		},
-		"values file": {"local.yaml", "a: one\n", "resources: [all.yaml]\nhelmGlobals: {chartHome: ../charts}\nhelmCharts: [{name: web, valuesFile: local.yaml}]\n"},
-	}
-}
-
-func TestAFileThatGitIgnoresIsUnknown(t *testing.T) {
+// A script may write a file that Git ignores before it builds an overlay by hand. Such a file is unknown, not missing.
+func TestAnAbsentFileThatGitIgnoresIsUnknown(t *testing.T) {
 	ignores := []Files{
-		{".gitignore": "local*\n"}, {"setup/.gitignore": "/local*\n"}, {".gitignore": "setup/local*\n"}, {".gitignore": "!local*\n", "setup/.gitignore": "local*\n"},
+		{".gitignore": "local*\n"}, {"setup/.gitignore": "/local*\n"}, {".gitignore": "setup/local*\n"}, {
+			".gitignore":       "!local*\n",
+			"setup/.gitignore": "local*\n",
+		},
 	}
-	all := writtenFiles()
-	for i, name := range slices.Sorted(maps.Keys(all)) {
-		t.Run(name, func(t *testing.T) {
+	const patch = "patches: [{patch: '{apiVersion: v1, kind: Secret, metadata: {name: login, labels: {a: b}}}'}]\n"
+	login := Object{Kind: "Secret", Name: "login", Body: "stringData: {user: admin}"}.YAML()
+
+	tests := []struct {
+		name           string
+		file           string // The ignored file, in the overlay setup.
+		text           string
+		kustomization  string
+		mayBeUnchecked bool // Without the file, the overlay may not build.
+	}{
+		{
+			name:          "a folder",
+			file:          "local/kustomization.yaml",
+			text:          "secretGenerator: [{name: login, literals: [user=admin]}]\n",
+			kustomization: "resources: [all.yaml, local]\n",
+		},
+		{
+			name:          "the env file of a generator",
+			file:          "local.env",
+			text:          "user=admin\n",
+			kustomization: "resources: [all.yaml]\nsecretGenerator: [{name: login, envs: [local.env]}]\n",
+		},
+		{
+			name: "the file of a generator",
+			file: "local.txt",
+			text: "admin",
+			kustomization: `resources: [all.yaml]
+secretGenerator: [{name: login, files: [user=local.txt]}]
+`,
+		},
+		{
+			name: "a patch",
+			file: "local.yaml",
+			text: Object{
+				APIVersion: "apps/v1",
+				Kind:       "Deployment",
+				Name:       "web",
+				Body:       "spec: {replicas: 2}",
+			}.YAML(),
+			kustomization: "resources: [all.yaml]\npatches: [{path: local.yaml}]\n",
+		},
+		{
+			name:           "a resource that a patch needs",
+			file:           "local.yaml",
+			text:           login,
+			kustomization:  "resources: [all.yaml, local.yaml]\n" + patch,
+			mayBeUnchecked: true,
+		},
+		{
+			name: "a replacement",
+			file: "local.yaml",
+			text: `source: {kind: Deployment}
+targets: [{select: {kind: Deployment}, fieldPaths: [metadata.name]}]
+`,
+			kustomization: "resources: [all.yaml]\nreplacements: [{path: local.yaml}]\n",
+		},
+		{
+			name:          "a resource",
+			file:          "local.yaml",
+			text:          login,
+			kustomization: "resources: [all.yaml, local.yaml]\n",
+		},
+		{
+			name: "the values file of a chart",
+			file: "local.yaml",
+			text: "a: one\n",
+			kustomization: `resources: [all.yaml]
+helmGlobals: {chartHome: ../charts}
+helmCharts: [{name: web, valuesFile: local.yaml}]
+`,
+		},
+	}
+	for i, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			w := all[name]
-			user := "env: [{name: USER, valueFrom: {secretKeyRef: {name: login, key: user}}}], "
-			bare := Chart(ConfigMap("a: '{{ required \"set a\" .Values.a }}'")).With(Files{
-				"setup/kustomization.yaml": w.lines, "README.md": "one\n",
-				"setup/all.yaml": strings.Replace(Workload("Deployment", "web", "web", "web:tag-1", ""), "image:", user+"image:", 1),
-			})
-			whole, hidden := bare.With(Files{"setup/" + w.file: w.text}), bare.With(ignores[(i+*hiddenSeeds)%len(ignores)])
-			nothing := Files{"README.md": "one\n", "other.yaml": InWeb("ConfigMap", "other", "")}
-			if out, _ := diffOf(t, nothing, hidden, ""); strings.Contains(out, "error:") {
-				t.Errorf("the new overlay has an error:\n%s", out)
+			overlay := setupOverlay(tt.kustomization)
+			withFile := overlay.With(Files{"setup/" + tt.file: tt.text})
+			ignored := overlay.With(ignores[(i+*hiddenSeeds)%len(ignores)])
+
+			expectFileIsMissedOnlyIfGitShouldHaveIt(t, ignored)
+
+			output, exitCode := runDiff(t, ignored, replaceInFile(ignored, "README.md", "one", "two"))
+			expectResult(t, Case{WantExitCode: cli.ExitOK}, output, exitCode)
+
+			output, exitCode = runDiff(t, ignored, replaceInFile(ignored, "setup/all.yaml", "tag-1", "tag-2"))
+			if isExcused := tt.mayBeUnchecked && exitCode == cli.ExitFailure; !isExcused {
+				g := NewWithT(t)
+				g.Expect(exitCode).To(Equal(cli.ExitOK), output)
+				g.Expect(output).To(ContainSubstring("-> web:tag-2"))
 			}
-			if out, _ := diffOf(t, nothing, hidden.With(Files{"setup/.gitignore": "!local*\n"}), ""); !strings.Contains(out, "not found") {
-				t.Errorf("the file is not missed although Git does not ignore it:\n%s", out)
-			}
-			applied := hidden.With(Files{"app.yaml": Application("web", "setup", prune)})
-			if out, _ := diffOf(t, nothing, applied, ""); !strings.Contains(out, "error:") || !strings.Contains(out, "not found") {
-				t.Errorf("the file is not missed although Argo CD reads the overlay from Git:\n%s", out)
-			}
-			if out, code := diffOf(t, hidden, hidden.replacing("README.md", "one", "two"), ""); code != cli.ExitOK || Findings(out) != "" {
-				t.Errorf("an edit of the README gives exit code %d:\n%s", code, out)
-			}
-			out, code := diffOf(t, hidden, hidden.replacing("setup/all.yaml", "tag-1", "tag-2"), "")
-			isCompared := code == cli.ExitOK && strings.Contains(out, "-> web:tag-2")
-			if mayFail := name == "patched resource"; !isCompared && (!mayFail || code != cli.ExitFailure) {
-				t.Errorf("a new tag gives exit code %d:\n%s", code, out)
-			}
+
+			firstSeed := i * *hiddenSeeds
 			for seed := range *hiddenSeeds / 4 {
-				checkSameEdit(t, i**hiddenSeeds+seed, whole, hidden)
+				expectRandomEditIsNotHidden(t, firstSeed+seed, withFile, ignored)
 			}
 		})
 	}
+}
+
+// expectFileIsMissedOnlyIfGitShouldHaveIt adds the overlay setup to a repository in three ways.
+func expectFileIsMissedOnlyIfGitShouldHaveIt(t *testing.T, ignored Files) {
+	t.Helper()
+	g := NewWithT(t)
+	base := Files{
+		"README.md":  "one\n",
+		"other.yaml": EmptyConfigMap("other"),
+	}
+
+	// The exit code of diff does not depend on errors, so the output decides.
+	output, _ := runDiff(t, base, ignored)
+	g.Expect(output).NotTo(BeEmpty())
+	g.Expect(output).NotTo(ContainSubstring("error:"), "Git ignores the file")
+
+	output, _ = runDiff(t, base, ignored.With(Files{"setup/.gitignore": "!local*\n"}))
+	g.Expect(output).To(ContainSubstring("not found"), "Git does not ignore the file")
+
+	output, _ = runDiff(t, base, ignored.With(Files{"app.yaml": pruningApplication("web", "setup")}))
+	g.Expect(output).To(ContainSubstring("error:"), "Argo CD reads the overlay from Git")
+	g.Expect(output).To(ContainSubstring("not found"), "Argo CD reads the overlay from Git")
+}
+
+// setupOverlay returns the overlay setup, whose Deployment reads the Secret login, and a chart that needs a value.
+func setupOverlay(kustomization string) Files {
+	const env = "env: [{name: USER, valueFrom: {secretKeyRef: {name: login, key: user}}}], "
+	deployment := Workload{Kind: "Deployment", Name: "web", AppLabel: "web", Image: "web:tag-1"}.YAML()
+
+	return WebChart(ConfigMap{Data: `a: '{{ required "set a" .Values.a }}'`}.YAML()).With(Files{
+		"setup/kustomization.yaml": kustomization,
+		"setup/all.yaml":           strings.Replace(deployment, "image:", env+"image:", 1),
+		"README.md":                "one\n",
+	})
 }

@@ -1,10 +1,14 @@
-package changes
+package changes_test
 
 import (
 	"os"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
+// The real kustomize decides each case: both must refuse the patch, or both must build the same objects.
 func TestMergePatchesAreRefusedExactlyWhenKustomizeRefusesThem(t *testing.T) {
 	programs := os.Getenv("KUSTOMIZE_58")
 	if programs == "" {
@@ -12,52 +16,67 @@ func TestMergePatchesAreRefusedExactlyWhenKustomizeRefusesThem(t *testing.T) {
 	}
 
 	const inJSON = `{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a", "namespace": "web"}}`
-	for name, patch := range map[string]string{
-		"a missing target":         InWeb("ConfigMap", "other", "data: {color: red}"),
-		"a target with its prefix": InWeb("ConfigMap", "prod-a", "data: {color: red}"),
-		"no namespace":             Object("v1", "ConfigMap", "a", "data: {color: red}"),
-		"one target twice":         InWeb("ConfigMap", "a", "data: {color: red}") + InWeb("ConfigMap", "a", "data: {size: s}"),
-		"two deletions":            InWeb("ConfigMap", "a", "$patch: delete") + InWeb("ConfigMap", "b", "$patch: delete"),
-		"a deletion and an edit":   InWeb("ConfigMap", "a", "$patch: delete") + InWeb("ConfigMap", "b", "data: {size: s}"),
-		"only a comment":           "# Nothing yet.\n",
-		"only a separator":         "---\n",
-		"only a newline":           "\n",
-		"JSON":                     inJSON,
-		"a List":                   "apiVersion: v1\nkind: List\nitems: [" + inJSON + "]",
-		"operations":               "- {op: add, path: /data, value: {}}",
-	} {
-		t.Run(name, func(t *testing.T) {
+
+	tests := []struct {
+		name  string
+		patch string
+	}{
+		{name: "a missing target", patch: ConfigMap{Name: "other", Namespace: "web", Data: "color: red"}.YAML()},
+		{
+			name:  "a target with its prefix",
+			patch: ConfigMap{Name: "prod-a", Namespace: "web", Data: "color: red"}.YAML(),
+		},
+		{name: "no namespace", patch: ConfigMap{Name: "a", Data: "color: red"}.YAML()},
+		{
+			name: "one target twice",
+			patch: ConfigMap{Name: "a", Namespace: "web", Data: "color: red"}.YAML() +
+				ConfigMap{Name: "a", Namespace: "web", Data: "size: s"}.YAML(),
+		},
+		{
+			name: "two deletions",
+			patch: Object{Kind: "ConfigMap", Name: "a", Namespace: "web", Body: "$patch: delete"}.YAML() +
+				Object{Kind: "ConfigMap", Name: "b", Namespace: "web", Body: "$patch: delete"}.YAML(),
+		},
+		{
+			name: "a deletion and an edit",
+			patch: Object{Kind: "ConfigMap", Name: "a", Namespace: "web", Body: "$patch: delete"}.YAML() +
+				ConfigMap{Name: "b", Namespace: "web", Data: "size: s"}.YAML(),
+		},
+		{name: "only a comment", patch: "# Nothing yet.\n"},
+		{name: "only a separator", patch: "---\n"},
+		{name: "only a newline", patch: "\n"},
+		{name: "JSON", patch: inJSON},
+		{name: "a List", patch: "apiVersion: v1\nkind: List\nitems: [" + inJSON + "]"},
+		{name: "the operations of a JSON patch", patch: "- {op: add, path: /data, value: {}}"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
+
 			compareWithKustomize(t, programs, Files{
 				"prod/kustomization.yaml": "resources: [all.yaml]\nnamePrefix: prod-\n" +
 					"patchesStrategicMerge: [valid.yaml, patch.yaml]\n",
-				"prod/all.yaml": InWeb(
-					"ConfigMap",
-					"a",
-					"",
-				) + InWeb(
-					"ConfigMap",
-					"b",
-					"",
-				) + InWeb(
-					"ConfigMap",
-					"c",
-					"",
-				),
-				"prod/valid.yaml": InWeb("ConfigMap", "c", "data: {color: blue}"),
-				"prod/patch.yaml": patch,
+				"prod/all.yaml":   EmptyConfigMap("a") + EmptyConfigMap("b") + EmptyConfigMap("c"),
+				"prod/valid.yaml": ConfigMap{Name: "c", Namespace: "web", Data: "color: blue"}.YAML(),
+				"prod/patch.yaml": tt.patch,
 			})
 		})
 	}
 }
 
+// The change points the patch at a missing ConfigMap, and the configuration accepts what cannot be built.
 func TestAnIgnoreOfNotBuiltStillAcceptsAFailingMergePatch(t *testing.T) {
-	files := Manifests(Files{
+	t.Parallel()
+	files := FluxCluster(Files{
 		".portcullis.yaml":        "{version: 1, ignores: [{code: NotBuilt, reason: known}]}",
 		"apps/kustomization.yaml": "{resources: [all.yaml], patchesStrategicMerge: [patch.yaml]}",
-		"apps/all.yaml":           InWeb("ConfigMap", "settings", ""),
-		"apps/patch.yaml":         InWeb("ConfigMap", "<<settings|missing>>", "data: {color: red}"),
+		"apps/all.yaml":           EmptyConfigMap("settings"),
+		"apps/patch.yaml": ConfigMap{
+			Name:      Changed("settings", "missing"),
+			Namespace: "web",
+			Data:      "color: red",
+		}.YAML(),
 	})
 
-	verdict{files: files, code: 0, lacks: anyFinding}.check(t)
+	Case{Files: files, WantExitCode: cli.ExitOK}.Check(t)
 }

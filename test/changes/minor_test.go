@@ -1,31 +1,292 @@
-package changes
+package changes_test
 
 import (
-	"maps"
-	"math/rand/v2"
-	"regexp"
-	"slices"
-	"strconv"
-	"strings"
 	"testing"
+
+	. "github.com/onsi/gomega"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-// inRegistry returns a cluster with a release of a chart from a registry, which the folder vendor holds.
-func inRegistry(template, values string) Files {
-	release := Object("source.toolkit.fluxcd.io/v1", "HelmRepository", "shop, namespace: web", "spec: {type: oci, url: 'oci://charts.example.com'}") +
-		Object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web, namespace: web", "spec:\n  interval: 1m\n"+
-			"  chart: {spec: {chart: shop/web, version: 1.0.0, sourceRef: {kind: HelmRepository, name: shop}}}\n  values: {"+values+"}")
-	return Manifests(Files{
-		"apps/web.yaml":                    release,
-		".portcullis.yaml":                 "version: 1\nexclude: [vendor]\n",
-		"vendor/web/Chart.yaml":            "apiVersion: v2\nname: web\nversion: 1.0.0\n",
-		"vendor/web/values.yaml":           "server: {replicas: 1, logLevel: info}\nworker: {logLevel: warn}\nsettings: {zone: a}\nbackup: {backupTarget: none, existingClaim: a}\nunread: 1\n",
-		"vendor/web/templates/server.yaml": template,
-	})
+// A check of a whole repository only counts minor warnings, and lists them with --all-warnings.
+
+// unknownKeys are values that serverTemplate does not read. The chart's defaults are in registryRelease.
+var unknownKeys = []struct {
+	values    string
+	wantMinor bool
+}{
+	{values: "logLevel: info"}, // The default of worker.logLevel differs.
+	{values: "notary: {enabled: false}", wantMinor: true},
+	{values: "replicas: 1", wantMinor: true}, // The default of server.replicas is 1 too.
+	{values: "replicas: 2"},
+	{values: "server: {logLevle: ''}"},
+	{values: "server: {replicsa: 1}"},
+	{values: "settings: {backupTarget: none}", wantMinor: true},
+	{values: "settings: {backupTarget: s3}"},
+	{values: "settings: {existingClaim: b}", wantMinor: true}, // The key backup.existingClaim means another claim.
+	{values: "suffix: a", wantMinor: true},
+	{values: "unread: 2"},
 }
 
-func server() string {
-	return Object("apps/v1", "Deployment", "web-server", `spec:
+func TestAnUnknownKeyIsMinorUnlessACorrectionChangesSomething(t *testing.T) {
+	for _, tt := range unknownKeys {
+		t.Run(tt.values, func(t *testing.T) {
+			t.Parallel()
+
+			expectOneWarning(t, registryRelease(serverTemplate, tt.values), "UnknownValue", tt.wantMinor)
+		})
+	}
+}
+
+// The defaults have a boolean in config.cache, and a map in env.
+func TestAValueOfAnotherTypeIsMinorIfTheChartSeemsToTakeIt(t *testing.T) {
+	const (
+		passesConfigOn = "all: {{ toYaml .Values.config | quote }}"
+		testsCache     = "all: '{{ if .Values.config.cache }}on{{ end }}'"
+		takesListOrMap = `all: '{{ range $k, $v := .Values.env }}` +
+			`{{ if kindIs "map" $v }}{{ $v.name }}{{ else }}{{ $k }}{{ end }}{{ end }}'`
+		takesOnlyMap      = "all: '{{ range $k, $v := .Values.env }}{{ $k }}{{ end }}'"
+		listOfAllDefaults = "env: [{name: ZONE, value: a}, {name: USER, value: b}]"
+	)
+	defaults := Files{"vendor/web/values.yaml": "config: {cache: false}\nenv: {ZONE: UTC, USER: web}\n"}
+
+	tests := []struct {
+		name      string
+		data      string // The template of a ConfigMap's data.
+		values    string
+		wantMinor bool
+	}{
+		{
+			name:      "minor if the chart only passes the value on",
+			data:      passesConfigOn,
+			values:    "config: {cache: {enabled: false}}",
+			wantMinor: true,
+		},
+		{
+			name:   "listed if the chart tests the value",
+			data:   testsCache,
+			values: "config: {cache: {enabled: false}}",
+		},
+		{
+			name:      "minor if the chart takes a list, and the list has all defaults",
+			data:      takesListOrMap,
+			values:    listOfAllDefaults,
+			wantMinor: true,
+		},
+		{
+			name:   "listed if the list loses a default",
+			data:   takesListOrMap,
+			values: "env: [{name: ZONE, value: a}]",
+		},
+		{
+			name:   "listed if the chart takes only a map",
+			data:   takesOnlyMap,
+			values: listOfAllDefaults,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			files := registryRelease(ConfigMap{Data: " " + tt.data + " "}.YAML(), tt.values).With(defaults)
+
+			expectOneWarning(t, files, "TableReplaced", tt.wantMinor)
+		})
+	}
+}
+
+// The user cannot correct a published chart. Its mistake is listed only if the user causes it or relies on that part.
+func TestAMistakeOfAPublisherIsMinor(t *testing.T) {
+	service := Object{
+		Kind:     "Service",
+		Name:     "web",
+		Metadata: "labels: {app: web}",
+		Body:     "spec: {selector: {app: web}, ports: [{name: http, port: 80}]}",
+	}.YAML()
+	wrongMonitorIf := func(condition string) string {
+		selecting := Object{
+			APIVersion: "monitoring.coreos.com/v1",
+			Kind:       "ServiceMonitor",
+			Name:       "web",
+			Body:       "spec: {selector: {matchLabels: {app: wbe}}, endpoints: [{port: http}]}",
+		}.YAML()
+
+		return serverTemplate + service + "{{ if " + condition + " }}\n" + selecting + "{{ end }}"
+	}
+	serviceWithWrongPort := serverTemplate +
+		Object{
+			Kind: "Service",
+			Name: "web",
+			Body: "spec: {selector: {app: web}, " +
+				"ports: [{port: 80, targetPort: {{ .Values.port | default \"https\" }}}]}",
+		}.YAML()
+	route := Object{
+		APIVersion: "networking.k8s.io/v1",
+		Kind:       "Ingress",
+		Name:       "web",
+		Namespace:  "web",
+		Body:       "spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}",
+	}.YAML()
+	patched := registryRelease(serviceWithWrongPort, "")
+	patched["apps/web.yaml"] += "  postRenderers: [{kustomize: {images: [{name: web, newTag: '2'}]}}]\n"
+	ownChart := FluxRelease{
+		Template: serviceWithWrongPort,
+		Spec: "values: {server: {replicas: 1, logLevel: a}, worker: {logLevel: a}, " +
+			"settings: {zone: a}, backup: {backupTarget: a}}",
+	}.Files().With(Files{"vendor/README": "none"})
+
+	tests := []struct {
+		name      string
+		files     Files
+		wantCode  string
+		wantMinor bool
+	}{
+		{
+			name:      "a wrong port is minor",
+			files:     registryRelease(serviceWithWrongPort, ""),
+			wantCode:  "ReferenceMissing",
+			wantMinor: true,
+		},
+		{
+			name:     "a wrong port is listed if an Ingress uses it",
+			files:    registryRelease(serviceWithWrongPort, "").With(Files{"apps/route.yaml": route}),
+			wantCode: "ReferenceMissing",
+		},
+		{
+			name:     "a wrong port is listed if a post-renderer may cause it",
+			files:    patched,
+			wantCode: "ReferenceMissing",
+		},
+		{
+			name:     "a wrong port is listed if the values set it",
+			files:    registryRelease(serviceWithWrongPort, "port: htp"),
+			wantCode: "ReferenceMissing",
+		},
+		{
+			name:     "a wrong port is listed in the user's own chart",
+			files:    ownChart,
+			wantCode: "ReferenceMissing",
+		},
+		{
+			name:      "a wrong monitor that comes with a component is minor",
+			files:     registryRelease(wrongMonitorIf(".Values.gateway"), "gateway: true"),
+			wantCode:  "SelectorUnmatched",
+			wantMinor: true,
+		},
+		{
+			name:     "a wrong monitor is listed if the values ask for it",
+			files:    registryRelease(wrongMonitorIf(".Values.serviceMonitor"), "serviceMonitor: true"),
+			wantCode: "SelectorUnmatched",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+
+			expectOneWarning(t, tt.files, tt.wantCode, tt.wantMinor)
+		})
+	}
+}
+
+// The cluster applies only the folder apps.
+func TestAWarningIsMinorIfNothingAppliesItsFile(t *testing.T) {
+	const malformedYAML = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a\n"
+	unknownField := Object{Kind: "ConfigMap", Name: "a", Namespace: "web", Body: "type: Opaque"}.YAML()
+	removedAPI := Object{
+		APIVersion: "image.toolkit.fluxcd.io/v1beta2",
+		Kind:       "ImageRepository",
+		Name:       "a",
+		Namespace:  "web",
+		Body:       "spec: {image: web, interval: 1h}",
+	}.YAML()
+	cluster := registryRelease(serverTemplate, "")
+
+	tests := []struct {
+		name      string
+		files     Files
+		wantCode  string
+		wantMinor bool
+	}{
+		{
+			name:      "malformed YAML in an unapplied folder is minor",
+			files:     cluster.With(Files{"notes/settings.yaml": malformedYAML}),
+			wantCode:  "ManifestInvalid",
+			wantMinor: true,
+		},
+		{
+			name: "an unknown field in an unapplied overlay is minor",
+			files: cluster.With(Files{
+				"old/kustomization.yaml": "resources: [a.yaml]\n",
+				"old/a.yaml":             unknownField,
+			}),
+			wantCode:  "FieldUnknown",
+			wantMinor: true,
+		},
+		{
+			name:     "an unknown field in an applied file is listed",
+			files:    cluster.With(Files{"apps/a.yaml": unknownField}),
+			wantCode: "FieldUnknown",
+		},
+		{
+			name:      "a removed API in an unapplied file is minor",
+			files:     cluster.With(Files{"old/images.yaml": removedAPI}),
+			wantCode:  "APINotServed",
+			wantMinor: true,
+		},
+		{
+			name: "malformed YAML is listed if no cluster is known",
+			files: Files{
+				"notes/settings.yaml": malformedYAML,
+				"web.yaml":            ConfigMap{}.YAML(),
+				"vendor/README":       "none",
+			},
+			wantCode: "ManifestInvalid",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			expectOneWarning(t, tt.files, tt.wantCode, tt.wantMinor)
+		})
+	}
+}
+
+// Argo CD has no sync option selfHeal. Writing one is harmless only if the real field says the same.
+func TestAFieldWrittenAsASyncOptionIsMinorIfTheFieldAgrees(t *testing.T) {
+	tests := []struct {
+		syncPolicy string
+		wantMinor  bool
+	}{
+		{syncPolicy: "automated: {selfHeal: true}, syncOptions: [selfHeal=true]", wantMinor: true},
+		{syncPolicy: "automated: {selfHeal: true}, syncOptions: [selfHeal=false]"},
+		{syncPolicy: "automated: {selfHeal: false}, syncOptions: [selfHeal=true]"},
+		{syncPolicy: "syncOptions: [selfHeal=true]"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.syncPolicy, func(t *testing.T) {
+			g := NewWithT(t)
+			files := Files{
+				"app.yaml": Application{
+					Name: "web",
+					Path: "web",
+					Spec: "syncPolicy: {" + tt.syncPolicy + "}",
+				}.YAML(),
+				"web/all.yaml":  ConfigMap{}.YAML(),
+				"vendor/README": "none",
+			}
+
+			expectOneWarning(t, files, "FieldUnknown", tt.wantMinor)
+
+			output := validateVendored(t, files, "--all-warnings")
+			g.Expect(output).To(ContainSubstring("the field spec.syncPolicy.automated.selfHeal"))
+		})
+	}
+}
+
+const serverTemplate = `---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web-server}
+spec:
   replicas: {{ .Values.server.replicas }}
   selector: {matchLabels: {app: web}}
   template:
@@ -34,157 +295,71 @@ func server() string {
       containers:
       - name: web
         image: web
-        args: [{{ .Values.server.logLevel }}, {{ .Values.worker.logLevel }}, {{ .Values.settings.zone }}, {{ .Values.backup.backupTarget }}]
-        ports: [{name: http, containerPort: 80}]`)
+        args:
+        - {{ .Values.server.logLevel }}
+        - {{ .Values.worker.logLevel }}
+        - {{ .Values.settings.zone }}
+        - {{ .Values.backup.backupTarget }}
+        ports: [{name: http, containerPort: 80}]
+`
+
+// registryRelease returns a cluster with a release of a published chart, which the folder vendor holds.
+func registryRelease(template, values string) Files {
+	release := `---
+apiVersion: source.toolkit.fluxcd.io/v1
+kind: HelmRepository
+metadata: {name: shop, namespace: web}
+spec: {type: oci, url: 'oci://charts.example.com'}
+---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: web, namespace: web}
+spec:
+  interval: 1m
+  chart: {spec: {chart: shop/web, version: 1.0.0, sourceRef: {kind: HelmRepository, name: shop}}}
+  values: {` + values + "}\n"
+
+	return FluxCluster(Files{
+		"apps/web.yaml":         release,
+		".portcullis.yaml":      "version: 1\nexclude: [vendor]\n",
+		"vendor/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
+		"vendor/web/values.yaml": `server: {replicas: 1, logLevel: info}
+worker: {logLevel: warn}
+settings: {zone: a}
+backup: {backupTarget: none, existingClaim: a}
+unread: 1
+`,
+		"vendor/web/templates/server.yaml": template,
+	})
 }
 
-// unknownKeys says for some keys that the chart of server does not read whether they are minor.
-func unknownKeys() map[string]bool {
-	return map[string]bool{
-		"replicas: 1":                    true, // That of server is 1.
-		"replicas: 2":                    false,
-		"logLevel: info":                 false, // That of worker differs.
-		"notary: {enabled: false}":       true,
-		"suffix: a":                      true,
-		"server: {replicsa: 1}":          false,
-		"server: {logLevle: ''}":         false,
-		"settings: {backupTarget: s3}":   false,
-		"settings: {backupTarget: none}": true,
-		"settings: {existingClaim: b}":   true, // That of backup is another claim.
-		"unread: 2":                      false,
-	}
-}
-
-func overview(t *testing.T, files Files, flags ...string) string {
+// validateVendored returns the output of a passing check of the whole repository, with the charts in vendor.
+func validateVendored(t *testing.T, files Files, flags ...string) string {
 	t.Helper()
-	return runOnNew(t, files, nil, append([]string{"validate", ".", "--charts", "vendor"}, flags...)...)
+	g := NewWithT(t)
+
+	output, exitCode := runWithoutBase(t, files, append([]string{"validate", ".", "--charts", "vendor"}, flags...)...)
+	g.Expect(exitCode).To(Equal(cli.ExitOK), output)
+
+	return output
 }
 
-func checkMinor(t *testing.T, files Files, code string, minor bool) {
+// expectOneWarning checks that --all-warnings lists one warning, and that a plain run only counts it if it is minor.
+func expectOneWarning(t *testing.T, files Files, code string, wantMinor bool) {
 	t.Helper()
-	if out := overview(t, files, "--all-warnings"); Findings(out) != "warning "+code || strings.Contains(out, "left out") {
-		t.Fatalf("want one %s with --all-warnings:\n%s", code, out)
-	}
-	out := overview(t, files)
-	counted := strings.Contains(out, "minor warnings are left out: 1 (1 "+code+"); list them with --all-warnings")
-	if counted != minor || (Findings(out) == "") != minor {
-		t.Errorf("want minor = %v:\n%s", minor, out)
-	}
-}
+	g := NewWithT(t)
+	note := "minor warnings are left out: 1 (1 " + code + "); list them with --all-warnings"
 
-func TestAnUnknownKeyIsMinorUnlessACorrectionChangesSomething(t *testing.T) {
-	for values, minor := range unknownKeys() {
-		t.Run(values, func(t *testing.T) {
-			t.Parallel()
-			checkMinor(t, inRegistry(server(), values), "UnknownValue", minor)
-		})
-	}
-}
+	output := validateVendored(t, files, "--all-warnings")
+	g.Expect(Findings(output)).To(ConsistOf("warning "+code), output)
+	g.Expect(output).NotTo(ContainSubstring("left out"))
 
-func TestAMistakeOfAPublisherIsMinor(t *testing.T) {
-	service := Object("v1", "Service", "web, labels: {app: web}", "spec: {selector: {app: web}, ports: [{name: http, port: 80}]}")
-	monitor := func(condition string) string {
-		selecting := Object("monitoring.coreos.com/v1", "ServiceMonitor", "web", "spec: {selector: {matchLabels: {app: wbe}}, endpoints: [{port: http}]}")
-		return server() + service + "{{ if " + condition + " }}\n" + selecting + "{{ end }}"
-	}
-	port := server() + Object("v1", "Service", "web", "spec: {selector: {app: web}, ports: [{port: 80, targetPort: {{ .Values.port | default \"https\" }}}]}")
-	route := Object("networking.k8s.io/v1", "Ingress", "web, namespace: web", "spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}")
-	patched := inRegistry(port, "")
-	patched["apps/web.yaml"] += "  postRenderers: [{kustomize: {images: [{name: web, newTag: '2'}]}}]\n"
-	own := Flux(port, "values: {server: {replicas: 1, logLevel: a}, worker: {logLevel: a}, settings: {zone: a}, backup: {backupTarget: a}}").With(Files{"vendor/README": "none"})
-	for name, c := range map[string]struct {
-		files Files
-		code  string
-		minor bool
-	}{
-		"a port":                     {inRegistry(port, ""), "ReferenceMissing", true},
-		"a port with a route":        {inRegistry(port, "").With(Files{"apps/route.yaml": route}), "ReferenceMissing", false},
-		"a port after a patch":       {patched, "ReferenceMissing", false},
-		"a written port":             {inRegistry(port, "port: htp"), "ReferenceMissing", false},
-		"a port of one's own chart":  {own, "ReferenceMissing", false},
-		"the monitor of a component": {inRegistry(monitor(".Values.gateway"), "gateway: true"), "SelectorUnmatched", true},
-		"a monitor that is wanted":   {inRegistry(monitor(".Values.serviceMonitor"), "serviceMonitor: true"), "SelectorUnmatched", false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			checkMinor(t, c.files, c.code, c.minor)
-		})
-	}
-}
-
-func TestAWarningIsMinorIfNothingAppliesItsFile(t *testing.T) {
-	const broken = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a\n"
-	checkMinor(t, inRegistry(server(), "").With(Files{"notes/settings.yaml": broken}), "ManifestInvalid", true)
-	misplaced := Object("v1", "ConfigMap", "a, namespace: web", "type: Opaque")
-	leftover := Files{"old/kustomization.yaml": "resources: [a.yaml]\n", "old/a.yaml": misplaced}
-	checkMinor(t, inRegistry(server(), "").With(leftover), "FieldUnknown", true)
-	checkMinor(t, inRegistry(server(), "").With(Files{"apps/a.yaml": misplaced}), "FieldUnknown", false)
-	policy := Object("image.toolkit.fluxcd.io/v1beta2", "ImageRepository", "a, namespace: web", "spec: {image: web, interval: 1h}")
-	checkMinor(t, inRegistry(server(), "").With(Files{"old/images.yaml": policy}), "APINotServed", true)
-	checkMinor(t, Files{"notes/settings.yaml": broken, "web.yaml": ConfigMap(""), "vendor/README": "none"}, "ManifestInvalid", false)
-}
-
-func TestMinorWarningsAreListedWhereSomeoneAsks(t *testing.T) {
-	files := inRegistry(server(), "replicas: 1")
-	configured := func(text string) Files {
-		return files.With(Files{".portcullis.yaml": files[".portcullis.yaml"] + text})
-	}
-	change, _ := Run(t, inRegistry(server(), "<<|replicas: 1>>").Write(t), "validate", "--charts", "new/vendor")
-	for name, c := range map[string]struct{ out, want string }{
-		"--fail-on-warning": {overview(t, files, "--fail-on-warning"), "warning UnknownValue"},
-		"a named file":      {runOnNew(t, files, nil, "validate", "apps/web.yaml", "--charts", "vendor"), "warning UnknownValue"},
-		"a file beside all": {runOnNew(t, files, nil, "validate", ".", "apps/web.yaml", "--charts", "vendor"), "warning UnknownValue"},
-		"a change":          {change, "warning UnknownValue"},
-		"a severity":        {overview(t, configured("severity: {UnknownValue: warning}\n")), "warning UnknownValue"},
-		"an error":          {overview(t, configured("severity: {UnknownValue: error}\n")), "error UnknownValue"},
-		"an ignore":         {overview(t, configured("ignores: [{code: UnknownValue, reason: known}]\n")), ""},
-	} {
-		if Findings(c.out) != c.want || strings.Contains(c.out, "left out") {
-			t.Errorf("%s: want %q and no note:\n%s", name, c.want, c.out)
-		}
-	}
-}
-
-func TestEveryWarningIsListedOrCounted(t *testing.T) {
-	count := regexp.MustCompile(`minor warnings are left out: (\d+)`)
-	keys := slices.Sorted(maps.Keys(unknownKeys()))
-	for seed := range uint64(12) {
-		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
-			t.Parallel()
-			byName, minor := map[string]string{}, 0
-			for _, i := range rand.New(rand.NewPCG(seed, 0)).Perm(len(keys))[:5] {
-				name, _, _ := strings.Cut(keys[i], ":")
-				byName[name] = keys[i]
-			}
-			for _, key := range byName {
-				if unknownKeys()[key] {
-					minor++
-				}
-			}
-			files := inRegistry(server(), strings.Join(slices.Sorted(maps.Values(byName)), ", "))
-			all, out, counted := overview(t, files, "--all-warnings"), overview(t, files), 0
-			if found := count.FindStringSubmatch(out); found != nil {
-				counted, _ = strconv.Atoi(found[1])
-			}
-			if listed := strings.Count(out, ": warning: "); counted != minor || listed+counted != strings.Count(all, ": warning: ") {
-				t.Errorf("want %d minor warnings:\n%s\nall:\n%s", minor, out, all)
-			}
-		})
-	}
-}
-
-func TestAFieldOfTheSyncPolicyAsAnOptionIsMinorIfItIsSetToo(t *testing.T) {
-	for settings, minor := range map[string]bool{
-		"automated: {selfHeal: true}, syncOptions: [selfHeal=true]":  true,
-		"automated: {selfHeal: true}, syncOptions: [selfHeal=false]": false,
-		"automated: {selfHeal: false}, syncOptions: [selfHeal=true]": false,
-		"syncOptions: [selfHeal=true]":                               false,
-	} {
-		policy := "syncPolicy: {" + settings + "}"
-		files := Files{"app.yaml": Application("web", "web", policy), "web/all.yaml": ConfigMap(""), "vendor/README": "none"}
-		checkMinor(t, files, "FieldUnknown", minor)
-		if out := overview(t, files, "--all-warnings"); !strings.Contains(out, "the field spec.syncPolicy.automated.selfHeal") {
-			t.Errorf("the advice does not name the field:\n%s", out)
-		}
+	output = validateVendored(t, files)
+	if wantMinor {
+		g.Expect(Findings(output)).To(BeEmpty(), "want the warning to be minor:\n%s", output)
+		g.Expect(output).To(ContainSubstring(note))
+	} else {
+		g.Expect(Findings(output)).To(ConsistOf("warning "+code), "want the warning to be listed:\n%s", output)
+		g.Expect(output).NotTo(ContainSubstring(note))
 	}
 }

@@ -1,165 +1,138 @@
-package changes
+package changes_test
 
 import (
-	"regexp"
 	"strings"
 	"testing"
+
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestAllKindsThatWaitForOneReleaseAreOneLine(t *testing.T) {
-	var definitions, disks string
-	for _, group := range []string{"a.example.com", "b.example.com", "c.example.com", "d.example.com"} {
-		definitions, disks = definitions+CRD(group, ""), disks+Object(group+"/v1", "Disk", group+", namespace: web", "spec: {}")
-	}
-	files := ChartInCluster(definitions, "").With(Files{"apps/disks.yaml": "<<|" + disks + ">>"})
-	t.Run("four", verdict{files, 0, `4 times.*AppliedTooLate`, `(?s)AppliedTooLate.*AppliedTooLate`}.check)
-}
+// Objects that a change breaks for the same reason share one finding, which counts or names them all.
+func TestOneCauseInAChangeIsOneFinding(t *testing.T) {
+	accounts := Object{Kind: "ServiceAccount", Name: "one", Namespace: "web"}.YAML() +
+		Object{Kind: "ServiceAccount", Name: "two", Namespace: "web"}.YAML()
 
-func TestAConflictNamesEveryObjectOfItsRelease(t *testing.T) {
-	accounts := InWeb("ServiceAccount", "one", "") + InWeb("ServiceAccount", "two", "")
-	files := ChartInCluster(accounts, "").With(Files{"apps/accounts.yaml": "<<|" + accounts + ">>"})
-	t.Run("two", verdict{files, 0, `renders ServiceAccount web/one.*the same goes for ServiceAccount web/two`, ""}.check)
-}
-
-func TestANewServiceForAnUndeclaredPort(t *testing.T) {
-	pod := Object("v1", "Pod", "web, namespace: web, labels: {app: web}", "spec: {containers: [{name: web, image: web, ports: [{containerPort: 8080}]}]}")
-	service := func(port string) string {
-		return InWeb("Service", "web", "spec: {selector: {app: web}, ports: [{port: "+port+"}]}")
-	}
-	for name, v := range map[string]verdict{
-		"an unlike number": {bootstrapped(pod + "<<|" + service("3000") + ">>"), 0, `port 3000.*set targetPort to 8080`, ""},
-		"the declared one": {bootstrapped(pod + "<<|" + service("8080") + ">>"), 0, "", anyFinding},
-		"an old Service":   {bootstrapped(pod + service("3000") + "<<|" + InWeb("ConfigMap", "a", "") + ">>"), 0, "", anyFinding},
-	} {
-		t.Run(name, v.check)
-	}
-}
-
-func TestOneLineIsOneFindingWhateverItsIndexInOverlays(t *testing.T) {
-	const first = "patches:\n- target: {kind: Pod}\n  patch: '- {op: add, path: /spec/containers/0, value: {name: proxy, image: proxy}}'\n"
-	files := Files{
-		"base/kustomization.yaml": "resources: [pod.yaml]\n", "a/kustomization.yaml": "resources: [../base]\n", "b/kustomization.yaml": "resources: [../base]\n" + first,
-		"base/pod.yaml": InWeb("Pod", "web", "spec: {containers: [{name: web, image: web, securityContext: {runAsUser: 0, runAsNonRoot: true}}]}"),
-	}
-	if out := runOnNew(t, files, nil, "validate", "."); strings.Count(out, "[RunsAsRoot]") != 1 {
-		t.Errorf("want one finding:\n%s", out)
-	}
-}
-
-func TestApplicationsThatApplyThemselvesAreOneLine(t *testing.T) {
-	files := Files{"root.yaml": Application("root", "apps, directory: {recurse: true}", "")}
-	for _, name := range []string{"a", "b", "c", "d"} {
-		files["apps/"+name+"/application.yaml"] = Application(name, "apps/"+name, "")
-	}
-	out := runOnNew(t, files, nil, "validate", ".")
-	if Findings(out) != "warning OwnerConflict" || !strings.Contains(out, "its own manifest, and so does Application argocd/root") {
-		t.Errorf("want one finding:\n%s", out)
-	}
-}
-
-func TestTwoKindsThatWaitForOneReleaseAreOneLine(t *testing.T) {
-	disks := Object("a.example.com/v1", "Disk", "a, namespace: web", "spec: {}") + Object("b.example.com/v1", "Disk", "b, namespace: web", "spec: {}")
-	files := ChartInCluster(CRD("a.example.com", "")+CRD("b.example.com", ""), "").With(Files{"apps/disks.yaml": "<<|" + disks + ">>"})
-	t.Run("two", verdict{files, 0, `2 times.*AppliedTooLate`, `(?s)AppliedTooLate.*AppliedTooLate`}.check)
-}
-
-func TestARootChartWithoutDefaultsIsOneLine(t *testing.T) {
-	ingress := Object("networking.k8s.io/v1", "Ingress", "web", "spec: {rules: [{host: '{{ .Values.a }}'}, {host: '{{ .Values.b }}'}]}")
-	const source = "\nspec:\n  project: default\n  destination: {name: in-cluster, namespace: web}\n  source:\n    repoURL: https://git.example.com/fleet.git\n" +
-		"    path: charts/web\n    helm:\n      valuesObject:\n        a: a.{{ .Values.domain }}\n        b: b.{{ .Values.domain }}"
-	files := Chart(ingress).With(Files{
-		"apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n", "apps/values.yaml": "# Terraform sets domain.\n",
-		"apps/templates/web.yaml": Object("argoproj.io/v1alpha1", "Application", "web, namespace: argocd", source),
+	RunCases(t, []Case{
+		{
+			Name: "two kinds that wait for the CRDs of one release",
+			Files: releaseOfCRDs("a.example.com", "b.example.com").With(Files{
+				"apps/disks.yaml": Added(diskOf("a.example.com", "a") + diskOf("b.example.com", "b")),
+			}),
+			WantFindings: []string{"warning AppliedTooLate"},
+			WantMatch:    `2 times.*AppliedTooLate`,
+			WantNoMatch:  `(?s)AppliedTooLate.*AppliedTooLate`,
+		},
+		{
+			Name:         "four kinds that wait for the CRDs of one release",
+			Files:        addDisksBesideTheirCRDs("a.example.com", "b.example.com", "c.example.com", "d.example.com"),
+			WantFindings: []string{"warning AppliedTooLate"},
+			WantMatch:    `4 times.*AppliedTooLate`,
+			WantNoMatch:  `(?s)AppliedTooLate.*AppliedTooLate`,
+		},
+		{
+			Name: "two objects that conflict with one release",
+			Files: FluxRelease{Template: accounts, WithNamespace: true}.Files().With(Files{
+				"apps/accounts.yaml": Added(accounts),
+			}),
+			WantFindings: []string{"warning OwnerConflict"},
+			WantMatch:    `renders ServiceAccount web/one.*the same goes for ServiceAccount web/two`,
+		},
+		{
+			Name: "three CRDs that leave an unapplied folder, apart from a real loss",
+			Files: FluxCluster(Files{
+				"apps/all.yaml": EmptyConfigMap("a") + Removed(Claim{Name: "used", Namespace: "web"}.YAML()),
+				"clusters/typo/a.yaml": Removed(
+					DiskCRD{Group: "a.example.com"}.YAML() + DiskCRD{Group: "b.example.com"}.YAML(),
+				),
+				"clusters/typo/b.yaml": Removed(DiskCRD{Group: "c.example.com"}.YAML()),
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "warning DataLoss"},
+			WantOutput:   "c.example.com",
+		},
 	})
-	if out := runOnNew(t, files, nil, "validate", "."); Findings(out) != "warning RenderSkipped" {
-		t.Errorf("want one line about the chart:\n%s", out)
-	}
 }
 
-func TestABoundOutsideItsFormatIsRefusedFromKubernetes136(t *testing.T) {
-	crd := CRD("example.com", "asn: {type: integer, format: int32, maximum: 4294967295}")
-	files := Manifests(Files{"apps/all.yaml": crd + Object("example.com/v1", "Disk", "a, namespace: web", "spec: {asn: 64512}")})
-	for version, want := range map[string]string{"1.35.0": "", "1.36.0": "error FieldInvalid", "": "warning FieldInvalid"} {
-		args := []string{"validate", "."}
-		if version != "" {
-			args = append(args, "--kube-version", version)
-		}
-		if out := runOnNew(t, files, nil, args...); Findings(out) != want || want != "" && !strings.Contains(out, "spec.asn: cannot be set") {
-			t.Errorf("Kubernetes %q: want %q:\n%s", version, want, out)
-		}
+// The same holds without a base.
+func TestOneCauseInARepositoryIsOneFinding(t *testing.T) {
+	const prependContainer = `patches:
+- target: {kind: Pod}
+  patch: '- {op: add, path: /spec/containers/0, value: {name: proxy, image: proxy}}'
+`
+	const portsWithUnknownField = `values:
+    ports:
+    - {port: 1, name: p1, target: 1}
+    - {port: 2, name: p2, target: 1}
+    - {port: 3, name: p3, target: 1}
+    - {port: 4, name: p4, target: 1}
+`
+	selfApplying := Files{
+		"root.yaml": Application{Name: "root", Path: "apps", Source: "directory: {recurse: true}"}.YAML(),
 	}
+	for _, name := range []string{"a", "b", "c", "d"} {
+		selfApplying["apps/"+name+"/application.yaml"] = Application{Name: name, Path: "apps/" + name}.YAML()
+	}
+
+	runCasesWithoutBase(t, []Case{
+		{
+			Name: "a container that has another index in each of two overlays",
+			Files: Files{
+				"base/kustomization.yaml": "resources: [pod.yaml]\n",
+				"a/kustomization.yaml":    "resources: [../base]\n",
+				"b/kustomization.yaml":    "resources: [../base]\n" + prependContainer,
+				"base/pod.yaml": Object{
+					Kind:      "Pod",
+					Name:      "web",
+					Namespace: "web",
+					Body: "spec: {containers: [{name: web, image: web, " +
+						"securityContext: {runAsUser: 0, runAsNonRoot: true}}]}",
+				}.YAML(),
+			},
+			WantFindings: []string{"warning RunsAsRoot"},
+		},
+		{
+			Name:         "four Applications that apply their own manifests",
+			Files:        selfApplying,
+			WantFindings: []string{"warning OwnerConflict"},
+			WantOutput:   "its own manifest, and so does Application argocd/root",
+		},
+		{
+			Name: "the same mistake in every item of a list",
+			Files: FluxRelease{
+				Template: Object{
+					Kind: "Service",
+					Name: "web",
+					Body: "spec: {ports: {{ toJson .Values.ports }} }",
+				}.YAML(),
+				Spec: portsWithUnknownField,
+			}.Files(),
+			WantFindings: []string{"warning ObjectInvalid"},
+			WantOutput:   "4 times",
+		},
+	})
 }
 
-func TestOneMistakeInEveryItemOfAListIsOneLine(t *testing.T) {
-	ports := "values:\n    ports:\n" + strings.Repeat("    - {port: PORT, name: pPORT, target: 1}\n", 4)
-	for _, port := range []string{"1", "2", "3", "4"} {
-		ports = strings.Replace(ports, "PORT", port, 2)
+// releaseOfCRDs returns a cluster whose release defines the kind Disk in each API group.
+func releaseOfCRDs(groups ...string) Files {
+	var definitions strings.Builder
+	for _, group := range groups {
+		definitions.WriteString(DiskCRD{Group: group}.YAML())
 	}
-	files := Flux(Object("v1", "Service", "web", "spec: {ports: {{ toJson .Values.ports }} }"), ports)
-	if out := runOnNew(t, files, nil, "validate", "."); Findings(out) != "warning ObjectInvalid" || !strings.Contains(out, "4 times") {
-		t.Errorf("want one line:\n%s", out)
-	}
+
+	return FluxRelease{Template: definitions.String(), WithNamespace: true}.Files()
 }
 
-func TestANewClaimForOneNode(t *testing.T) {
-	withClass := func(name, class string) string {
-		return InWeb("PersistentVolumeClaim", name, "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}"+class+"}")
+// addDisksBesideTheirCRDs returns a change that adds a Disk of each group to the folder of releaseOfCRDs.
+func addDisksBesideTheirCRDs(groups ...string) Files {
+	var disks strings.Builder
+	for _, group := range groups {
+		disks.WriteString(diskOf(group, group))
 	}
-	rolling := strings.Replace(PodOf("Deployment", "web, namespace: web", "volumes: [{name: a, persistentVolumeClaim: {claimName: data}}]"), "Recreate", "RollingUpdate", 1)
-	beside := func(class string) Files {
-		return Manifests(Files{"apps/all.yaml": withClass("other", class) + "<<|" + withClass("data", "") + rolling + ">>"})
-	}
-	for name, v := range map[string]verdict{
-		"of unknown storage":   {beside(""), 0, "RolloutBlocked", ""},
-		"beside another class": {beside(", storageClassName: fast"), 0, "RolloutBlocked", ""},
-		"beside local claims":  {beside(", storageClassName: local-path"), 0, "", anyFinding},
-	} {
-		t.Run(name, v.check)
-	}
+
+	return releaseOfCRDs(groups...).With(Files{"apps/disks.yaml": Added(disks.String())})
 }
 
-func TestAFolderThatNothingAppliesIsOneLoss(t *testing.T) {
-	t.Parallel()
-	gone := func(objects string) string { return "<<" + objects + "|>>" }
-	out, code := Run(t, Manifests(Files{
-		"apps/all.yaml":        InWeb("ConfigMap", "a", "") + gone(Claim("used, namespace: web", "1Gi", "")),
-		"clusters/typo/a.yaml": gone(CRD("a.example.com", "") + CRD("b.example.com", "")), "clusters/typo/b.yaml": gone(CRD("c.example.com", "")),
-	}).Write(t), "validate")
-	if code != 1 || strings.Count(out, "warning: ") != 1 || strings.Count(out, "error: ") != 1 || !strings.Contains(out, "c.example.com") {
-		t.Errorf("want one warning that names all three, and the error, got exit code %d:\n%s", code, out)
-	}
-}
-
-func TestTheCommentHasAChangedTagOnce(t *testing.T) {
-	t.Parallel()
-	workloads := make([]string, 0, 4)
-	for _, name := range []string{"web", "worker", "cron"} {
-		workloads = append(workloads, Workload("Deployment", name, name, name+":{{ .Values.tag }}", ""))
-	}
-	workloads = append(workloads, ConfigMap("release: 'shop@{{ .Values.tag }}', mode: {{ .Values.mode }}"))
-	dir := Flux(strings.Join(workloads, ""), "values: {tag: <<a1b2c3d|e4f5a6b>>, mode: <<slow|fast>>}").Write(t)
-	out, _ := Run(t, dir, "diff", "-o", "markdown")
-	if strings.Count(out, "a1b2c3d") != 1 || strings.Count(out, "e4f5a6b") != 1 {
-		t.Errorf("want each tag once:\n%s", out)
-	}
-	for _, want := range []string{"Deployment web/worker", "data.release", "+ fast"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("want %q:\n%s", want, out)
-		}
-	}
-}
-
-func TestAdviceToMergeNamesTheIgnoreThatLetsTheCheckPass(t *testing.T) {
-	t.Parallel()
-	service := func(comment string) string {
-		return Manifests(Files{"apps/all.yaml": InWeb("Service", "web", "spec:\n  ports: [{port: 80}]\n  clusterIP: <<10.96.0.9|None"+comment+">>")}).Write(t)
-	}
-	out, code := Run(t, service(""), "validate")
-	advice := regexp.MustCompile(`to the reported line: (# portcullis:ignore .*?); \(2\) merge`).FindStringSubmatch(out)
-	if code != 1 || advice == nil {
-		t.Fatalf("want an error with its ignore, got exit code %d:\n%s", code, out)
-	}
-	if out, code := Run(t, service(" "+advice[1]), "validate"); code != 0 {
-		t.Errorf("the ignore gives exit code %d:\n%s", code, out)
-	}
+// diskOf returns a Disk of an API group.
+func diskOf(group, name string) string {
+	return Object{APIVersion: group + "/v1", Kind: "Disk", Name: name, Namespace: "web", Body: "spec: {}"}.YAML()
 }

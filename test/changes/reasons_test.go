@@ -1,22 +1,46 @@
-package changes
+package changes_test
 
 import (
 	"encoding/json"
-	"maps"
-	"strings"
 	"testing"
+
+	. "github.com/onsi/gomega"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
+// The report gives the reason for each error that became a warning, and counts the hidden findings by their cause.
 func TestTheJSONSaysWhyAFindingIsLoweredOrHidden(t *testing.T) {
+	g := NewWithT(t)
 	const password = "x7Kq92LmPz4Rt8"
-	invalid := func(name, comment string) string { return InWeb("ConfigMap", name, "data: {size: 1}"+comment) }
-	files := Flux(`{{ required "set a host" .Values.host }}`, "").With(Files{
-		"apps/web.yaml": "<<|" + HelmRelease("web", "valuesFrom: [{kind: Secret, name: "+password+"}]") + ">>",
-		"apps/all.yaml": Object("v1", "Namespace", "web", "") + InWeb("Secret", "db", "stringData: {password: "+password+"}") + invalid("old", "") +
-			"<<|" + invalid("accepted", " # portcullis:ignore FieldInvalid a test") + invalid("new", "") + ">>",
+	invalidConfigMap := func(name, comment string) string {
+		return Object{Kind: "ConfigMap", Name: name, Namespace: "web", Body: "data: {size: 1}" + comment}.YAML()
+	}
+	// The release needs a Secret that no file has. That Secret is named like a password, which the reason must mask.
+	files := FluxRelease{Template: `{{ required "set a host" .Values.host }}`}.Files().With(Files{
+		"apps/web.yaml": Added(HelmRelease{
+			Name: "web",
+			Spec: "valuesFrom: [{kind: Secret, name: " + password + "}]",
+		}.YAML()),
+		"apps/all.yaml": Namespace("web") +
+			Object{
+				Kind:      "Secret",
+				Name:      "db",
+				Namespace: "web",
+				Body:      "stringData: {password: " + password + "}",
+			}.YAML() +
+			invalidConfigMap("old", "") +
+			Added(invalidConfigMap("accepted", " # portcullis:ignore FieldInvalid a test")) +
+			Added(invalidConfigMap("new", "")),
 		".portcullis.yaml": "version: 1\nseverity: {FieldInvalid: warning}\n",
 	})
-	out, code := Run(t, files.Write(t), "validate", "-o", "json")
+
+	output, exitCode := Validate(t, files, "-o", "json")
+
+	g.Expect(exitCode).To(Equal(cli.ExitFailure), output)
+	g.Expect(output).NotTo(ContainSubstring(password))
+
 	var report struct {
 		Results []struct {
 			Code          string `json:"code"`
@@ -27,21 +51,20 @@ func TestTheJSONSaysWhyAFindingIsLoweredOrHidden(t *testing.T) {
 			Hidden map[string]int `json:"hidden"`
 		} `json:"summary"`
 	}
-	if err := json.Unmarshal([]byte(out), &report); err != nil || code == 1 || strings.Contains(out, password) {
-		t.Fatalf("exit code %d, error %v:\n%s", code, err, out)
-	}
+	g.Expect(json.Unmarshal([]byte(output), &report)).To(Succeed(), output)
+
 	reasons := map[string]string{}
-	for _, r := range report.Results {
-		reasons[r.Code] = r.WarningReason
-		if !strings.Contains(r.Message, r.WarningReason) {
-			t.Errorf("%q does not say %q", r.Message, r.WarningReason)
-		}
+	for _, result := range report.Results {
+		reasons[result.Code] = result.WarningReason
+		g.Expect(result.Message).To(ContainSubstring(result.WarningReason))
 	}
-	wantReasons := map[string]string{
-		"FieldInvalid": "the configuration makes this code a warning", "RenderFailed": "this may change once Secret [masked] is known",
-	}
-	wantHidden := map[string]int{"existing": 1, "ignored": 1, "providedElsewhere": 1}
-	if !maps.Equal(reasons, wantReasons) || !maps.Equal(report.Summary.Hidden, wantHidden) {
-		t.Errorf("want the reasons %q and the hidden findings %v:\n%s", wantReasons, wantHidden, out)
-	}
+	g.Expect(reasons).To(
+		Equal(
+			map[string]string{
+				"FieldInvalid": "the configuration makes this code a warning",
+				"RenderFailed": "this may change once Secret [masked] is known",
+			},
+		),
+	)
+	g.Expect(report.Summary.Hidden).To(Equal(map[string]int{"existing": 1, "ignored": 1, "providedElsewhere": 1}))
 }

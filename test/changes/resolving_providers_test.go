@@ -1,109 +1,430 @@
-package changes
+package changes_test
 
-import "strings"
+import (
+	"slices"
+	"strings"
 
-// provision is an object that provides the name NAME, and one that refers to it as NAME.
-type provision struct {
-	provider, user string
-	// generator is the field of a kustomization that makes the provider instead.
-	generator string
-	// fluxOnly marks the resources of Flux, and fixedName those that Kustomize cannot rename together with the reference.
-	fluxOnly, fixedName bool
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+)
+
+// referencePair is an object, and another that refers to it. The tests in resolving_test.go replace NAME in both,
+// then delete or rename one side, and expect a finding if the reference breaks.
+type referencePair struct {
+	name      string
+	provider  string // The manifest that provides NAME.
+	generator string // The field of a kustomization that generates the provider instead.
+	user      string // The manifest that refers to NAME.
+
+	fluxOnly           bool // The pair has resources of Flux.
+	fixedName          bool // A namePrefix would rename the provider without the reference.
+	mayComeWithCluster bool // A reference to a name that no file has is no mistake.
 }
 
-func provisions() map[string]provision {
-	inWeb := func(apiVersion, kind, name, rest string) string {
-		return Object(apiVersion, kind, name+", namespace: web", rest)
+// referencePairs returns a pair for each kind of reference that the checker follows.
+func referencePairs() []referencePair {
+	return slices.Concat(kubernetesPairs(), addOnPairs(), admissionPairs(), gitOpsPairs())
+}
+
+var (
+	namedConfigMap  = ConfigMap{Name: "NAME", Namespace: "web", Data: "a: b"}.YAML()
+	namedSecret     = Object{Kind: "Secret", Name: "NAME", Namespace: "web", Body: "stringData: {a: b}"}.YAML()
+	mountsConfigMap = deploymentWithVolume("configMap: {name: NAME}")
+	mountsSecret    = deploymentWithVolume("secret: {secretName: NAME}")
+)
+
+// kubernetesPairs are references to built-in kinds.
+func kubernetesPairs() []referencePair {
+	const rbacAPI = "rbac.authorization.k8s.io/v1"
+	service := Object{Kind: "Service", Name: "NAME", Namespace: "web", Body: "spec: {ports: [{port: 80}]}"}.YAML()
+
+	return []referencePair{
+		{
+			name:     "ConfigMap",
+			provider: namedConfigMap,
+			user:     mountsConfigMap,
+		},
+		{
+			name:     "Secret",
+			provider: namedSecret,
+			user:     mountsSecret,
+		},
+		{
+			name:      "configMapGenerator",
+			generator: "configMapGenerator",
+			user:      mountsConfigMap,
+		},
+		{
+			name:      "secretGenerator",
+			generator: "secretGenerator",
+			user:      mountsSecret,
+		},
+		{
+			name:      "pull Secret",
+			generator: "secretGenerator",
+			user:      deploymentWith("imagePullSecrets: [{name: NAME}]"),
+		},
+		{
+			name:      "TLS Secret",
+			generator: "secretGenerator",
+			user:      ingressWith("tls: [{secretName: NAME}]"),
+		},
+		{
+			name:     "ServiceAccount",
+			provider: Object{Kind: "ServiceAccount", Name: "NAME", Namespace: "web"}.YAML(),
+			user:     deploymentWith("serviceAccountName: NAME"),
+		},
+		{
+			name:     "claim",
+			provider: Claim{Name: "NAME", Namespace: "web"}.YAML(),
+			user:     deploymentWithVolume("persistentVolumeClaim: {claimName: NAME}"),
+		},
+		{
+			name:     "Service",
+			provider: service,
+			user:     ingressWith("defaultBackend: {service: {name: NAME, port: {number: 80}}}"),
+		},
+		{
+			name:     "headless Service",
+			provider: service,
+			user: Workload{
+				Kind:      "StatefulSet",
+				Name:      "db",
+				Namespace: "web",
+				AppLabel:  "db",
+				Image:     "db:1",
+				Spec:      "serviceName: NAME",
+			}.YAML(),
+			fixedName: true,
+		},
+		{
+			name: "PriorityClass",
+			provider: Object{
+				APIVersion: "scheduling.k8s.io/v1",
+				Kind:       "PriorityClass",
+				Name:       "NAME",
+				Body:       "value: 1",
+			}.YAML(),
+			user:               deploymentWith("priorityClassName: NAME"),
+			mayComeWithCluster: true,
+		},
+		{
+			name: "IngressClass",
+			provider: Object{
+				APIVersion: "networking.k8s.io/v1",
+				Kind:       "IngressClass",
+				Name:       "NAME",
+				Body:       "spec: {controller: example.com/a}",
+			}.YAML(),
+			user:      ingressWith("ingressClassName: NAME"),
+			fixedName: true,
+		},
+		{
+			name:     "Role",
+			provider: Object{APIVersion: rbacAPI, Kind: "Role", Name: "NAME", Namespace: "web"}.YAML(),
+			user: Object{
+				APIVersion: rbacAPI,
+				Kind:       "RoleBinding",
+				Name:       "readers",
+				Namespace:  "web",
+				Body:       "roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: NAME}",
+			}.YAML(),
+		},
+		{
+			name:     "scale target",
+			provider: PodOwner{Kind: "Deployment", Name: "NAME", Namespace: "web"}.YAML(),
+			user: Object{
+				APIVersion: "autoscaling/v2",
+				Kind:       "HorizontalPodAutoscaler",
+				Name:       "scaler",
+				Namespace:  "web",
+				Body: "spec: {maxReplicas: 2, " +
+					"scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: NAME}}",
+			}.YAML(),
+		},
+		{
+			name:               "Namespace",
+			provider:           Namespace("NAME"),
+			user:               Object{Kind: "ConfigMap", Name: "tenant", Namespace: "NAME"}.YAML(),
+			fixedName:          true,
+			mayComeWithCluster: true,
+		},
+		{
+			name:     "CRD",
+			provider: DiskCRD{Group: "NAME.example.com"}.YAML(),
+			user: Object{
+				APIVersion: "NAME.example.com/v1",
+				Kind:       "Disk",
+				Name:       "first",
+				Namespace:  "web",
+				Body:       "spec: {zone: a}",
+			}.YAML(),
+			fixedName:          true,
+			mayComeWithCluster: true,
+		},
 	}
-	pod := func(spec string) string { return PodOf("Deployment", "server, namespace: web", spec) }
-	mounts := func(volume string) string { return pod("volumes: [{name: v, " + volume + "}]") }
-	readsMap, readsSecret := mounts("configMap: {name: NAME}"), mounts("secret: {secretName: NAME}")
-	settings, secret := InWeb("ConfigMap", "NAME", "data: {a: b}"), InWeb("Secret", "NAME", "stringData: {a: b}")
-	service := InWeb("Service", "NAME", "spec: {ports: [{port: 80}]}")
-	ingress := func(metadata, spec string) string {
-		return inWeb("networking.k8s.io/v1", "Ingress", "site"+metadata, "spec: {rules: [{host: example.com}], "+spec+"}")
-	}
+}
+
+// addOnPairs are references to the resources of common add-ons, or to the Secrets that those create.
+func addOnPairs() []referencePair {
+	const gatewayAPI = "gateway.networking.k8s.io/v1"
 	certificate := func(secret, issuer string) string {
-		return inWeb("cert-manager.io/v1", "Certificate", "site", "spec: {secretName: "+secret+", issuerRef: {kind: ClusterIssuer, name: "+issuer+"}}")
+		return Object{
+			APIVersion: "cert-manager.io/v1",
+			Kind:       "Certificate",
+			Name:       "site",
+			Namespace:  "web",
+			Body:       "spec: {secretName: " + secret + ", issuerRef: {kind: ClusterIssuer, name: " + issuer + "}}",
+		}.YAML()
 	}
-	issuer := Object("cert-manager.io/v1", "ClusterIssuer", "NAME", "spec: {selfSigned: {}}")
-	external := func(name, store string) string {
-		return inWeb("external-secrets.io/v1", "ExternalSecret", name, "spec: {secretStoreRef: {kind: SecretStore, name: "+store+"}, dataFrom: [{extract: {key: a}}]}")
+	issuer := Object{
+		APIVersion: "cert-manager.io/v1",
+		Kind:       "ClusterIssuer",
+		Name:       "NAME",
+		Body:       "spec: {selfSigned: {}}",
+	}.YAML()
+	externalSecret := func(name, store string) string {
+		return Object{
+			APIVersion: "external-secrets.io/v1",
+			Kind:       "ExternalSecret",
+			Name:       name,
+			Namespace:  "web",
+			Body: "spec: {secretStoreRef: {kind: SecretStore, name: " + store +
+				"}, dataFrom: [{extract: {key: a}}]}",
+		}.YAML()
 	}
-	const admission, rbac, gateways = "admissionregistration.k8s.io/v1", "rbac.authorization.k8s.io/v1", "gateway.networking.k8s.io/v1"
+
+	return []referencePair{
+		{
+			name: "Gateway",
+			provider: Object{
+				APIVersion: gatewayAPI,
+				Kind:       "Gateway",
+				Name:       "NAME",
+				Namespace:  "web",
+				Body:       "spec: {gatewayClassName: istio, listeners: [{name: http, port: 80, protocol: HTTP}]}",
+			}.YAML(),
+			user: Object{
+				APIVersion: gatewayAPI,
+				Kind:       "HTTPRoute",
+				Name:       "site",
+				Namespace:  "web",
+				Body:       "spec: {parentRefs: [{name: NAME}]}",
+			}.YAML(),
+			fixedName: true,
+		},
+		{
+			name:      "ClusterIssuer",
+			provider:  issuer,
+			user:      certificate("site", "NAME"),
+			fixedName: true,
+		},
+		{
+			name:     "issuer of an Ingress",
+			provider: issuer,
+			user: Object{
+				APIVersion:  "networking.k8s.io/v1",
+				Kind:        "Ingress",
+				Name:        "site",
+				Annotations: "cert-manager.io/cluster-issuer: NAME",
+				Namespace:   "web",
+				Body:        "spec: {rules: [{host: example.com}]}",
+			}.YAML(),
+			fixedName: true,
+		},
+		{
+			name: "SecretStore",
+			provider: Object{
+				APIVersion: "external-secrets.io/v1",
+				Kind:       "SecretStore",
+				Name:       "NAME",
+				Namespace:  "web",
+				Body:       "spec: {}",
+			}.YAML(),
+			user:      externalSecret("login", "NAME"),
+			fixedName: true,
+		},
+		{
+			name:      "ExternalSecret",
+			provider:  externalSecret("NAME", "vault"),
+			user:      mountsSecret,
+			fixedName: true,
+		},
+		{
+			name: "SealedSecret",
+			provider: Object{
+				APIVersion: "bitnami.com/v1alpha1",
+				Kind:       "SealedSecret",
+				Name:       "NAME",
+				Namespace:  "web",
+				Body:       "spec: {encryptedData: {a: b}}",
+			}.YAML(),
+			user:      mountsSecret,
+			fixedName: true,
+		},
+		{
+			name:      "Certificate",
+			provider:  certificate("NAME", "acme"),
+			user:      mountsSecret,
+			fixedName: true,
+		},
+		{
+			name: "operator's Secret",
+			provider: Object{
+				APIVersion: "postgresql.cnpg.io/v1",
+				Kind:       "Cluster",
+				Name:       "NAME",
+				Namespace:  "web",
+				Body:       "spec: {instances: 1}",
+			}.YAML(),
+			user:      deploymentWithVolume("secret: {secretName: NAME-app}"),
+			fixedName: true,
+		},
+	}
+}
+
+// admissionPairs are the references of a ValidatingAdmissionPolicyBinding.
+func admissionPairs() []referencePair {
+	const admissionAPI = "admissionregistration.k8s.io/v1"
 	policy := func(name, spec string) string {
-		return Object(admission, "ValidatingAdmissionPolicy", name, "spec: {validations: [{expression: 'true'}], matchConstraints: {resourceRules: "+
-			"[{apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments]}]}, "+spec+"}")
+		return Object{
+			APIVersion: admissionAPI,
+			Kind:       "ValidatingAdmissionPolicy",
+			Name:       name,
+			Body: "spec: {validations: [{expression: 'true'}], " +
+				"matchConstraints: {resourceRules: " +
+				"[{apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments]}]}, " +
+				spec +
+				"}",
+		}.YAML()
 	}
 	binding := func(policy, spec string) string {
-		return Object(admission, "ValidatingAdmissionPolicyBinding", "rule", "spec: {policyName: "+policy+", validationActions: [Deny], "+spec+"}")
+		return Object{
+			APIVersion: admissionAPI,
+			Kind:       "ValidatingAdmissionPolicyBinding",
+			Name:       "rule",
+			Body:       "spec: {policyName: " + policy + ", validationActions: [Deny], " + spec + "}",
+		}.YAML()
 	}
-	takes := func(action string) string {
-		return pod("") + policy("rule", "paramKind: {apiVersion: v1, kind: ConfigMap}") +
+	policyWithParameter := func(action string) string {
+		return deploymentWith("") + policy("rule", "paramKind: {apiVersion: v1, kind: ConfigMap}") +
 			binding("rule", "paramRef: {name: NAME, namespace: web, parameterNotFoundAction: "+action+"}")
 	}
-	source := func(name, spec string) string {
-		return inWeb("source.toolkit.fluxcd.io/v1", "GitRepository", name, "spec: {interval: 1m, url: 'https://git.example.com/fleet.git', "+spec+"}")
+
+	return []referencePair{
+		{
+			name:      "policy",
+			provider:  policy("NAME", ""),
+			user:      binding("NAME", ""),
+			fixedName: true,
+		},
+		{
+			name:      "required parameter",
+			provider:  namedConfigMap,
+			user:      policyWithParameter("Deny"),
+			fixedName: true,
+		},
+		{
+			name:      "optional parameter",
+			provider:  namedConfigMap,
+			user:      policyWithParameter("Allow"),
+			fixedName: true,
+		},
 	}
-	applies := func(name, folder, source, spec string) string {
-		return inWeb("kustomize.toolkit.fluxcd.io/v1", "Kustomization", name,
-			"spec: {interval: 1m, prune: false, path: ./"+folder+", sourceRef: {kind: GitRepository, name: "+source+"}, "+spec+"}")
+}
+
+// gitOpsPairs are the references of the resources of Flux and Argo CD.
+func gitOpsPairs() []referencePair {
+	const (
+		ownSourceRef = "sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}"
+		substitutes  = "postBuild: {substituteFrom: [{kind: ConfigMap, name: NAME}]}"
+	)
+	gitRepository := func(name, spec string) string {
+		return Object{
+			APIVersion: "source.toolkit.fluxcd.io/v1",
+			Kind:       "GitRepository",
+			Name:       name,
+			Namespace:  "web",
+			Body:       "spec: {interval: 1m, url: 'https://git.example.com/fleet.git', " + spec + "}",
+		}.YAML()
 	}
-	const own = "flux-system, namespace: flux-system"
-	return map[string]provision{
-		"ConfigMap":          {provider: settings, user: readsMap},
-		"Secret":             {provider: secret, user: readsSecret},
-		"configMapGenerator": {generator: "configMapGenerator", user: readsMap},
-		"secretGenerator":    {generator: "secretGenerator", user: readsSecret},
-		"pull Secret":        {generator: "secretGenerator", user: pod("imagePullSecrets: [{name: NAME}]")},
-		"TLS Secret":         {generator: "secretGenerator", user: ingress("", "tls: [{secretName: NAME}]")},
-		"ServiceAccount":     {provider: InWeb("ServiceAccount", "NAME", ""), user: pod("serviceAccountName: NAME")},
-		"claim":              {provider: Claim("NAME, namespace: web", "1Gi", ""), user: mounts("persistentVolumeClaim: {claimName: NAME}")},
-		"Service":            {provider: service, user: ingress("", "defaultBackend: {service: {name: NAME, port: {number: 80}}}")},
-		"headless Service":   {provider: service, user: Workload("StatefulSet", "db, namespace: web", "db", "db:1", "serviceName: NAME"), fixedName: true},
-		"PriorityClass":      {provider: Object("scheduling.k8s.io/v1", "PriorityClass", "NAME", "value: 1"), user: pod("priorityClassName: NAME")},
-		"IngressClass": {
-			provider: Object("networking.k8s.io/v1", "IngressClass", "NAME", "spec: {controller: example.com/a}"), user: ingress("", "ingressClassName: NAME"), fixedName: true,
-		},
-		"Role": {
-			provider: inWeb(rbac, "Role", "NAME", ""), user: inWeb(rbac, "RoleBinding", "readers", "roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: NAME}"),
-		},
-		"scale target": {
-			provider: PodOf("Deployment", "NAME, namespace: web", ""),
-			user:     inWeb("autoscaling/v2", "HorizontalPodAutoscaler", "scaler", "spec: {maxReplicas: 2, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: NAME}}"),
-		},
-		"Gateway": {
-			provider: inWeb(gateways, "Gateway", "NAME", "spec: {gatewayClassName: istio, listeners: [{name: http, port: 80, protocol: HTTP}]}"),
-			user:     inWeb(gateways, "HTTPRoute", "site", "spec: {parentRefs: [{name: NAME}]}"), fixedName: true,
-		},
-		"ClusterIssuer":        {provider: issuer, user: certificate("site", "NAME"), fixedName: true},
-		"issuer of an Ingress": {provider: issuer, user: ingress(", annotations: {cert-manager.io/cluster-issuer: NAME}", ""), fixedName: true},
-		"SecretStore":          {provider: inWeb("external-secrets.io/v1", "SecretStore", "NAME", "spec: {}"), user: external("login", "NAME"), fixedName: true},
-		"ExternalSecret":       {provider: external("NAME", "vault"), user: readsSecret, fixedName: true},
-		"SealedSecret":         {provider: inWeb("bitnami.com/v1alpha1", "SealedSecret", "NAME", "spec: {encryptedData: {a: b}}"), user: readsSecret, fixedName: true},
-		"Certificate":          {provider: certificate("NAME", "acme"), user: readsSecret, fixedName: true},
-		"operator's Secret": {
-			provider: inWeb("postgresql.cnpg.io/v1", "Cluster", "NAME", "spec: {instances: 1}"), user: strings.Replace(readsSecret, "NAME", "NAME-app", 1), fixedName: true,
-		},
-		"policy":             {provider: policy("NAME", ""), user: binding("NAME", ""), fixedName: true},
-		"required parameter": {provider: settings, user: takes("Deny"), fixedName: true},
-		"optional parameter": {provider: settings, user: takes("Allow"), fixedName: true},
-		"source":             {provider: source("NAME", ""), user: applies("first", "first", "NAME", ""), fluxOnly: true, fixedName: true},
-		"source's Secret":    {provider: secret, user: source("mirror", "secretRef: {name: NAME}"), fluxOnly: true, fixedName: true},
-		"variables": {
-			provider: settings, user: applies("first", "first", own, "postBuild: {substituteFrom: [{kind: ConfigMap, name: NAME}]}"), fluxOnly: true, fixedName: true,
-		},
-		"generated variables": {
-			generator: "configMapGenerator", user: applies("first", "first", own, "postBuild: {substituteFrom: [{kind: ConfigMap, name: NAME}]}"), fluxOnly: true, fixedName: true,
-		},
-		"dependency": {
-			provider: applies("NAME", "second", own, ""), user: applies("first", "first", own, "dependsOn: [{name: NAME}]"), fluxOnly: true, fixedName: true,
-		},
-		"Namespace": {provider: Object("v1", "Namespace", "NAME", ""), user: Object("v1", "ConfigMap", "tenant, namespace: NAME", ""), fixedName: true},
-		"AppProject": {
-			provider: Object("argoproj.io/v1alpha1", "AppProject", "NAME, namespace: argocd", "spec: {sourceRepos: ['*'], destinations: [{name: '*', namespace: '*'}]}"),
-			user:     strings.Replace(Application("first", "first", prune), "project: default", "project: NAME", 1), fixedName: true,
-		},
-		"CRD": {provider: CRD("NAME.example.com", ""), user: inWeb("NAME.example.com/v1", "Disk", "first", "spec: {zone: a}"), fixedName: true},
+	kustomization := func(name, spec string) string {
+		return Object{
+			APIVersion: "kustomize.toolkit.fluxcd.io/v1",
+			Kind:       "Kustomization",
+			Name:       name,
+			Namespace:  "web",
+			Body:       "spec: {interval: 1m, prune: false, " + spec + "}",
+		}.YAML()
 	}
+
+	return []referencePair{
+		{
+			name:      "source",
+			provider:  gitRepository("NAME", ""),
+			user:      kustomization("first", "path: ./first, sourceRef: {kind: GitRepository, name: NAME}"),
+			fluxOnly:  true,
+			fixedName: true,
+		},
+		{
+			name:      "source's Secret",
+			provider:  namedSecret,
+			user:      gitRepository("mirror", "secretRef: {name: NAME}"),
+			fluxOnly:  true,
+			fixedName: true,
+		},
+		{
+			name:      "variables",
+			provider:  namedConfigMap,
+			user:      kustomization("first", "path: ./first, "+ownSourceRef+", "+substitutes),
+			fluxOnly:  true,
+			fixedName: true,
+		},
+		{
+			name:      "generated variables",
+			generator: "configMapGenerator",
+			user:      kustomization("first", "path: ./first, "+ownSourceRef+", "+substitutes),
+			fluxOnly:  true,
+			fixedName: true,
+		},
+		{
+			name:      "dependency",
+			provider:  kustomization("NAME", "path: ./second, "+ownSourceRef),
+			user:      kustomization("first", "path: ./first, "+ownSourceRef+", dependsOn: [{name: NAME}]"),
+			fluxOnly:  true,
+			fixedName: true,
+		},
+		{
+			name: "AppProject",
+			provider: Object{
+				APIVersion: "argoproj.io/v1alpha1",
+				Kind:       "AppProject",
+				Name:       "NAME",
+				Namespace:  "argocd",
+				Body:       "spec: {sourceRepos: ['*'], destinations: [{name: '*', namespace: '*'}]}",
+			}.YAML(),
+			user:      strings.Replace(pruningApplication("first", "first"), "project: default", "project: NAME", 1),
+			fixedName: true,
+		},
+	}
+}
+
+// deploymentWith returns a Deployment with further fields of its pod.
+func deploymentWith(podSpec string) string {
+	return PodOwner{Kind: "Deployment", Name: "server", Namespace: "web", PodSpec: podSpec}.YAML()
+}
+
+// deploymentWithVolume returns a Deployment with one volume.
+func deploymentWithVolume(volume string) string {
+	return deploymentWith("volumes: [{name: v, " + volume + "}]")
+}
+
+// ingressWith returns an Ingress with further fields of its spec.
+func ingressWith(spec string) string {
+	return Object{
+		APIVersion: "networking.k8s.io/v1",
+		Kind:       "Ingress",
+		Name:       "site",
+		Namespace:  "web",
+		Body:       "spec: {rules: [{host: example.com}], " + spec + "}",
+	}.YAML()
 }

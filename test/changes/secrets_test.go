@@ -1,42 +1,23 @@
-package changes
+package changes_test
 
 import (
-	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
+	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
+	. "github.com/onsi/gomega"
+
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/testing/credentials"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	"github.com/portcullis-operator/portcullis/test/changes"
 )
 
-// runAtRoot runs a command line as it is in a directory from Write.
-func runAtRoot(t *testing.T, dir string, args ...string) (string, int) {
-	t.Helper()
-	var out strings.Builder
-	code := runWith(t, dir, &out, &out, args...)
-	return out.String(), code
-}
-
-func runWith(t *testing.T, dir string, stdout, stderr io.Writer, args ...string) int {
-	t.Helper()
-	return cli.Run(t.Context(), cli.Env{
-		Name: "portcullis", Stdout: stdout, Stderr: stderr, WorkingDir: dir, Lookup: func(string) (string, bool) { return "", false },
-		CreateFile: func(name string, content []byte) error { return os.WriteFile(filepath.Join(dir, name), content, 0o600) },
-		DirFS: func(name string) fs.FS {
-			if !filepath.IsAbs(name) {
-				name = filepath.Join(dir, name)
-			}
-			return os.DirFS(name)
-		},
-	}, args)
-}
-
-// TestNoCommandPrintsACredential gives each to a release that renders it and to one that fails with it.
+// Each credential goes to a release that renders it and to one that fails with it, also in upper case.
 func TestNoCommandPrintsACredential(t *testing.T) {
-	const template = `{{ if .Values.fail }}{{ fail (print "refused " (toJson .Values.given) (upper (toJson .Values.given))) }}{{ end }}
+	const template = `{{ if .Values.fail -}}
+{{ fail (print "refused " (toJson .Values.given) (upper (toJson .Values.given))) }}{{ end }}
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: '{{ .Release.Name }}'}
@@ -45,74 +26,143 @@ data:
   loud: {{ toJson .Values.given | upper | quote }}`
 	table := credentials.Table()
 	table["variable of a Secret"] = `"${hook}"`
+
 	for name, given := range table {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir := Flux(template, "values: {given: <<none|"+given+">>}").With(Files{
-				"apps/failing.yaml": HelmRelease("failing", "values: {<<|fail: true, >>given: <<none|"+given+">>}"),
-				"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, postBuild: {substituteFrom: [{kind: Secret, name: vars}]}") +
-					Object("v1", "Secret", "vars, namespace: flux-system", "stringData: {hook: zq81hook}"),
-				".git/HEAD": "ref: refs/heads/main\n",
+			g := NewWithT(t)
+			dir := FluxRelease{
+				Template: template,
+				Spec:     "values: {given: " + Changed("none", given) + "}",
+			}.Files().With(Files{
+				"apps/failing.yaml": HelmRelease{
+					Name: "failing",
+					Spec: "values: {" + Added("fail: true, ") + "given: " + Changed("none", given) + "}",
+				}.YAML(),
+				"clusters/prod/apps.yaml": Kustomization{
+					Name: "apps",
+					Path: "./apps",
+					Spec: "prune: true, postBuild: {substituteFrom: [{kind: Secret, name: vars}]}",
+				}.YAML() +
+					Object{
+						Kind:      "Secret",
+						Name:      "vars",
+						Namespace: "flux-system",
+						Body:      "stringData: {hook: zq81hook}",
+					}.YAML(),
+				".git/HEAD": gitHead,
 			}).Write(t)
-			for name, out := range everyOutput(t, dir) {
-				if name == "images new" {
-					continue
-				}
-				if strings.Contains(strings.ToLower(out), credentials.Sign) || !strings.Contains(out, "masked") {
-					t.Errorf("%s: %.1500s", name, out)
-				}
+
+			outputs := everyOutput(t, dir)
+
+			delete(outputs, "images new") // The chart has no images.
+			for command, output := range outputs {
+				g.Expect(strings.ToLower(output)).NotTo(ContainSubstring(credentials.Sign), "the output of %s", command)
+				g.Expect(output).To(ContainSubstring("masked"), "the output of %s", command)
 			}
 		})
 	}
 }
 
-func TestReportsEqualTheOutputOfTheirCommands(t *testing.T) {
-	dir := web("values: {tag: <<v1|v2>>}").Write(t)
-	args := []string{"validate", "--base", "old", "new", "--report", "diff-markdown=diff.md"}
-	if out, code := runAtRoot(t, dir, args...); code != cli.ExitOK {
-		t.Fatalf("exit code %d:\n%s", code, out)
-	}
-	want, _ := Run(t, dir, "diff", "-o", "markdown")
-	if got, err := os.ReadFile(filepath.Join(dir, "diff.md")); string(got) != want {
-		t.Errorf("got %s (%v), want %s", got, err, want)
-	}
-	if out, code := runAtRoot(t, dir, args...); code != cli.ExitFailure || !strings.Contains(out, `"diff.md" already exists`) {
-		t.Errorf("an existing file gives exit code %d:\n%s", code, out)
+// The chart copies secrets from values, a Secret and a variable into ConfigMaps. Every secret starts with "zq".
+func TestNoFormatOfDiffPrintsASecret(t *testing.T) {
+	const copies = "a: '{{ .Values.motto }}', b: '{{ b64enc .Values.password }}', c: '{{ .Values.pin }}', " +
+		"d: '{{ .Values.host }}', e: '{{ .Values.secrets.db }}'"
+	rotated := func(secret string) string { return Changed(secret+"1", secret+"2") }
+	inline := fmt.Sprintf(
+		"{password: %s, host: '${host}', secrets: {db: %s}}",
+		rotated("zqzqzq"),
+		rotated("zqdatabase"),
+	)
+	fromSecret := fmt.Sprintf("{motto: %s, pin: %s}", rotated("zqmotto"), rotated("zq"))
+	release := FluxRelease{
+		Template: ConfigMap{Data: copies}.YAML() + Added(ConfigMap{Name: "added", Data: copies}.YAML()),
+		Spec:     "valuesFrom: [{kind: Secret, name: more}]\n  values: " + inline,
+	}.Files()
+	dir := release.With(Files{
+		"apps/secret.yaml": Object{
+			Kind:      "Secret",
+			Name:      "more",
+			Namespace: "web",
+			Body:      "stringData: {values.yaml: '" + fromSecret + "'}",
+		}.YAML(),
+		"clusters/prod/apps.yaml": Kustomization{
+			Name: "apps",
+			Path: "./apps",
+			Spec: "prune: true, postBuild: {substituteFrom: [{kind: Secret, name: vars}]}",
+		}.YAML() +
+			Object{
+				Kind:      "Secret",
+				Name:      "vars",
+				Namespace: "flux-system",
+				Body:      "stringData: {host: " + rotated("zqhost") + "}",
+			}.YAML(),
+	}).Write(t)
+
+	for _, format := range []string{"text", "json", "markdown", "html"} {
+		t.Run(format, func(t *testing.T) {
+			g := NewWithT(t)
+
+			output, exitCode := changes.Run(t, dir, "diff", "-o", format)
+
+			g.Expect(exitCode).To(Equal(cli.ExitOK), output)
+			g.Expect(output).To(ContainSubstring("data.c"))
+			g.Expect(output).NotTo(ContainSubstring("zq"))
+			g.Expect(output).NotTo(ContainSubstring(inBase64("zqz")))
+		})
 	}
 }
 
-func TestReleasesOfOtherToolsAreCounted(t *testing.T) {
-	dir := Files{
-		"helmfile.yaml.gotmpl": "releases:\n{{ if .Values.a }}\n- name: one\n  set:\n  - name: x\n{{ end }}\n- chart: a/b\n  name: two\n",
-		"web/fleet.yaml":       "helm: {chart: web}\n",
-		"k3s.yaml":             Object("helm.cattle.io/v1", "HelmChart", "web", "spec: {chart: web}"),
-		"chart-values.yaml":    "releases:\n- {name: x, chart: y}\n",
-	}.Write(t)
-	out, code := runAtRoot(t, dir, "validate", "new")
-	for _, want := range []string{"release one", "release two", "Fleet", "k3s", "helmfile template | portcullis validate -", " 4 not checked"} {
-		if code != cli.ExitFailure || !strings.Contains(out, want) {
-			t.Fatalf("exit code %d, want %q in:\n%s", code, want, out)
-		}
-	}
+// A chart may write a part or a hash of a secret beside the secret itself, where no search finds it.
+func TestATextWithAChangedSecretIsMaskedWhole(t *testing.T) {
+	t.Parallel()
+	g := NewWithT(t)
+	template := ConfigMap{
+		Data: `all: "login {{ .Values.password }}\n` +
+			`short {{ .Values.password | trunc 9 }}\n` +
+			`sum {{ .Values.password | sha256sum }}\n"`,
+	}.YAML()
+	files := FluxRelease{
+		Template: template,
+		Spec:     "values: {password: " + Changed("zq1x8h7k2m9p", "zq2x4r6t8w3n") + "}",
+	}.Files()
+
+	output, exitCode := changes.Run(t, files.Write(t), "diff")
+
+	g.Expect(exitCode).To(Equal(cli.ExitOK), output)
+	g.Expect(output).To(ContainSubstring("+ [masked]"))
+	g.Expect(output).NotTo(ContainSubstring("zq"))
+	g.Expect(output).NotTo(ContainSubstring("+ sum "))
 }
 
-func TestManySchemaChangesAreSummarized(t *testing.T) {
-	dir := Flux(CRD("example.com", "<<old: {type: string}|a: {type: string}, b: {type: string}, c: {type: string}, d: {type: string}, e: {type: string}>>"), "").Write(t)
-	if out, _ := Run(t, dir, "diff"); !strings.Contains(out, "- v1 spec.old") || !strings.Contains(out, "1 removed, 0 changed, 5 added") {
-		t.Error(out)
+// Kustomize takes a malformed line for a key, and the keys of a Secret are otherwise printed.
+func TestAMalformedLineOfAnEnvFileIsNotPrinted(t *testing.T) {
+	malformedLines := []string{
+		"TOKEN: %s",
+		"%s is the password",
+		"export TOKEN %s",
+		"KEY=MIIEvQ\n%s==",
+		"postgres://app:%s@db/app?tls=on",
+		`{"token": "%s"}`,
 	}
-}
 
-func TestAReferenceForAPluginIsNoInvalidValue(t *testing.T) {
-	for host, invalid := range map[string]bool{"<path:kv/web#host>": false, "a.<secret:domain>": false, "<vault:web~host>": false, "a.<domain>": true} {
-		ingress := Object("networking.k8s.io/v1", "Ingress", "web", "spec: {rules: [{host: '{{ .Values.host }}'}]}")
-		files := Argo(ingress, "web", "").With(Files{"charts/web/values.yaml": "host: " + host + "\n"})
-		if out := runOnNew(t, files, nil, "validate", "."); strings.Contains(out, "[ObjectInvalid]") != invalid {
-			t.Errorf("%s: want invalid = %v:\n%s", host, invalid, out)
-		}
-		files = Flux(ingress, "values: {host: '"+host+"'}")
-		if out := runOnNew(t, files, nil, "validate", "."); !strings.Contains(out, "[ObjectInvalid]") {
-			t.Errorf("%s: Flux has no plugin that replaces it:\n%s", host, out)
-		}
+	for seed := range 2 * *maskingSeeds {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			g := NewWithT(t)
+			random := rand.New(rand.NewPCG(uint64(seed), 11))
+			secret := fmt.Sprintf("zQ%dh7K2m9P4r6T8wXc3Vb5Nn%d", random.IntN(100), random.IntN(100))
+			line := fmt.Sprintf(malformedLines[seed%len(malformedLines)], secret)
+			files := FluxCluster(Files{
+				"apps/kustomization.yaml": "namespace: web\nsecretGenerator: [{name: login, envs: [login.env]}]\n",
+				"apps/login.env":          "USER=a\n" + Added(line+oneOf(random, "\n", "\r\n", "")),
+				".git/HEAD":               gitHead,
+			})
+
+			outputs := everyOutput(t, files.Write(t))
+
+			expectNoOutputContains(t, outputs, secret)
+			g.Expect(outputs["build new"]).To(ContainSubstring("USER"), "want the valid key")
+		})
 	}
 }
