@@ -129,6 +129,7 @@ func (h *history) do(ctx context.Context, actions ...string) {
 }
 
 // doTo takes an action on a target such as "Deployment instance-webservice", and lets everything come to rest.
+// Of several candidates it picks the second, so requestUpgrade without a target asks for 10.4.1.
 func (h *history) doTo(ctx context.Context, action, target string) {
 	h.takeStep(ctx, historyStep{Action: action, Target: target, Pick: 1, Rounds: untilRest})
 }

@@ -106,7 +106,7 @@ var _ = Describe("An upgrade that has not begun", func() {
 		gitlab.expectEvents(v2alpha1.EventPreflightIncomplete, HaveLen(1))
 	})
 
-	It("leaves a Helm release alone until its preflight has passed", Label("slow"), func(ctx context.Context) {
+	It("leaves a Helm release alone while its preflight fails", Label("slow"), func(ctx context.Context) {
 		gitlab := runningWithPreflight(ctx)
 		gitlab.restoreFromBackup(ctx, world.AsHelm)
 		gitlab.finishJobsAndRollouts(ctx)

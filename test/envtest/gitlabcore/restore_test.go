@@ -21,7 +21,7 @@ var jobsOfBothHops = []string{
 
 // In these specs, pass reconciles once.
 var _ = Describe("An instance that is restored from a backup of its objects", func() {
-	type backup struct{ hasVersionRecord, hasManagedFields bool }
+	type backup struct{ hasVersionRecord bool }
 
 	DescribeTable("finishes the upgrade that was under way", Label("slow"), func(ctx context.Context, tt backup) {
 		gitlab := runningInstance(ctx, "10.3.0")
@@ -46,7 +46,9 @@ var _ = Describe("An instance that is restored from a backup of its objects", fu
 		Entry("by its objects alone", backup{}),
 	)
 
-	DescribeTable("loses a removed variable, and keeps what kubectl added", func(ctx context.Context, tt backup) {
+	type restore struct{ hasManagedFields bool }
+
+	DescribeTable("loses a removed variable, and keeps what kubectl added", func(ctx context.Context, tt restore) {
 		const restarted = "kubectl.kubernetes.io/restartedAt"
 		gitlab := create(ctx, small)
 		gitlab.setValues(ctx, "global: {extraEnv: {OLD: x}}")
@@ -74,8 +76,8 @@ var _ = Describe("An instance that is restored from a backup of its objects", fu
 		Expect(deployment.Spec.Template.Annotations).To(HaveKey(restarted))
 		Expect(deployment.Annotations).To(HaveKey("note"))
 	},
-		Entry("with the managed fields of the restore", backup{hasManagedFields: true}),
-		Entry("without any managed fields", backup{}),
+		Entry("with the managed fields of the restore", restore{hasManagedFields: true}),
+		Entry("without any managed fields", restore{}),
 	)
 })
 

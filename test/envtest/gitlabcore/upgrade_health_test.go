@@ -14,7 +14,7 @@ import (
 //
 // In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("The upgrade of an unhealthy instance", func() {
-	It("waits for Gitaly and for a failed Job, unless an annotation overrides that", func(ctx context.Context) {
+	It("begins and completes only with an annotation, and migrates only after Gitaly", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
 		gitlab.takeDown(ctx, "gitaly")
 		gitlab.setVersion(ctx, "10.5.0")

@@ -59,7 +59,7 @@ var _ = Describe("The migration Job of an upgrade", func() {
 })
 
 var _ = Describe("The backup before an upgrade", func() {
-	It("is tried again at once after an eviction, and its archive outlives the resource", func(ctx context.Context) {
+	It("is tried again at once after an eviction, and its archive is recorded", func(ctx context.Context) {
 		gitlab := runningWithPreflight(ctx)
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Version.Version = "10.4.1"
