@@ -3,11 +3,10 @@
 package cli_test
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
@@ -20,53 +19,64 @@ spec:
   source: {repoURL: "https://charts.example.com", chart: gitlab, targetRevision: 10.4.x}
 `
 
+// With half of the archive of 10.4.1, a command answers as it does without that chart, and warns once.
 func TestASelectedArchiveThatIsCutOffCountsAsMissing(t *testing.T) {
-	write := func(dir, name string, content []byte) {
-		if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	without := t.TempDir()
-	withDamaged := t.TempDir()
-	for _, shelf := range []string{without, withDamaged} {
-		if err := charts.WriteArchives(shelf, "10.3.0", "10.4.0", "10.5.0"); err != nil {
-			t.Fatal(err)
-		}
+	chartsWithout, chartsWithDamaged := t.TempDir(), t.TempDir()
+	for _, dir := range []string{chartsWithout, chartsWithDamaged} {
+		noError(t, charts.WriteArchives(dir, "10.3.0", "10.4.0", "10.5.0"))
 	}
 
 	archive, err := charts.Archive("10.4.1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(withDamaged, "gitlab-10.4.1.tgz", archive[:len(archive)/2])
+	noError(t, err)
+	repoFiles{"gitlab-10.4.1.tgz": string(archive[:len(archive)/2])}.writeTo(t, chartsWithDamaged)
 
-	core := optional(t, filepath.Join("testdata", "good", "in", "gitlab.yaml"), "")
+	pinnedCore := testfile.Text(t, "testdata/good/in/gitlab.yaml") // It names 10.4.1.
 	followMinor := strings.NewReplacer("type: Static", "type: Patch", "version: 10.4.1", `minor: "10.4"`)
-	upgrading := strings.Replace(core, "10.4.1", "10.5.0", 1) + "status: {version: 10.3.0}\n"
-	for name, resource := range map[string]string{
-		"an upgrade through it":       upgrading,
-		"a version near it":           strings.Replace(applicationOfNewestPatch, "10.4.x", "10.4.2", 1),
-		"a pinned GitLabCore":         core,
-		"a GitLabCore that follows":   followMinor.Replace(core),
-		"a pinned Application":        strings.Replace(applicationOfNewestPatch, "10.4.x", "10.4.1", 1),
-		"an Application with a range": applicationOfNewestPatch,
-	} {
-		dir := t.TempDir()
-		write(dir, "stdin", []byte(resource))
 
-		arguments := []string{"validate", "--charts", "charts", "-"}
-		if resource == upgrading {
-			arguments = []string{"plan", "upgrade", "--charts", "charts", "-"}
-		}
+	tests := []struct {
+		name     string
+		command  string
+		resource string
+	}{
+		{
+			name:     "an upgrade through the damaged version",
+			command:  "plan upgrade",
+			resource: strings.Replace(pinnedCore, "10.4.1", "10.5.0", 1) + "status: {version: 10.3.0}\n",
+		},
+		{
+			name:     "an Application of a nearby version",
+			command:  "validate",
+			resource: strings.Replace(applicationOfNewestPatch, "10.4.x", "10.4.2", 1),
+		},
+		{name: "a pinned GitLabCore", command: "validate", resource: pinnedCore},
+		{
+			name:     "a GitLabCore that follows the minor",
+			command:  "validate",
+			resource: followMinor.Replace(pinnedCore),
+		},
+		{
+			name:     "a pinned Application",
+			command:  "validate",
+			resource: strings.Replace(applicationOfNewestPatch, "10.4.x", "10.4.1", 1),
+		},
+		{name: "an Application with a range", command: "validate", resource: applicationOfNewestPatch},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			dir := t.TempDir()
+			repoFiles{"stdin": tt.resource}.writeTo(t, dir)
+			args := strings.Fields(tt.command + " --charts charts -")
 
-		want := runIn(t, dir, without, arguments)
-		got := runIn(t, dir, withDamaged, arguments)
-		if got.stdout != want.stdout || got.code != want.code {
-			t.Errorf("%s: got %+v, want %+v", name, got, want)
-		}
-		if strings.Count(got.stderr, `skipped chart "gitlab-10.4.1.tgz"`) != 1 {
-			t.Errorf("%s: want one warning about the archive, got %q", name, got.stderr)
-		}
+			want := runIn(t, dir, chartsWithout, args)
+			got := runIn(t, dir, chartsWithDamaged, args)
+
+			expectExitCode(t, got.code, want.code, got.stderr)
+			if got.stdout != want.stdout {
+				t.Errorf("stdout:\n%s\nwant:\n%s", got.stdout, want.stdout)
+			}
+			if strings.Count(got.stderr, `skipped chart "gitlab-10.4.1.tgz"`) != 1 {
+				t.Errorf("stderr = %q, want one warning about the archive", got.stderr)
+			}
+		})
 	}
 }

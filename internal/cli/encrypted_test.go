@@ -1,28 +1,21 @@
 package cli_test
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
 const ciphertext = "ENC[AES256_GCM,data:a/b/,iv:aXY=,tag:dGFn,type:str]"
 
-// appsIn is a cluster that applies the folder apps, with further fields of that Kustomization.
-func appsIn(cluster, fields string) tree {
-	return tree{"clusters/" + cluster + "/apps.yaml": strings.Replace(fluxKustomization("apps"), "spec: {", "spec: {"+fields, 1)}
-}
-
-func webRelease(fields string) string {
-	return "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: web, namespace: default}\nspec:\n  interval: 1h\n" +
-		"  chart: {spec: {chart: ./web, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}\n  " + fields + "\n"
-}
-
-func TestWhatASecretGeneratorReadsFromSOPSIsUnknown(t *testing.T) {
+// A HelmRelease takes the integer replicas from a generated Secret. Ciphertext may stand for any value, but the keys
+// and the plain values of an encrypted file are still checked.
+func TestEncryptedValuesOfASecretGeneratorAreUnknown(t *testing.T) {
 	const (
-		metadata = "sops_mac=" + ciphertext + "\nsops_version=3.9.1\n"
-		asValue  = "valuesKey: key, targetPath: replicas"
+		metadata      = "sops_mac=" + ciphertext + "\nsops_version=3.9.1\n"
+		keyAsReplicas = "valuesKey: key, targetPath: replicas"
 	)
-	files := webChart().with(appsIn("prod", "decryption: {provider: sops}, ")).with(tree{
+	files := webChart().with(fluxCluster("prod", "decryption: {provider: sops}")).with(repoFiles{
 		"apps/a.env":  "key=" + ciphertext + "\n" + metadata,
 		"apps/b.env":  "other=" + ciphertext + "\n" + metadata,
 		"apps/a.bin":  `{"data": "` + ciphertext + `", "sops": {"mac": "` + ciphertext + `"}}`,
@@ -30,31 +23,109 @@ func TestWhatASecretGeneratorReadsFromSOPSIsUnknown(t *testing.T) {
 		"apps/a.yaml": "replicas: " + ciphertext + "\nsops: {mac: '" + ciphertext + "'}\n",
 		"apps/b.yaml": "replicas: many\nsops: {mac: '" + ciphertext + "'}\n",
 	})
-	for name, c := range map[string]struct {
-		generator, reference string
-		code                 int
-		want                 string
+
+	tests := []struct {
+		name         string
+		generator    string
+		valuesFrom   string
+		wantExitCode int
+		wantOutput   outputCheck
 	}{
-		"a value of an env file":       {"envs: [a.env]", asValue, 0, " 0 warnings"},
-		"two env files":                {"envs: [a.env, b.env]", asValue, 0, " 0 warnings"},
-		"values in an env file":        {"envs: [a.env]", "valuesKey: key", 0, " 0 warnings"},
-		"a binary file as a value":     {"files: [key=a.bin]", asValue, 0, " 0 warnings"},
-		"a binary file as values":      {"files: [key=a.bin]", "valuesKey: key", 0, " 0 warnings"},
-		"an INI file as a value":       {"files: [key=a.ini]", asValue, 0, " 0 warnings"},
-		"a YAML file as a value":       {"files: [key=a.yaml]", asValue, 0, " 0 warnings"},
-		"a YAML file as values":        {"files: [key=a.yaml]", "valuesKey: key", 0, " 0 warnings"},
-		"a plain value in a YAML file": {"files: [key=b.yaml]", "valuesKey: key", 1, "replicas.*must be"},
-		"a key that is not there":      {"envs: [b.env]", asValue, 1, `key "key" is missing`},
-		"a key of SOPS":                {"envs: [a.env]", "valuesKey: sops_mac, targetPath: replicas", 1, `key "sops_mac" is missing`},
-		"a plain value with a comma":   {"literals: ['key=1,hunter2']", asValue, 1, `Secret login: key "key" cannot be set at replicas, because`},
-		"a wrong path":                 {"literals: [key=1]", "valuesKey: key, targetPath: 'a[x]'", 1, `"a\[x\]" is not a path`},
-	} {
-		t.Run(name, func(t *testing.T) {
-			files.with(tree{
-				"apps/kustomization.yaml": "namespace: default\nresources: [release.yaml]\ngeneratorOptions: {disableNameSuffixHash: true}\n" +
-					"secretGenerator: [{name: login, " + c.generator + "}]\n",
-				"apps/release.yaml": webRelease("valuesFrom: [{kind: Secret, name: login, " + c.reference + "}]"),
-			}).expect(t, "validate .", c.code, c.want, "!hunter2")
+		{
+			name:       "accepts a value of an env file",
+			generator:  "envs: [a.env]",
+			valuesFrom: keyAsReplicas,
+			wantOutput: matches(" 0 warnings"),
+		},
+		{
+			name:       "accepts two env files",
+			generator:  "envs: [a.env, b.env]",
+			valuesFrom: keyAsReplicas,
+			wantOutput: matches(" 0 warnings"),
+		},
+		{
+			name:       "accepts all values from an env file",
+			generator:  "envs: [a.env]",
+			valuesFrom: "valuesKey: key",
+			wantOutput: matches(" 0 warnings"),
+		},
+		{
+			name:       "accepts a binary file as a value",
+			generator:  "files: [key=a.bin]",
+			valuesFrom: keyAsReplicas,
+			wantOutput: matches(" 0 warnings"),
+		},
+		{
+			name:       "accepts a binary file as all values",
+			generator:  "files: [key=a.bin]",
+			valuesFrom: "valuesKey: key",
+			wantOutput: matches(" 0 warnings"),
+		},
+		{
+			name:       "accepts an INI file as a value",
+			generator:  "files: [key=a.ini]",
+			valuesFrom: keyAsReplicas,
+			wantOutput: matches(" 0 warnings"),
+		},
+		{
+			name:       "accepts a YAML file as a value",
+			generator:  "files: [key=a.yaml]",
+			valuesFrom: keyAsReplicas,
+			wantOutput: matches(" 0 warnings"),
+		},
+		{
+			name:       "accepts a YAML file as all values",
+			generator:  "files: [key=a.yaml]",
+			valuesFrom: "valuesKey: key",
+			wantOutput: matches(" 0 warnings"),
+		},
+		{
+			name:         "refuses an invalid plain value in a YAML file",
+			generator:    "files: [key=b.yaml]",
+			valuesFrom:   "valuesKey: key",
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   matches("replicas.*must be"),
+		},
+		{
+			name:         "refuses a missing key",
+			generator:    "envs: [b.env]",
+			valuesFrom:   keyAsReplicas,
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   matches(`key "key" is missing`),
+		},
+		{
+			name:         "refuses a key of the SOPS metadata",
+			generator:    "envs: [a.env]",
+			valuesFrom:   "valuesKey: sops_mac, targetPath: replicas",
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   matches(`key "sops_mac" is missing`),
+		},
+		{
+			name:         "refuses a plain value with a comma, without printing it",
+			generator:    "literals: ['key=1,hunter2']",
+			valuesFrom:   keyAsReplicas,
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   matches(`Secret login: key "key" cannot be set at replicas, because`),
+		},
+		{
+			name:         "refuses an invalid target path",
+			generator:    "literals: [key=1]",
+			valuesFrom:   "valuesKey: key, targetPath: 'a[x]'",
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   matches(`"a\[x\]" is not a path`),
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			repository := files.with(repoFiles{
+				"apps/kustomization.yaml": `namespace: default
+resources: [release.yaml]
+generatorOptions: {disableNameSuffixHash: true}
+secretGenerator: [{name: login, ` + tt.generator + "}]\n",
+				"apps/release.yaml": webHelmRelease("valuesFrom: [{kind: Secret, name: login, " + tt.valuesFrom + "}]"),
+			})
+
+			repository.expectRun(t, "validate .", tt.wantExitCode, tt.wantOutput, doesNotMatch("hunter2"))
 		})
 	}
 }

@@ -54,11 +54,16 @@ func readExample(t *testing.T, entry, chartsDir string) entryExample {
 		t.Fatal("the entry needs an input")
 	}
 
-	example := entryExample{files: files, startsFromShop: strings.Contains(input, "# "+exampleRepository), chartsDir: chartsDir}
+	example := entryExample{
+		files:          files,
+		startsFromShop: strings.Contains(input, "# "+exampleRepository),
+		chartsDir:      chartsDir,
+	}
 	example.flags, _ = outputBlock(entry)
 	if showsAChange(entry) {
 		example.base = base
 	}
+
 	return example
 }
 
@@ -68,6 +73,7 @@ func showsAChange(entry string) bool {
 	return strings.Contains(input, "```diff\n")
 }
 
+// cutFileHeader splits a block into the line that names its file, and the rest.
 func cutFileHeader(block string) (header, content string) {
 	header, content, _ = strings.Cut(block, "\n")
 	return strings.TrimSpace(header), content
@@ -81,23 +87,23 @@ func (e entryExample) validate(t *testing.T, moreFlags ...string) answer {
 	if e.base != nil {
 		args = append(args, "--base", e.checkOut(t, e.base))
 	}
+
 	dir := e.checkOut(t, e.files)
 
 	var stdout, stderr strings.Builder
 	code := cli.Run(t.Context(), cli.Env{
-		Name: "portcullis", Stdout: &stdout, Stderr: &stderr, WorkingDir: dir, StdoutTerminal: true,
+		Name:           "portcullis",
+		Stdout:         &stdout,
+		Stderr:         &stderr,
+		WorkingDir:     dir,
+		StdoutTerminal: true,
 		DirFS: func(path string) fs.FS {
 			if !filepath.IsAbs(path) {
 				path = filepath.Join(dir, path)
 			}
 			return os.DirFS(path)
 		},
-		Lookup: func(name string) (string, bool) {
-			if name == "NO_COLOR" {
-				return "1", true
-			}
-			return "", false
-		},
+		Lookup: onlyNoColor,
 		Puller: func(options cli.PullOptions) replay.Puller {
 			if options.Offline {
 				return nil
@@ -124,9 +130,11 @@ func (e entryExample) checkOut(t *testing.T, files entryFiles) string {
 	if e.startsFromShop {
 		noError(t, os.CopyFS(dir, os.DirFS("../../"+exampleRepository)))
 	}
+
 	for header, content := range files {
 		writeEntryFile(t, dir, header, content)
 	}
+
 	return dir
 }
 
@@ -159,5 +167,6 @@ func (d exampleDownloads) Open(version string) (*chart.Chart, error) {
 	if err := charts.WriteArchives(d.dir, version); err != nil {
 		return nil, err
 	}
+
 	return chart.Open(os.DirFS(d.dir), "gitlab-"+version+".tgz", chart.DefaultLimits())
 }

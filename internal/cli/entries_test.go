@@ -13,6 +13,7 @@ import (
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
@@ -40,25 +41,29 @@ var (
 // TestCodeEntries runs the input of each entry in docs/reference/codes, compares the output that the entry shows,
 // and follows its fix. With -update, it writes that output into the page.
 func TestCodeEntries(t *testing.T) {
-	shelf := t.TempDir()
+	chartsDir := t.TempDir()
 	for _, chart := range charts.All() {
-		noError(t, chart.WriteArchives(shelf, chart.Versions()...))
+		noError(t, chart.WriteArchives(chartsDir, chart.Versions()...))
 	}
-	noError(t, charts.GitLab().WriteArchives(shelf, charts.Published()...))
-	usual := usualFindings(t, shelf)
+
+	noError(t, charts.GitLab().WriteArchives(chartsDir, charts.Published()...))
+	usual := usualFindings(t, chartsDir)
 	for code, text := range codeEntries(t) {
 		t.Run(code, func(t *testing.T) {
 			if !textBlock.MatchString(text) {
 				t.Fatal("the entry needs a text block for the output")
 			}
 			if _, fix := splitAtOutput(text); !fencedBlock.MatchString(fix) && !strings.Contains(fix, fixOutside) {
-				t.Fatalf("below its output, the entry needs a diff or sh block, or a sentence that starts with %q", fixOutside)
+				t.Fatalf(
+					"below its output, the entry needs a diff or sh block, or a sentence that starts with %q",
+					fixOutside,
+				)
 			}
 			if strings.Contains(text, webhookOnly) {
 				return
 			}
 
-			example := readExample(t, text, shelf)
+			example := readExample(t, text, chartsDir)
 			expectShown(t, code, firstFinding(t, example.validate(t), code))
 			followFix(t, code, text, example, usual)
 		})
@@ -71,6 +76,7 @@ func TestCodeEntriesOnThePublishedCharts(t *testing.T) {
 	if published == "" {
 		t.Skip("PUBLISHED_CHARTS is not set")
 	}
+
 	usual := usualFindings(t, published)
 	for code, text := range codeEntries(t) {
 		if strings.Contains(text, gitLabPatch) && !strings.Contains(text, webhookOnly) {
@@ -93,11 +99,13 @@ func TestCodeEntriesOnThePublishedCharts(t *testing.T) {
 
 // A run without a base cannot tell whether the next merge request needs such an ignore.
 func TestAnIgnoreOfAFindingAboutAChangeIsNeverUnused(t *testing.T) {
-	files := webChart().with(tree{"apps/a.yaml": argoApp("a", "web", "{}")})
+	files := webChart().with(repoFiles{"apps/a.yaml": argoApp{name: "a"}.yaml()})
 	for code, text := range codeEntries(t) {
 		if showsAChange(text) {
 			t.Run(code, func(t *testing.T) {
-				files.with(tree{".portcullis.yaml": "version: 1\nignores: [{code: " + code + ", reason: r}]"}).expect(t, "validate .", 0, "!IgnoreUnused")
+				config := "version: 1\nignores: [{code: " + code + ", reason: r}]"
+				files.with(repoFiles{".portcullis.yaml": config}).
+					expectRun(t, "validate .", cli.ExitOK, doesNotMatch("IgnoreUnused"))
 			})
 		}
 	}
@@ -106,6 +114,7 @@ func TestAnIgnoreOfAFindingAboutAChangeIsNeverUnused(t *testing.T) {
 // codeEntries returns the text of each code's entry.
 func codeEntries(t *testing.T) map[string]string {
 	t.Helper()
+
 	entries := map[string]string{}
 	files, err := filepath.Glob(docs + "/reference/codes/*.md")
 	noError(t, err)
@@ -115,6 +124,7 @@ func codeEntries(t *testing.T) map[string]string {
 			entries[code] = text
 		}
 	}
+
 	return entries
 }
 
@@ -126,6 +136,7 @@ func sideOfDiff(block, other string) string {
 			file.WriteString(line[1:])
 		}
 	}
+
 	return file.String()
 }
 
@@ -133,22 +144,26 @@ func sideOfDiff(block, other string) string {
 // that file of this repository.
 func parseFileHeader(t *testing.T, header string) (name string, isPatch bool) {
 	t.Helper()
+
 	match := fileHeader.FindStringSubmatch(header)
 	if match == nil {
 		t.Fatalf(`the block starts with %q, not with "# NAME" or "# examples/NAME, with:"`, header)
 	}
+
 	return match[1], match[2] != ""
 }
 
 // writeEntryFile writes the file of a block, unless it is empty.
 func writeEntryFile(t *testing.T, dir, header, content string) {
 	t.Helper()
+
 	source, isPatch := parseFileHeader(t, header)
 	if isPatch {
 		merged, err := yaml.JSONToYAML(patchedFile(t, source, cmp.Or(content, "{}")))
 		noError(t, err)
 		content = string(merged)
 	}
+
 	name := filepath.Join(dir, strings.TrimPrefix(strings.TrimPrefix(source, exampleRepository), "examples/"))
 	if content != "" {
 		noError(t, os.MkdirAll(filepath.Dir(name), 0o700))
@@ -159,6 +174,7 @@ func writeEntryFile(t *testing.T, dir, header, content string) {
 // patchedFile returns a YAML file of this repository as JSON, after merge patches.
 func patchedFile(t *testing.T, name string, patches ...string) []byte {
 	t.Helper()
+
 	merged, err := yaml.YAMLToJSON([]byte(testfile.Text(t, "../../"+name)))
 	noError(t, err)
 	for _, text := range patches {
@@ -167,12 +183,6 @@ func patchedFile(t *testing.T, name string, patches ...string) []byte {
 		merged, err = jsonpatch.MergePatch(merged, patch)
 		noError(t, err)
 	}
-	return merged
-}
 
-func noError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
+	return merged
 }

@@ -17,9 +17,10 @@ import (
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-// TestWebhookCodeEntries runs the examples that need a status or a chart index, which the command does not have, and then their fixes.
+// Two entries of docs/reference/codes need a status or a chart index, which only the webhook has. Their examples give
+// the warning that they show, and their fixes remove it without causing another.
 func TestWebhookCodeEntries(t *testing.T) {
-	const waiting = `
+	const waitingForWindow = `
 spec:
   upgrade: {window: {schedule: "0 1 * * SAT", duration: 4h}}
 status:
@@ -30,23 +31,32 @@ status:
 	fixedVersion, followsPatches := entryPatches(t, finding.NewerPatch)
 	edit, cancelsUpgrade := entryPatches(t, finding.ChangePostponed)
 
-	var shelf fs.FS = build.Archives(t, charts.GitLab(), "10.2.4", "10.3.0")
+	var archives fs.FS = build.Archives(t, charts.GitLab(), "10.2.4", "10.3.0")
 	if published := os.Getenv("PUBLISHED_CHARTS"); published != "" {
-		shelf = os.DirFS(published)
+		archives = os.DirFS(published)
 	}
+
 	reviewer := build.Reviewer(t, build.Facts{
-		Charts: build.Catalogue(t, shelf), Offline: true, Patches: map[string]chart.Patch{"10.3.0": {Version: "10.3.7", AppVersion: "v19.3.6"}},
+		Charts:  build.Catalogue(t, archives),
+		Offline: true,
+		Patches: map[string]chart.Patch{"10.3.0": {Version: "10.3.7", AppVersion: "v19.3.6"}},
 	}, render.Render)
 
-	for code, c := range map[finding.Code]struct{ stored, written, fixed *unstructured.Unstructured }{
-		finding.NewerPatch:      {written: exampleWith(t, fixedVersion), fixed: exampleWith(t, followsPatches)},
-		finding.ChangePostponed: {stored: exampleWith(t, waiting), written: exampleWith(t, waiting, edit), fixed: exampleWith(t, waiting, cancelsUpgrade)},
-	} {
+	tests := map[finding.Code]struct{ stored, written, fixed *unstructured.Unstructured }{
+		finding.NewerPatch: {written: exampleWith(t, fixedVersion), fixed: exampleWith(t, followsPatches)},
+		finding.ChangePostponed: {
+			stored:  exampleWith(t, waitingForWindow),
+			written: exampleWith(t, waitingForWindow, edit),
+			fixed:   exampleWith(t, waitingForWindow, cancelsUpgrade),
+		},
+	}
+
+	for code, tt := range tests {
 		t.Run(string(code), func(t *testing.T) {
-			before := admissionWarnings(t, reviewer, admit.Request{Old: c.stored, New: c.written})
+			before := admissionWarnings(t, reviewer, admit.Request{Old: tt.stored, New: tt.written})
 			expectShown(t, string(code), before[code])
 
-			for left, warning := range admissionWarnings(t, reviewer, admit.Request{Old: c.stored, New: c.fixed}) {
+			for left, warning := range admissionWarnings(t, reviewer, admit.Request{Old: tt.stored, New: tt.fixed}) {
 				if left == code || before[left] == "" {
 					t.Errorf("after the fix, the review reports\n%s", warning)
 				}
@@ -68,6 +78,7 @@ func entryPatches(t *testing.T, code finding.Code) (written, fixed string) {
 // exampleWith returns examples/gitlab.yaml in a namespace, with merge patches.
 func exampleWith(t *testing.T, patches ...string) *unstructured.Unstructured {
 	t.Helper()
+
 	core := &unstructured.Unstructured{}
 	noError(t, core.UnmarshalJSON(patchedFile(t, "examples/gitlab.yaml", patches...)))
 	core.SetNamespace("gitlab")
@@ -77,11 +88,13 @@ func exampleWith(t *testing.T, patches ...string) *unstructured.Unstructured {
 // admissionWarnings requires that a request is rendered and admitted, and returns its first warning of each code.
 func admissionWarnings(t *testing.T, reviewer *admit.Reviewer, request admit.Request) map[finding.Code]string {
 	t.Helper()
+
 	review, err := reviewer.Review(t.Context(), request)
 	noError(t, err)
 	if finding.Refused(review.Verdict.Faults) || review.Plan.Rendered == nil {
 		t.Fatalf("refused or not rendered: %+v", review.Verdict.Faults)
 	}
+
 	warnings := map[finding.Code]string{}
 	for _, f := range review.Verdict.Faults {
 		if warnings[f.Code] == "" {
@@ -89,5 +102,6 @@ func admissionWarnings(t *testing.T, reviewer *admit.Reviewer, request admit.Req
 			warnings[f.Code] = "Warning: " + f.Line()
 		}
 	}
+
 	return warnings
 }

@@ -1,13 +1,30 @@
 package cli_test
 
-import "testing"
+import (
+	"testing"
 
-func TestAGapNoteNamesANamespaceThatIsSetInASecret(t *testing.T) {
-	webChart().with(appsIn("prod", "")).with(tree{
-		"web/values.yaml":        "agents: a\n",
-		"web/templates/all.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: {{ .Values.agents }}}\n",
-		"apps/kustomization.yaml": "namespace: default\nresources: [release.yaml, 'https://example.com/all.yaml']\n" +
-			"generatorOptions: {disableNameSuffixHash: true}\nsecretGenerator: [{name: settings, literals: ['values.yaml=agents: build-agents']}]\n",
-		"apps/release.yaml": webRelease("valuesFrom: [{kind: Secret, name: settings}]"),
-	}).expect(t, "validate .", 2, "assumed to come from .*Namespace build-agents", "!masked")
+	"github.com/portcullis-operator/portcullis/internal/cli"
+)
+
+// The chart deploys to a namespace whose name comes from a Secret, and which the unread remote resource may create.
+// The note on that assumption is useless without the name.
+func TestANoteDoesNotMaskANamespaceThatIsSetInASecret(t *testing.T) {
+	files := webChart().with(fluxCluster("prod")).with(repoFiles{
+		"web/values.yaml": "agents: a\n",
+		"web/templates/all.yaml": `apiVersion: v1
+kind: ConfigMap
+metadata: {name: web, namespace: {{ .Values.agents }}}
+`,
+		"apps/kustomization.yaml": `namespace: default
+resources: [release.yaml, 'https://example.com/all.yaml']
+generatorOptions: {disableNameSuffixHash: true}
+secretGenerator: [{name: settings, literals: ['values.yaml=agents: build-agents']}]
+`,
+		"apps/release.yaml": webHelmRelease("valuesFrom: [{kind: Secret, name: settings}]"),
+	})
+
+	files.expectRun(t, "validate .", cli.ExitFailure,
+		matches("assumed to come from .*Namespace build-agents"),
+		doesNotMatch("masked"),
+	)
 }

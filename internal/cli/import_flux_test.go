@@ -9,7 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
-const fluxRelease = `apiVersion: helm.toolkit.fluxcd.io/v2
+const gitLabHelmRelease = `apiVersion: helm.toolkit.fluxcd.io/v2
 kind: HelmRelease
 metadata: {name: code, namespace: prod}
 spec:
@@ -33,66 +33,195 @@ data:
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: private}, stringData: {host: hidden-host}}
 ---
-{apiVersion: source.toolkit.fluxcd.io/v1, kind: OCIRepository, metadata: {name: gitlab}, spec: {url: "oci://example.com/gitlab", ref: {tag: 10.4.1}}}
+apiVersion: source.toolkit.fluxcd.io/v1
+kind: OCIRepository
+metadata: {name: gitlab}
+spec: {url: "oci://example.com/gitlab", ref: {tag: 10.4.1}}
 `
 
+// import gitlab turns a HelmRelease into a GitLabCore, and prints the steps that hand the release over.
 func TestImportGitLabReadsAHelmRelease(t *testing.T) {
-	run := withStdin(t)
-	edit := func(from, to string) string { return strings.Replace(fluxRelease, from, to, 1) }
-	with := func(field string) string { return edit("spec:\n", "spec:\n  "+field+"\n") }
-	from := func(ref string) string { return edit("name: servers}]", "name: servers}, "+ref+"]") }
-	second := fluxRelease + "---\n" + edit("name: code", "name: other")
-	for name, c := range map[string]struct {
-		files, args  string
-		code         int
-		want, absent []string
+	run := newStdinRunner(t)
+	replaced := func(from, to string) string { return strings.Replace(gitLabHelmRelease, from, to, 1) }
+	withSpec := func(field string) string { return replaced("spec:\n", "spec:\n  "+field+"\n") }
+	withValuesFrom := func(ref string) string { return replaced("name: servers}]", "name: servers}, "+ref+"]") }
+	twoReleases := gitLabHelmRelease + "---\n" + replaced("name: code", "name: other")
+
+	tests := []struct {
+		name         string
+		stdin        string
+		args         string
+		wantExitCode int
+		wantOutput   []string
+		wantOmitted  []string
 	}{
-		"a plain one": {fluxRelease, "-", cli.ExitOK, []string{
-			"name: code\n  namespace: prod", "version: 10.4.1", "edition: ce", "- kind: ConfigMap\n      name: servers", "No workload restarts",
-			"First commit", "set spec.suspend: true on HelmRelease code", "give ConfigMap servers the label", "Second commit", "delete helmchart prod-code",
-		}, []string{"pg.example.com"}},
-		"one behind --values": {fluxRelease, "-f -", cli.ExitOK, []string{"First commit"}, nil},
-		"a target namespace": {with("targetNamespace: git"), "-", cli.ExitOK, []string{
-			"name: git-code\n  namespace: git", "copy it into namespace git", "-n prod delete secret -l owner=helm,name=git-code",
-		}, nil},
-		"a release name": {with("releaseName: main\n  storageNamespace: helm"), "-", cli.ExitOK, []string{"-n helm delete secret -l owner=helm,name=main"}, nil},
-		"a chartRef": {
-			edit("chart: {spec: {chart: gitlab, version: 10.4.1, sourceRef: {kind: HelmRepository, name: charts}}}", "chartRef: {kind: OCIRepository, name: gitlab}"),
-			"-", cli.ExitOK, []string{"version: 10.4.1"}, []string{"helmchart"},
+		{
+			name:  "keeps valuesFrom as a reference, and lists the steps",
+			stdin: gitLabHelmRelease,
+			args:  "-",
+			wantOutput: []string{
+				"name: code\n  namespace: prod",
+				"version: 10.4.1",
+				"edition: ce",
+				"- kind: ConfigMap\n      name: servers",
+				"No workload restarts",
+				"First commit",
+				"set spec.suspend: true on HelmRelease code",
+				"give ConfigMap servers the label",
+				"Second commit",
+				"delete helmchart prod-code",
+			},
+			wantOmitted: []string{"pg.example.com"},
 		},
-		"a range":               {edit("10.4.1", "10.x"), "-", cli.ExitFailure, []string{"--chart-version"}, nil},
-		"a range and a version": {edit("10.4.1", "10.x"), "- --chart-version 10.4.1", cli.ExitOK, []string{"version: 10.4.1"}, nil},
-		"a range and a status": {
-			strings.Replace(edit("10.4.1", "10.x"), "spec:\n", "status: {history: [{chartVersion: 10.4.1+1}]}\nspec:\n", 1), "-", cli.ExitOK, []string{"version: 10.4.1\n"}, nil,
+		{
+			name:       "reads a HelmRelease given with -f",
+			stdin:      gitLabHelmRelease,
+			args:       "-f -",
+			wantOutput: []string{"First commit"},
 		},
-		"a single value": {from("{kind: ConfigMap, name: servers, valuesKey: host, targetPath: global.redis.host}"), "-", cli.ExitOK, []string{"host: redis.internal"}, nil},
-		"a single value of a Secret": {
-			from("{kind: Secret, name: private, valuesKey: host, targetPath: global.redis.host}"), "-", cli.ExitOK, []string{"name: code-imported-values"}, []string{"hidden-host"},
+		{
+			name:  "follows targetNamespace",
+			stdin: withSpec("targetNamespace: git"),
+			args:  "-",
+			wantOutput: []string{
+				"name: git-code\n  namespace: git",
+				"copy it into namespace git",
+				"-n prod delete secret -l owner=helm,name=git-code",
+			},
 		},
-		"a single value that is not there": {from("{kind: Secret, name: gone, targetPath: a}"), "-", cli.ExitFailure, []string{"Secret gone"}, nil},
-		"values that are not there":        {from("{kind: Secret, name: gone}"), "-", cli.ExitOK, []string{"its values are not checked", "the annotation"}, nil},
-		"a post-renderer":                  {with("postRenderers: [{kustomize: {}}]"), "-", cli.ExitOK, []string{"spec.postRenderers is not carried over"}, nil},
-		"a refused value":                  {edit("edition: ce", "hosts: {https: []}"), "-", cli.ExitFaults, []string{":8:", "error"}, nil},
-		"no namespace":                     {edit(", namespace: prod", ""), "-", cli.ExitFailure, []string{"--namespace"}, nil},
-		"a namespace by flag":              {edit(", namespace: prod", ""), "- -n git", cli.ExitOK, []string{"namespace: git"}, nil},
-		"two":                              {second, "-", cli.ExitFailure, []string{"several HelmReleases"}, nil},
-		"one of two":                       {second, "- --name other", cli.ExitOK, []string{"name: other"}, nil},
-		"another chart":                    {edit("chart: gitlab", "chart: web"), "-", cli.ExitFailure, []string{"no HelmRelease of the chart gitlab"}, nil},
-		"no input":                         {"", "", cli.ExitFailure, []string{"is required"}, nil},
-		"values without a version":         {helmValues, "-f -", cli.ExitFailure, []string{"--chart-version and --namespace are required"}, nil},
-	} {
-		got := run(c.files, "import gitlab "+c.args)
-		all := got.stdout + got.stderr
-		for _, want := range c.want {
-			if got.code != c.code || !strings.Contains(all, want) {
-				t.Errorf("%s: exit code %d, want %d and %q:\n%s", name, got.code, c.code, want, all)
-				break
-			}
-		}
-		for _, absent := range c.absent {
-			if strings.Contains(all, absent) {
-				t.Errorf("%s: the output holds %q:\n%s", name, absent, all)
-			}
-		}
+		{
+			name:       "follows releaseName and storageNamespace",
+			stdin:      withSpec("releaseName: main\n  storageNamespace: helm"),
+			args:       "-",
+			wantOutput: []string{"-n helm delete secret -l owner=helm,name=main"},
+		},
+		{
+			name: "takes the version from a chartRef",
+			stdin: replaced(
+				"chart: {spec: {chart: gitlab, version: 10.4.1, sourceRef: {kind: HelmRepository, name: charts}}}",
+				"chartRef: {kind: OCIRepository, name: gitlab}",
+			),
+			args:        "-",
+			wantOutput:  []string{"version: 10.4.1"},
+			wantOmitted: []string{"helmchart"},
+		},
+		{
+			name:         "refuses a version range",
+			stdin:        replaced("10.4.1", "10.x"),
+			args:         "-",
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []string{"--chart-version"},
+		},
+		{
+			name:       "resolves a range with --chart-version",
+			stdin:      replaced("10.4.1", "10.x"),
+			args:       "- --chart-version 10.4.1",
+			wantOutput: []string{"version: 10.4.1"},
+		},
+		{
+			name: "resolves a range with the status",
+			stdin: strings.Replace(
+				replaced("10.4.1", "10.x"),
+				"spec:\n",
+				"status: {history: [{chartVersion: 10.4.1+1}]}\nspec:\n",
+				1,
+			),
+			args:       "-",
+			wantOutput: []string{"version: 10.4.1\n"},
+		},
+		{
+			name: "inlines a targetPath of a ConfigMap",
+			stdin: withValuesFrom(
+				"{kind: ConfigMap, name: servers, valuesKey: host, targetPath: global.redis.host}",
+			),
+			args:       "-",
+			wantOutput: []string{"host: redis.internal"},
+		},
+		{
+			name: "does not print a targetPath of a Secret",
+			stdin: withValuesFrom(
+				"{kind: Secret, name: private, valuesKey: host, targetPath: global.redis.host}",
+			),
+			args:        "-",
+			wantOutput:  []string{"name: code-imported-values"},
+			wantOmitted: []string{"hidden-host"},
+		},
+		{
+			name:         "refuses a targetPath of a missing Secret",
+			stdin:        withValuesFrom("{kind: Secret, name: gone, targetPath: a}"),
+			args:         "-",
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []string{"Secret gone"},
+		},
+		{
+			name:       "notes a missing Secret of values",
+			stdin:      withValuesFrom("{kind: Secret, name: gone}"),
+			args:       "-",
+			wantOutput: []string{"its values are not checked", "the annotation"},
+		},
+		{
+			name:       "notes a dropped post-renderer",
+			stdin:      withSpec("postRenderers: [{kustomize: {}}]"),
+			args:       "-",
+			wantOutput: []string{"spec.postRenderers is not carried over"},
+		},
+		{
+			name:         "reports an invalid value at its line",
+			stdin:        replaced("edition: ce", "hosts: {https: []}"),
+			args:         "-",
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   []string{":8:", "error"},
+		},
+		{
+			name:         "needs a namespace",
+			stdin:        replaced(", namespace: prod", ""),
+			args:         "-",
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []string{"--namespace"},
+		},
+		{
+			name:       "takes the namespace from -n",
+			stdin:      replaced(", namespace: prod", ""),
+			args:       "- -n git",
+			wantOutput: []string{"namespace: git"},
+		},
+		{
+			name:         "refuses two releases",
+			stdin:        twoReleases,
+			args:         "-",
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []string{"several HelmReleases"},
+		},
+		{
+			name:       "selects one of two releases with --name",
+			stdin:      twoReleases,
+			args:       "- --name other",
+			wantOutput: []string{"name: other"},
+		},
+		{
+			name:         "refuses another chart",
+			stdin:        replaced("chart: gitlab", "chart: web"),
+			args:         "-",
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []string{"no HelmRelease of the chart gitlab"},
+		},
+		{name: "needs an input", wantExitCode: cli.ExitFailure, wantOutput: []string{"is required"}},
+		{
+			name:         "needs a version and a namespace for plain values",
+			stdin:        helmValues,
+			args:         "-f -",
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []string{"--chart-version and --namespace are required"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := run(t, tt.stdin, "import gitlab "+tt.args)
+
+			output := got.stdout + got.stderr
+			expectExitCode(t, got.code, tt.wantExitCode, output)
+			expectContains(t, output, tt.wantOutput...)
+			expectOmits(t, output, tt.wantOmitted...)
+		})
 	}
 }

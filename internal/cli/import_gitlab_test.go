@@ -3,8 +3,6 @@
 package cli_test
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
+// helmValues is the output of helm get values for a working GitLab.
 const helmValues = `USER-SUPPLIED VALUES:
 global:
   edition: ce
@@ -22,64 +21,124 @@ global:
 registry: {storage: {secret: registry-storage}}
 `
 
-// withStdin returns a function that runs the command on standard input, with the stand-in of chart 10.4.1.
-func withStdin(t *testing.T) func(stdin, args string) answer {
-	t.Helper()
-	dir, shelf := t.TempDir(), t.TempDir()
-	if err := charts.GitLab().WriteArchives(shelf, "10.4.1"); err != nil {
-		t.Fatal(err)
-	}
-	return func(stdin, args string) answer {
-		if err := os.WriteFile(filepath.Join(dir, "stdin"), []byte(stdin), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return runIn(t, dir, shelf, strings.Fields(args))
-	}
-}
-
 const importArgs = "import gitlab -f - -n prod --chart-version 10.4.1 "
 
-func TestImportGitLab(t *testing.T) {
-	run := withStdin(t)
-	utf16 := "\xff\xfe" + strings.Join(strings.Split(strings.ReplaceAll(helmValues, "\n", "\r\n"), ""), "\x00") + "\x00"
-	for name, c := range map[string]struct {
-		values, args string
-		code         int
-		want         []string
+func TestImportGitLabReadsHelmValues(t *testing.T) {
+	run := newStdinRunner(t)
+	crlf := strings.ReplaceAll(helmValues, "\n", "\r\n")
+	utf16 := "\xff\xfe" + strings.Join(strings.Split(crlf, ""), "\x00") + "\x00"
+
+	tests := []struct {
+		name         string
+		stdin        string
+		flags        string
+		wantExitCode int
+		wantOutput   []string
 	}{
-		"a running release": {helmValues, "", cli.ExitOK, []string{
-			"adoptHelmRelease: true", "edition: ce", "secret: pg", "registry.enabled: true", "installCertmanager: true -> false",
-			"unmanaged  Deployment", "No workload restarts", "create serviceaccount gitlab-manager", "-l owner=helm,name=gitlab", "helm uninstall",
-		}},
-		"saved by PowerShell": {utf16, "", cli.ExitOK, []string{"host: pg.example.com"}},
-		"computed values":     {strings.Replace(helmValues, "USER-SUPPLIED", "COMPUTED", 1), "", cli.ExitOK, []string{"without --all"}},
-		"a refused value":     {strings.Replace(helmValues, "redis.example.com", "[]", 1), "", cli.ExitFaults, []string{"stdin:7:11: error"}},
-		"no values":           {"USER-SUPPLIED VALUES:\nnull\n", "", cli.ExitFaults, []string{"not compared"}},
-		"an empty pipe":       {"", "", cli.ExitFailure, []string{"stdin is empty"}},
-		"invalid YAML":        {helmValues + "a: b: c\n", "", cli.ExitFailure, []string{"line 9"}},
-		"too large":           {strings.Repeat("#", 2<<20), "", cli.ExitFailure, []string{"1 MiB"}},
-		"a missing chart":     {helmValues, "--chart-version 9.7.1", cli.ExitFailure, []string{"9.7.1", "--pull", "--charts"}},
-	} {
-		got := run(c.values, importArgs+c.args)
-		for _, want := range c.want {
-			if got.code != c.code || !strings.Contains(got.stdout+got.stderr, want) {
-				t.Errorf("%s: exit code %d, want %d and %q:\n%s%s", name, got.code, c.code, want, got.stdout, got.stderr)
-				break
-			}
-		}
+		{
+			name:  "prints the resource, the differences and the steps",
+			stdin: helmValues,
+			wantOutput: []string{
+				"adoptHelmRelease: true",
+				"edition: ce",
+				"secret: pg",
+				"registry.enabled: true",
+				"installCertmanager: true -> false",
+				"unmanaged  Deployment",
+				"No workload restarts",
+				"create serviceaccount gitlab-manager",
+				"-l owner=helm,name=gitlab",
+				"helm uninstall",
+			},
+		},
+		{
+			name:       "reads UTF-16, as PowerShell saves it",
+			stdin:      utf16,
+			wantOutput: []string{"host: pg.example.com"},
+		},
+		{
+			name:       "advises against computed values",
+			stdin:      strings.Replace(helmValues, "USER-SUPPLIED", "COMPUTED", 1),
+			wantOutput: []string{"without --all"},
+		},
+		{
+			name:         "reports an invalid value at its line",
+			stdin:        strings.Replace(helmValues, "redis.example.com", "[]", 1),
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   []string{"stdin:7:11: error"},
+		},
+		{
+			name:         "does not compare a release without values",
+			stdin:        "USER-SUPPLIED VALUES:\nnull\n",
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   []string{"not compared"},
+		},
+		{name: "refuses empty input", wantExitCode: cli.ExitFailure, wantOutput: []string{"stdin is empty"}},
+		{
+			name:         "refuses invalid YAML",
+			stdin:        helmValues + "a: b: c\n",
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []string{"line 9"},
+		},
+		{
+			name:         "refuses input of 2 MiB",
+			stdin:        strings.Repeat("#", 2<<20),
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []string{"1 MiB"},
+		},
+		{
+			name:         "says how to get a missing chart",
+			stdin:        helmValues,
+			flags:        "--chart-version 9.7.1",
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []string{"9.7.1", "--pull", "--charts"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := run(t, tt.stdin, importArgs+tt.flags)
+
+			output := got.stdout + got.stderr
+			expectExitCode(t, got.code, tt.wantExitCode, output)
+			expectContains(t, output, tt.wantOutput...)
+		})
 	}
 }
 
 func TestImportGitLabMovesCredentialsToASecret(t *testing.T) {
-	run := withStdin(t)
-	written := helmValues + `prometheus: {token: hidden-1, url: "postgres://u:hidden-2@db", env: [{name: DB_PASSWORD, value: hidden-3}],
-  containers: "- name: a\n  env:\n  - name: DB_PASSWORD\n    value: hidden-4\n", config: "smtp:\n  password: hidden-5\n"}` + "\n"
-	resource, secret := run(written, importArgs), run(written, importArgs+"--print-secret")
-	if all := resource.stdout + resource.stderr; resource.code != cli.ExitOK || strings.Contains(all, "hidden-") {
-		t.Fatalf("exit code %d:\n%s", resource.code, all)
+	run := newStdinRunner(t)
+	const withFiveCredentials = helmValues + `prometheus:
+  token: hidden-1
+  url: "postgres://u:hidden-2@db"
+  env: [{name: DB_PASSWORD, value: hidden-3}]
+  containers: "- name: a\n  env:\n  - name: DB_PASSWORD\n    value: hidden-4\n"
+  config: "smtp:\n  password: hidden-5\n"
+`
+
+	resource := run(t, withFiveCredentials, importArgs)
+	expectExitCode(t, resource.code, cli.ExitOK, resource.stderr)
+	expectOmits(t, resource.stdout+resource.stderr, "hidden-")
+
+	secret := run(t, withFiveCredentials, importArgs+"--print-secret")
+	expectExitCode(t, secret.code, cli.ExitOK, secret.stderr)
+
+	merged := run(t, resource.stdout+"---\n"+secret.stdout, "values --show-secrets -f -")
+	if got := strings.Count(merged.stdout, "hidden-"); got != 5 {
+		t.Errorf("the resource and its Secret have %d credentials, want 5:\n%s%s", got, merged.stdout, merged.stderr)
 	}
-	effective := run(resource.stdout+"---\n"+secret.stdout, "values --show-secrets -f -")
-	if strings.Count(effective.stdout, "hidden-") != 5 {
-		t.Errorf("the resource and its Secret lost a value:\n%s%s", effective.stdout, effective.stderr)
+}
+
+// newStdinRunner returns a function that runs the command on standard input, with the stand-in of chart 10.4.1.
+func newStdinRunner(t *testing.T) func(t *testing.T, stdin, args string) answer {
+	t.Helper()
+
+	dir, chartsDir := t.TempDir(), t.TempDir()
+	noError(t, charts.GitLab().WriteArchives(chartsDir, "10.4.1"))
+
+	return func(t *testing.T, stdin, args string) answer {
+		t.Helper()
+
+		repoFiles{"stdin": stdin}.writeTo(t, dir)
+		return runIn(t, dir, chartsDir, strings.Fields(args))
 	}
 }

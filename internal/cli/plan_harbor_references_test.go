@@ -7,6 +7,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// A policy that retains by pull time gets a warning, unless its project is a proxy cache, wherever that is defined.
 func TestPlanHarborAcceptsRetentionByPullForAProxyCache(t *testing.T) {
 	harbor := fakeharbor.Start(t)
 	registry := harborYAML("Registry", "hub", "type: docker-registry, url: 'https://registry.example.com'")
@@ -14,22 +15,35 @@ func TestPlanHarborAcceptsRetentionByPullForAProxyCache(t *testing.T) {
 	policy := harborYAML("RetentionPolicy", "pulled",
 		"projectRef: {name: images}, rules: [{template: latestPulledN, params: {latestPulledN: 5}}]")
 
-	for _, c := range []struct {
-		name, resources, existing string
-		wantWarning               bool
+	tests := []struct {
+		name        string
+		resources   string
+		existing    string // The resources in the cluster.
+		wantWarning bool
 	}{
 		{name: "cache before the policy", resources: registry + cache + policy},
 		{name: "cache after the policy", resources: policy + cache + registry},
 		{name: "cache in the cluster", resources: policy, existing: cache},
-		{name: "ordinary project", resources: policy + harborYAML("Project", "images", ""), wantWarning: true},
-	} {
-		files := map[string]string{"git/harbor.yaml": c.resources, "existing.yaml": registry + c.existing}
-		_, out := runHarbor(t, files, nil, "plan harbor DIR/git --existing DIR/existing.yaml --url "+harbor.URL)
+		{
+			name:        "ordinary project",
+			resources:   policy + harborYAML("Project", "images", ""),
+			wantWarning: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			files := repoFiles{
+				"git/harbor.yaml": tt.resources,
+				"existing.yaml":   registry + tt.existing,
+			}
 
-		isPlanned := strings.Contains(out, "RetentionPolicy registry/pulled")
-		hasWarning := strings.Contains(out, "retains by pull")
-		if !isPlanned || hasWarning != c.wantWarning {
-			t.Errorf("%s:\n%s", c.name, out)
-		}
+			args := "plan harbor DIR/git --existing DIR/existing.yaml --url " + harbor.URL
+			_, output := runInTempDir(t, files, nil, args)
+
+			expectContains(t, output, "RetentionPolicy registry/pulled")
+			if got := strings.Contains(output, "retains by pull"); got != tt.wantWarning {
+				t.Errorf("warns of retention by pull = %t, want %t:\n%s", got, tt.wantWarning, output)
+			}
+		})
 	}
 }

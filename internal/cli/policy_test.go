@@ -3,6 +3,8 @@ package cli_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
 func TestPolicyTestSkipsNothingAndPrintsNamesAsText(t *testing.T) {
@@ -14,13 +16,53 @@ spec:
   matchConstraints: {resourceRules: [{apiGroups: [argoproj.io], apiVersions: ["*"], resources: [applications]}]}
   validations: [{expression: values.replicas < 3}]
 `
-	test := "apiVersion: test.portcullis.dev/v1alpha1\nkind: PolicyTest\npolicies: [../policy.yaml]\ncases: [{name: \"one\\n::error::\\e[2J\"}]\n" +
-		"resource:\n  " + strings.ReplaceAll(argoApp("a", "web", "{}"), "\n", "\n  ")
-	files := webChart().with(tree{"policy.yaml": policy, "tests/a.yaml": test})
-	files.expect(t, "policy test tests", 0, "^1 passed, 0 failed", "!^::", "!\x1b")
-	files.with(tree{"web/values.yaml": "replicas: 3"}).expect(t, "policy test tests", 1, "^0 passed, 1 failed", "!^::")
-	files.with(tree{"tests/b.yaml": test + "a: b: c"}).expect(t, "policy test tests", 2, `tests/b.yaml:\d+: invalid YAML`)
-	for _, broken := range []string{policy + "a: b: c", strings.Replace(policy, "[Deny]", "Deny", 1)} {
-		files.with(tree{"policy.yaml": broken}).expect(t, "policy test tests", 2, "portcullis validate policy.yaml")
+	// The name of the case has a CI command and a terminal escape, which must not be printed as they are.
+	test := `apiVersion: test.portcullis.dev/v1alpha1
+kind: PolicyTest
+policies: [../policy.yaml]
+cases: [{name: "one\n::error::\e[2J"}]
+resource:
+  ` + strings.ReplaceAll(argoApp{name: "a"}.yaml(), "\n", "\n  ")
+	files := webChart().with(repoFiles{"policy.yaml": policy, "tests/a.yaml": test})
+
+	tests := []struct {
+		name         string
+		edits        repoFiles
+		wantExitCode int
+		wantOutput   []outputCheck
+	}{
+		{
+			name:       "passes if the policy admits the release",
+			wantOutput: []outputCheck{matches("^1 passed, 0 failed"), doesNotMatch("^::"), doesNotMatch("\x1b")},
+		},
+		{
+			name:         "fails if the policy denies the release",
+			edits:        repoFiles{"web/values.yaml": "replicas: 3"},
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   []outputCheck{matches("^0 passed, 1 failed"), doesNotMatch("^::")},
+		},
+		{
+			name:         "does not skip a test with invalid YAML",
+			edits:        repoFiles{"tests/b.yaml": test + "a: b: c"},
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []outputCheck{matches(`tests/b.yaml:\d+: invalid YAML`)},
+		},
+		{
+			name:         "does not skip a policy with invalid YAML",
+			edits:        repoFiles{"policy.yaml": policy + "a: b: c"},
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []outputCheck{matches("portcullis validate policy.yaml")},
+		},
+		{
+			name:         "does not skip a policy with a field of the wrong type",
+			edits:        repoFiles{"policy.yaml": strings.Replace(policy, "[Deny]", "Deny", 1)},
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []outputCheck{matches("portcullis validate policy.yaml")},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			files.with(tt.edits).expectRun(t, "policy test tests", tt.wantExitCode, tt.wantOutput...)
+		})
 	}
 }

@@ -11,37 +11,55 @@ import (
 )
 
 // Reference returns the text of docs/reference/cli.md, and the commands that have no example.
+// TestGoldenReference compares the page with it.
 func Reference() (text string, withoutExample []string) {
-	var b strings.Builder
-	b.WriteString("<!-- Generated from the help texts by task test:golden. Do not edit. -->\n\n# CLI reference\n")
-	var write func(cmd *cobra.Command)
-	write = func(cmd *cobra.Command) {
-		if cmd.Hidden {
-			return
-		}
+	root := (&command{Env: Env{Name: "portcullis"}, options: defaultOptions()}).root()
 
-		if !cmd.HasParent() {
-			fmt.Fprintf(&b, "\n%s.\n\n```text\n%s\n```\n", rootSummary, rootExamples)
-			fmt.Fprintf(&b, "\n%s See [output.md](output.md) for the formats.\n\n```text\n%s```\n",
-				rootExitCodes, cmd.PersistentFlags().FlagUsagesWrapped(finding.Width))
-		} else if !cmd.HasSubCommands() {
-			if cmd.Example == "" {
-				withoutExample = append(withoutExample, cmd.CommandPath())
-			}
-			fmt.Fprintf(&b, "\n## %s\n\n%s\n\n```text\nUsage:\n  %s\n\nExamples:\n%s\n",
-				strings.TrimPrefix(cmd.CommandPath(), "portcullis "), cmp.Or(cmd.Long, cmd.Short+"."), cmd.UseLine(), cmd.Example)
-			if len(cmd.Aliases) > 0 {
-				fmt.Fprintf(&b, "\nAliases:\n  %s\n", cmd.NameAndAliases())
-			}
-			if cmd.HasAvailableLocalFlags() {
-				b.WriteString("\nFlags:\n" + cmd.LocalFlags().FlagUsagesWrapped(finding.Width))
-			}
-			b.WriteString("```\n")
-		}
-		for _, below := range cmd.Commands() {
-			write(below)
+	var page strings.Builder
+	page.WriteString("<!-- Generated from the help texts by task test:golden. Do not edit. -->\n\n# CLI reference\n")
+	fmt.Fprintf(&page, "\n%s.\n\n```text\n%s\n```\n", rootSummary, rootExamples)
+	fmt.Fprintf(&page, "\n%s See [output.md](output.md) for the formats.\n", rootExitCodes)
+	fmt.Fprintf(&page, "\n```text\n%s```\n", root.PersistentFlags().FlagUsagesWrapped(finding.Width))
+
+	for _, cmd := range documentedCommands(root) {
+		writeReferenceSection(&page, cmd)
+		if cmd.Example == "" {
+			withoutExample = append(withoutExample, cmd.CommandPath())
 		}
 	}
-	write((&command{Env: Env{Name: "portcullis"}, options: defaultOptions()}).root())
-	return b.String(), withoutExample
+
+	return page.String(), withoutExample
+}
+
+// documentedCommands returns the commands that are not hidden and have no subcommands.
+func documentedCommands(parent *cobra.Command) []*cobra.Command {
+	if parent.Hidden {
+		return nil
+	}
+	if !parent.HasSubCommands() {
+		return []*cobra.Command{parent}
+	}
+
+	var commands []*cobra.Command
+	for _, cmd := range parent.Commands() {
+		commands = append(commands, documentedCommands(cmd)...)
+	}
+
+	return commands
+}
+
+// writeReferenceSection writes the heading and the help of one command.
+func writeReferenceSection(page *strings.Builder, cmd *cobra.Command) {
+	heading := strings.TrimPrefix(cmd.CommandPath(), "portcullis ")
+	fmt.Fprintf(page, "\n## %s\n\n%s\n", heading, cmp.Or(cmd.Long, cmd.Short+"."))
+
+	fmt.Fprintf(page, "\n```text\nUsage:\n  %s\n\nExamples:\n%s\n", cmd.UseLine(), cmd.Example)
+	if len(cmd.Aliases) > 0 {
+		fmt.Fprintf(page, "\nAliases:\n  %s\n", cmd.NameAndAliases())
+	}
+	if cmd.HasAvailableLocalFlags() {
+		page.WriteString("\nFlags:\n" + cmd.LocalFlags().FlagUsagesWrapped(finding.Width))
+	}
+
+	page.WriteString("```\n")
 }

@@ -21,30 +21,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
-// eachFlag calls visit for every flag that takes an argument, with a command line that lacks only its flags.
-func eachFlag(visit func(command string, flag *pflag.Flag)) {
-	for _, cmd := range cli.Commands() {
-		command := strings.TrimPrefix(cmd.CommandPath(), "portcullis ") + argumentsOf(cmd)
-		for _, flags := range []*pflag.FlagSet{cmd.LocalFlags(), cmd.InheritedFlags()} {
-			flags.VisitAll(func(flag *pflag.Flag) {
-				if flag.NoOptDefVal == "" {
-					visit(command, flag)
-				}
-			})
-		}
-	}
-}
-
-func argumentsOf(cmd *cobra.Command) string {
-	switch {
-	case cmd.Parent().Name() == "helm":
-		return " web ./web"
-	case cmd.ValidateArgs(nil) != nil:
-		return " app.yaml"
-	}
-	return ""
-}
-
+// Every flag is given twice. Exactly those that take one path note that the first is not used.
 func TestARepeatedFlagNamesOnlyThePathThatItDrops(t *testing.T) {
 	pathFlags := []string{
 		"base", "base-chart", "ca-file", "cert-file", "certificate-authority", "charts", "client-certificate",
@@ -85,17 +62,35 @@ func TestAListOfFilesUsesEveryFile(t *testing.T) {
 	harbor := httptest.NewServer(http.NotFoundHandler())
 	defer harbor.Close()
 
-	files := webChart().with(tree{
-		"app.yaml":         namedConfigMap("a"),
-		"old/app.yaml":     namedConfigMap("a"),
-		"values.yaml":      "replicas: 2\n",
-		"secrets.yaml":     "apiVersion: apps.gitlab.com/v2alpha1\nkind: GitLabSecrets\nmetadata: {name: a, namespace: b}\nspec: {}\n",
-		"new/project.yaml": "apiVersion: harbor.harbor-operator.io/v1alpha1\nkind: Project\nmetadata: {name: a, namespace: b}\nspec: {}\n",
-		"crd.yaml": "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: widgets.example.com}\n" +
-			"spec: {group: example.com, scope: Cluster, names: {kind: Widget, plural: widgets}, " +
-			"versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}\n",
+	files := webChart().with(repoFiles{
+		"app.yaml":     namedConfigMap("a"),
+		"old/app.yaml": namedConfigMap("a"),
+		"values.yaml":  "replicas: 2\n",
+		"secrets.yaml": `apiVersion: apps.gitlab.com/v2alpha1
+kind: GitLabSecrets
+metadata: {name: a, namespace: b}
+spec: {}
+`,
+		"new/project.yaml": `apiVersion: harbor.harbor-operator.io/v1alpha1
+kind: Project
+metadata: {name: a, namespace: b}
+spec: {}
+`,
+		"crd.yaml": `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: widgets.example.com}
+spec:
+  group: example.com
+  scope: Cluster
+  names: {kind: Widget, plural: widgets}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+`,
 	})
-	validFiles := map[string]string{"values": "values.yaml", "base-values": "values.yaml", "crds": "crd.yaml"}
+	validFiles := map[string]string{
+		"values":      "values.yaml",
+		"base-values": "values.yaml",
+		"crds":        "crd.yaml",
+	}
 
 	// These commands need more than eachFlag gives them before they read a file.
 	completed := map[string]string{
@@ -123,16 +118,19 @@ func TestAListOfFilesUsesEveryFile(t *testing.T) {
 		if strings.HasPrefix(command, "diff") && flag.Name == "filename" {
 			want = "name exactly one other" // So does a comparison with a folder.
 		}
-		for _, line := range []string{command + valid + missing, command + missing + valid} {
-			var out bytes.Buffer
-			env := files.env(&out)
-			env.Stdin = strings.NewReader("password\n")
-			env.Helm = func(context.Context, cli.HelmDownload) workspace.HelmClient { return offlineHelm{} }
 
-			code := cli.Run(t.Context(), env, strings.Fields(line))
-			if code != cli.ExitFailure || !strings.Contains(out.String(), want) {
-				t.Errorf("%s exits with %d, want %q:\n%s", line, code, want, &out)
-			}
+		for _, line := range []string{command + valid + missing, command + missing + valid} {
+			t.Run(strings.ReplaceAll(line, harbor.URL, "URL"), func(t *testing.T) {
+				var out bytes.Buffer
+				env := files.env(&out)
+				env.Stdin = strings.NewReader("password\n")
+				env.Helm = func(context.Context, cli.HelmDownload) workspace.HelmClient { return offlineHelm{} }
+
+				code := cli.Run(t.Context(), env, strings.Fields(line))
+
+				expectExitCode(t, code, cli.ExitFailure, out.String())
+				expectContains(t, out.String(), want)
+			})
 		}
 	})
 }
@@ -140,12 +138,16 @@ func TestAListOfFilesUsesEveryFile(t *testing.T) {
 // offlineHelm serves a release whose chart and values are local, so nothing is downloaded.
 type offlineHelm struct{ workspace.HelmClient }
 
-func (offlineHelm) Namespace() string { return "default" }
-
 func TestTheLastValueOfARepeatedFlagWins(t *testing.T) {
-	files := webChart().with(tree{"app.yaml": argoApp("app", "web", "{}")})
-	files.expect(t, "validate . --charts web --charts web -o json -o text", cli.ExitOK, "^1 passed", "!note")
-	files.expect(t, "validate . --charts missing --charts web", cli.ExitOK, "^1 passed", "--charts missing is not used")
+	files := webChart().with(repoFiles{"app.yaml": argoApp{name: "app"}.yaml()})
+	files.expectRun(t, "validate . --charts web --charts web -o json -o text", cli.ExitOK,
+		matches("^1 passed"),
+		doesNotMatch("note"),
+	)
+	files.expectRun(t, "validate . --charts missing --charts web", cli.ExitOK,
+		matches("^1 passed"),
+		matches("--charts missing is not used"),
+	)
 }
 
 func TestALaterReportReplacesAnEarlierOneInTheSameFile(t *testing.T) {
@@ -156,3 +158,31 @@ func TestALaterReportReplacesAnEarlierOneInTheSameFile(t *testing.T) {
 		t.Errorf("notes = %q, want %q", notes, want)
 	}
 }
+
+// eachFlag calls visit for every flag that takes an argument, with a command line that lacks only its flags.
+func eachFlag(visit func(command string, flag *pflag.Flag)) {
+	for _, cmd := range cli.Commands() {
+		command := strings.TrimPrefix(cmd.CommandPath(), "portcullis ") + argumentsOf(cmd)
+		for _, flags := range []*pflag.FlagSet{cmd.LocalFlags(), cmd.InheritedFlags()} {
+			flags.VisitAll(func(flag *pflag.Flag) {
+				if flag.NoOptDefVal == "" {
+					visit(command, flag)
+				}
+			})
+		}
+	}
+}
+
+// argumentsOf returns the positional arguments that a command requires.
+func argumentsOf(cmd *cobra.Command) string {
+	switch {
+	case cmd.Parent().Name() == "helm":
+		return " web ./web"
+	case cmd.ValidateArgs(nil) != nil:
+		return " app.yaml"
+	}
+
+	return ""
+}
+
+func (offlineHelm) Namespace() string { return "default" }

@@ -17,36 +17,52 @@ func TestEverySpellingOfACommandGivesTheSameAnswer(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for arguments, spellings := range map[string][]string{
-		"in/gitlab.yaml --no-render":             {"validate", "lint", "check"},
-		"in/secrets.yaml":                        {"plan secrets", "plan secrets -f", "secrets plan -f"},
-		"in/gitlab.yaml --from 10.4.1 --to 10.5": {"plan upgrade", "plan upgrade -f", "upgrade plan -f"},
-	} {
-		want := runIn(t, dir, chartDir, strings.Fields(spellings[0]+" "+arguments))
-		if want.code != cli.ExitOK || want.stdout == "" {
-			t.Errorf("%s: got %+v, want a result and exit code 0", spellings[0], want)
-		}
-
-		for _, spelling := range spellings[1:] {
-			got := runIn(t, dir, chartDir, strings.Fields(spelling+" "+arguments))
-			if got != want {
-				t.Errorf("%s: got %+v, want %+v", spelling, got, want)
+	tests := []struct {
+		command        string
+		otherSpellings []string
+		args           string
+	}{
+		{command: "validate", otherSpellings: []string{"lint", "check"}, args: "in/gitlab.yaml --no-render"},
+		{
+			command:        "plan secrets",
+			otherSpellings: []string{"plan secrets -f", "secrets plan -f"},
+			args:           "in/secrets.yaml",
+		},
+		{
+			command:        "plan upgrade",
+			otherSpellings: []string{"plan upgrade -f", "upgrade plan -f"},
+			args:           "in/gitlab.yaml --from 10.4.1 --to 10.5",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.command, func(t *testing.T) {
+			want := runIn(t, dir, chartDir, strings.Fields(tt.command+" "+tt.args))
+			expectExitCode(t, want.code, cli.ExitOK, want.stderr)
+			if want.stdout == "" {
+				t.Error("the command prints nothing")
 			}
-		}
+
+			for _, spelling := range tt.otherSpellings {
+				got := runIn(t, dir, chartDir, strings.Fields(spelling+" "+tt.args))
+				if got != want {
+					t.Errorf("%s: got %+v, want %+v", spelling, got, want)
+				}
+			}
+		})
 	}
 }
 
 func TestHelpStartsWithTheWebhookAndThreeExamples(t *testing.T) {
-	help := runIn(t, t.TempDir(), "", []string{"--help"}).stdout
+	help := runIn(t, t.TempDir(), "", []string{"--help"})
 
-	start, commands, _ := strings.Cut(help, "Usage:")
-	if !strings.Contains(start, "webhook") || strings.Count(start, "\n  portcullis ") != 3 {
-		t.Errorf("the help starts with:\n%s", start)
+	expectExitCode(t, help.code, cli.ExitOK, help.stderr)
+	introduction, commands, _ := strings.Cut(help.stdout, "Usage:")
+	expectContains(t, introduction, "webhook")
+	if got := strings.Count(introduction, "\n  portcullis "); got != 3 {
+		t.Errorf("the help starts with %d examples, want 3:\n%s", got, introduction)
 	}
 
-	for name, listed := range map[string]bool{"plan": true, "upgrade": false, "secrets": false} {
-		if strings.Contains(commands, "\n  "+name+" ") != listed {
-			t.Errorf("want %s listed: %t, got:\n%s", name, listed, commands)
-		}
-	}
+	// The former spellings of the plans still work, but are not listed.
+	expectContains(t, commands, "\n  plan ")
+	expectOmits(t, commands, "\n  upgrade ", "\n  secrets ")
 }

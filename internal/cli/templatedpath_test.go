@@ -1,20 +1,80 @@
 package cli_test
 
-import "testing"
+import (
+	"fmt"
+	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/cli"
+)
+
+// The clusters of an ApplicationSet are unknown, so no folder that its path could name counts as unused.
 func TestAFolderThatATemplatedPathMatchesMayBeApplied(t *testing.T) {
-	const source = "project: default, destination: {name: in-cluster, namespace: default}, source: {repoURL: 'https://git.example.com/fleet.git', path: "
-	setOf := func(path string) tree {
-		return tree{"argo/all.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: root, namespace: argocd}\n" +
-			"spec: {" + source + "argo}}\n" +
-			"---\napiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: set, namespace: argocd}\n" +
-			"spec: {generators: [{clusters: {}}], template: {metadata: {name: '{{name}}'}, spec: {" + source + "'" + path + "'}}}}\n"}
+	const rootAndSet = `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: root, namespace: argocd}
+spec:
+  project: default
+  destination: {name: in-cluster, namespace: default}
+  source: {repoURL: 'https://git.example.com/fleet.git', path: argo}
+---
+apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: set, namespace: argocd}
+spec:
+  generators: [{clusters: {}}]
+  template:
+    metadata: {name: '{{name}}'}
+    spec:
+      project: default
+      destination: {name: in-cluster, namespace: default}
+      source: {repoURL: 'https://git.example.com/fleet.git', path: '%s'}
+`
+	brokenOverlay := repoFiles{"envs/prod/kustomization.yaml": "resources: [gone.yaml]"}
+	baseWithTypo := repoFiles{
+		"base/a/kustomization.yaml": "resources: [a.yaml]",
+		"base/a/a.yaml":             namespacedConfigMap("a") + "date: {}\n",
 	}
-	broken := tree{"envs/prod/kustomization.yaml": "resources: [gone.yaml]"}
-	setOf("envs/{{name}}").with(broken).expect(t, "validate .", 1, "!delete it")
-	setOf("other/{{name}}").with(broken).expect(t, "validate .", 1, "delete it")
 
-	base := tree{"base/a/kustomization.yaml": "resources: [a.yaml]", "base/a/a.yaml": namedConfigMap("a") + "  namespace: default\ndate: {}\n"}
-	setOf("base/{{name}}").with(base).expect(t, "validate .", 0, "FieldUnknown", "!left out")
-	setOf("other/{{name}}").with(base).expect(t, "validate .", 2, "left out", "!FieldUnknown")
+	tests := []struct {
+		name         string
+		path         string
+		folder       repoFiles
+		wantExitCode int
+		wantOutput   []outputCheck
+	}{
+		{
+			name:         "does not advise deleting a broken overlay that matches",
+			path:         "envs/{{name}}",
+			folder:       brokenOverlay,
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   []outputCheck{doesNotMatch("delete it")},
+		},
+		{
+			name:         "advises deleting a broken overlay that does not match",
+			path:         "other/{{name}}",
+			folder:       brokenOverlay,
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   []outputCheck{matches("delete it")},
+		},
+		{
+			name:       "warns of a base that matches",
+			path:       "base/{{name}}",
+			folder:     baseWithTypo,
+			wantOutput: []outputCheck{matches("FieldUnknown"), doesNotMatch("left out")},
+		},
+		{
+			name:         "leaves out a base that does not match",
+			path:         "other/{{name}}",
+			folder:       baseWithTypo,
+			wantExitCode: cli.ExitFailure,
+			wantOutput:   []outputCheck{matches("left out"), doesNotMatch("FieldUnknown")},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			files := tt.folder.with(repoFiles{"argo/all.yaml": fmt.Sprintf(rootAndSet, tt.path)})
+
+			files.expectRun(t, "validate .", tt.wantExitCode, tt.wantOutput...)
+		})
+	}
 }

@@ -11,21 +11,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// onTerminal returns what a command prints on a terminal without colours. The store may be nil.
-func (files tree) onTerminal(t *testing.T, store memo.Store, line string) string {
-	t.Helper()
-	var out bytes.Buffer
-	env := files.env(&out)
-	env.StdoutTerminal, env.Stderr, env.Stdin = true, io.Discard, strings.NewReader(files["stdin"])
-	env.Lookup = func(name string) (string, bool) { return map[string]string{"NO_COLOR": "1"}[name], name == "NO_COLOR" }
-	env.Cache = func() memo.Store { return store }
-	cli.Run(t.Context(), env, strings.Fields(line))
-	return out.String()
-}
-
 func TestATerminalShowsTheSourceLine(t *testing.T) {
-	application := argoApp("a", "web", "{valuesObject: {replica: 2}}")
-	files := webChart().with(tree{"a.yaml": application, "stdin": application})
+	application := argoApp{name: "a", helm: "{valuesObject: {replica: 2}}"}.yaml()
+	files := webChart().with(repoFiles{"a.yaml": application, "stdin": application})
 	const want = `:10:27: warning: Application argocd/a [UnknownValue]
     10 |     helm: {valuesObject: {replica: 2}}
        |                           ^^^^^^^
@@ -44,30 +32,44 @@ To look up a code, run: portcullis explain UnknownValue
 	}
 }
 
+// Only a terminal gets a line that starts with "Fix:".
 func TestTheCacheKeepsTheFormsOfTerminalAndPipeApart(t *testing.T) {
-	files, store := webChart().with(tree{"a.yaml": argoApp("a", "web", "{valuesObject: {replica: 2}}")}), &countingStore{}
+	files := webChart().with(repoFiles{"a.yaml": argoApp{name: "a", helm: "{valuesObject: {replica: 2}}"}.yaml()})
+	store := &countingStore{}
+
 	piped := store.run(t, files, "validate .")
-	if got := files.onTerminal(t, store, "validate ."); !strings.Contains(got, "Fix:") {
-		t.Errorf("a terminal gets:\n%s", got)
-	}
-	if got := store.run(t, files, "validate ."); got != piped || strings.Contains(got, "Fix:") {
-		t.Errorf("a pipe gets:\n%s", got)
+	onTerminal := files.onTerminal(t, store, "validate .")
+	pipedAgain := store.run(t, files, "validate .")
+
+	expectContains(t, onTerminal, "Fix:")
+	expectOmits(t, pipedAgain, "Fix:")
+	if pipedAgain != piped {
+		t.Errorf("after a run on a terminal, a pipe gets:\n%s\nwant:\n%s", pipedAgain, piped)
 	}
 }
 
+// Quoted source lines have no control characters, CI commands or passwords.
 func TestUserTextStaysTextOnATerminal(t *testing.T) {
-	files := userTextRepository().with(tree{
-		"new/apps/comment.yaml": argoApp("comment", "chart", "{valuesObject: {mode: c}} # \u202e ##[error]d "+withPassword),
-		"new/apps/escape.yaml":  argoApp("escape", "chart", "\x1b[2J"),
+	files := userTextRepository().with(repoFiles{
+		"new/apps/comment.yaml": argoApp{
+			name: "comment",
+			path: "chart",
+			helm: "{valuesObject: {mode: c}} # \u202e ##[error]d " + urlWithPassword,
+		}.yaml(),
+		"new/apps/escape.yaml": argoApp{name: "escape", path: "chart", helm: "\x1b[2J"}.yaml(),
 	})
-	active := regexp.MustCompile(`(?m)[\x00-\x08\x0b-\x1f\x7f-\x{9f}\x{202e}]|^\s*::|##(vso)?\[|hunter2`)
+	unsafeText := regexp.MustCompile(`(?m)[\x00-\x08\x0b-\x1f\x7f-\x{9f}\x{202e}]|^\s*::|##(vso)?\[|hunter2`)
 	for _, line := range []string{"validate new", "validate --base old new"} {
-		if got := files.onTerminal(t, nil, line); active.MatchString(got) || !strings.Contains(got, `{mode: c}} # \u202e`) {
-			t.Errorf("%s prints:\n%s", line, got)
+		got := files.onTerminal(t, nil, line)
+
+		expectContains(t, got, `{mode: c}} # \u202e`)
+		if found := unsafeText.FindString(got); found != "" {
+			t.Errorf("%s prints %q as it is:\n%s", line, found, got)
 		}
 	}
 }
 
+// The secret "pin" is no valid number of replicas, so its source line is quoted.
 func TestATerminalShowsNoValueThatComesFromASecret(t *testing.T) {
 	const release = `apiVersion: helm.toolkit.fluxcd.io/v2
 kind: HelmRelease
@@ -77,24 +79,68 @@ spec:
   chart: {spec: {chart: ./web, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}
   valuesFrom: [{kind: Secret, name: values}]
 `
-	for name, c := range map[string]struct {
-		files tree
-		want  string
+
+	tests := []struct {
+		name     string
+		files    repoFiles
+		wantLine string
 	}{
-		"a Secret": {tree{"app/all.yaml": release + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: values, namespace: apps}\n" +
-			"stringData:\n  values.yaml: |\n    replicas: pin\n"}, "|     replicas: [masked]\n"},
-		"a file of a secretGenerator": {tree{
-			"app/release.yaml": release, "app/values.yaml": "replicas: pin\n",
-			"app/kustomization.yaml": "resources: [release.yaml]\ngeneratorOptions: {disableNameSuffixHash: true}\n" +
-				"secretGenerator: [{name: values, namespace: apps, files: [values.yaml]}]\n",
-		}, "| replicas: [masked]\n"},
-		"a password under another key": {
-			tree{"app/a.yaml": argoApp("a", "web", "\n      valuesObject:\n        password: pin-1234\n        replicas: pin-1234")}, "replicas: [masked]\n",
+		{
+			name: "a Secret",
+			files: repoFiles{"app/all.yaml": release + `---
+apiVersion: v1
+kind: Secret
+metadata: {name: values, namespace: apps}
+stringData:
+  values.yaml: |
+    replicas: pin
+`},
+			wantLine: "|     replicas: [masked]\n",
 		},
-	} {
-		got := webChart().with(c.files).onTerminal(t, nil, "validate .")
-		if !strings.Contains(got, c.want) || regexp.MustCompile(`\bpin\b`).MatchString(got) {
-			t.Errorf("%s gives:\n%s", name, got)
-		}
+		{
+			name: "a file of a secretGenerator",
+			files: repoFiles{
+				"app/release.yaml": release,
+				"app/values.yaml":  "replicas: pin\n",
+				"app/kustomization.yaml": `resources: [release.yaml]
+generatorOptions: {disableNameSuffixHash: true}
+secretGenerator: [{name: values, namespace: apps, files: [values.yaml]}]
+`,
+			},
+			wantLine: "| replicas: [masked]\n",
+		},
+		{
+			name: "a password under another key",
+			files: repoFiles{"app/a.yaml": argoApp{name: "a", helm: `
+      valuesObject:
+        password: pin-1234
+        replicas: pin-1234`}.yaml()},
+			wantLine: "replicas: [masked]\n",
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := webChart().with(tt.files).onTerminal(t, nil, "validate .")
+
+			expectContains(t, got, tt.wantLine)
+			if regexp.MustCompile(`\bpin\b`).MatchString(got) {
+				t.Errorf("the output reveals the secret:\n%s", got)
+			}
+		})
+	}
+}
+
+// onTerminal returns what a command prints on a terminal without colours. The store may be nil.
+func (files repoFiles) onTerminal(t *testing.T, store memo.Store, line string) string {
+	t.Helper()
+
+	var out bytes.Buffer
+	env := files.env(&out)
+	env.StdoutTerminal = true
+	env.Stderr = io.Discard
+	env.Stdin = strings.NewReader(files["stdin"])
+	env.Lookup = onlyNoColor
+	env.Cache = func() memo.Store { return store }
+	cli.Run(t.Context(), env, strings.Fields(line))
+	return out.String()
 }

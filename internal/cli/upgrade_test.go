@@ -3,36 +3,51 @@
 package cli_test
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
+// The size in the claim template of Gitaly's StatefulSet is immutable.
 func TestUpgradePlanRefusesAHopThatChangesAnImmutableField(t *testing.T) {
-	const size = "{{ .Values.persistence.size }}"
-	for next, want := range map[string]int{size: cli.ExitOK, "77Gi": cli.ExitFaults} {
-		shelf := t.TempDir()
-		if err := charts.WriteArchives(shelf, "10.4.1"); err != nil {
-			t.Fatal(err)
-		}
-		if err := charts.WriteFolder(shelf, "10.5.0"); err != nil {
-			t.Fatal(err)
-		}
-		file := filepath.Join(shelf, "gitlab-10.5.0/charts/gitlab/charts/gitaly/templates/gitaly.yaml")
-		template, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(file, []byte(strings.Replace(string(template), size, next, 1)), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		got := runIn(t, workDir(t), shelf, strings.Fields("upgrade plan --from 10.4.1 --to 10.5.0 -f in/gitlab.yaml"))
-		if got.code != want || strings.Contains(got.stdout, "[UpdateRefused]") != (want == cli.ExitFaults) {
-			t.Errorf("size %s: exit code %d, want %d\n%s%s", next, got.code, want, got.stdout, got.stderr)
-		}
+	const (
+		gitalyTemplate = "gitlab-10.5.0/charts/gitlab/charts/gitaly/templates/gitaly.yaml"
+		originalSize   = "{{ .Values.persistence.size }}"
+	)
+
+	tests := []struct {
+		name         string
+		newSize      string
+		wantExitCode int
+		wantRefused  bool
+	}{
+		{name: "accepts a chart that keeps the size", newSize: originalSize},
+		{
+			name:         "refuses a chart that changes the size",
+			newSize:      "77Gi",
+			wantExitCode: cli.ExitFaults,
+			wantRefused:  true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			chartsDir := t.TempDir()
+			noError(t, charts.WriteArchives(chartsDir, "10.4.1"))
+			noError(t, charts.WriteFolder(chartsDir, "10.5.0"))
+			template := testfile.Text(t, filepath.Join(chartsDir, gitalyTemplate))
+			repoFiles{gitalyTemplate: strings.Replace(template, originalSize, tt.newSize, 1)}.writeTo(t, chartsDir)
+
+			args := strings.Fields("upgrade plan --from 10.4.1 --to 10.5.0 -f in/gitlab.yaml")
+			got := runIn(t, workDir(t), chartsDir, args)
+
+			expectExitCode(t, got.code, tt.wantExitCode, got.stdout+got.stderr)
+			if refused := strings.Contains(got.stdout, "[UpdateRefused]"); refused != tt.wantRefused {
+				t.Errorf("reports UpdateRefused = %t, want %t:\n%s", refused, tt.wantRefused, got.stdout)
+			}
+		})
 	}
 }

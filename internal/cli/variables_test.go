@@ -1,30 +1,79 @@
 package cli_test
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
+// The cluster e2e applies a file with ${role}, and does not set it. Flux 2.8 substitutes nothing, and 2.9 fails. The
+// one finding accounts for the cluster prod too.
 func TestAnUndefinedVariableInSeveralClusters(t *testing.T) {
-	const unset, set, escape = "postBuild: {substitute: {other: x}}, ", "postBuild: {substitute: {role: x}}, ", `write \$\$\{role\}`
-	version := func(cluster, version string) tree {
-		return tree{"clusters/" + cluster + "/flux.yaml": "apiVersion: fluxcd.controlplane.io/v1\nkind: FluxInstance\n" +
-			"metadata: {name: flux, namespace: flux-system}\nspec: {distribution: {registry: ghcr.io/fluxcd, version: " + version + "}}\n"}
+	const (
+		withoutRole    = "postBuild: {substitute: {other: x}}"
+		withRole       = "postBuild: {substitute: {role: x}}"
+		adviceToEscape = `write \$\$\{role\}`
+	)
+	fluxVersion := func(cluster, version string) repoFiles {
+		return repoFiles{"clusters/" + cluster + "/flux.yaml": `apiVersion: fluxcd.controlplane.io/v1
+kind: FluxInstance
+metadata: {name: flux, namespace: flux-system}
+spec: {distribution: {registry: ghcr.io/fluxcd, version: ` + version + "}}\n"}
 	}
-	files := appsIn("e2e", unset).with(tree{"apps/a.yaml": namedConfigMap("a") + "  namespace: default\ndata: {role: 'arn-${role}'}\n"})
-	for name, c := range map[string]struct {
-		more tree
-		code int
-		want []string
+
+	files := fluxCluster("e2e", withoutRole)
+	files["apps/a.yaml"] = namespacedConfigMap("a") + "data: {role: 'arn-${role}'}\n"
+
+	tests := []struct {
+		name         string
+		moreFiles    repoFiles
+		wantExitCode int
+		wantOutput   []outputCheck
 	}{
-		"one version is known": {appsIn("prod", unset).with(version("prod", "v2.8.8")), 0, []string{" 1 warning,", "from Flux 2.9 on", escape}},
-		"the other is known":   {appsIn("prod", unset).with(version("e2e", "v2.8.8")), 0, []string{" 1 warning,", "replaces it with nothing; from Flux 2.9 on"}},
-		"one cluster fails":    {appsIn("prod", unset).with(version("prod", "v2.9.0")), 1, []string{"error: .*applies nothing"}},
-		"one cluster sets it":  {appsIn("prod", set), 0, []string{" 1 warning,", "as another Kustomization does", "!" + escape}},
-		"set for another file": {tree{
-			"clusters/prod/db.yaml": strings.Replace(fluxKustomization("db"), "spec: {", "spec: {"+set, 1), "db/a.yaml": namedConfigMap("db") + "  namespace: default\n",
-		}, 0, []string{escape}},
-	} {
-		t.Run(name, func(t *testing.T) { files.with(c.more).expect(t, "validate .", c.code, c.want...) })
+		{
+			name:      "warns once if only prod is known to run Flux 2.8",
+			moreFiles: fluxCluster("prod", withoutRole).with(fluxVersion("prod", "v2.8.8")),
+			wantOutput: []outputCheck{
+				matches(" 1 warning,"),
+				matches("from Flux 2.9 on"),
+				matches(adviceToEscape),
+			},
+		},
+		{
+			name:      "warns once if only e2e is known to run Flux 2.8",
+			moreFiles: fluxCluster("prod", withoutRole).with(fluxVersion("e2e", "v2.8.8")),
+			wantOutput: []outputCheck{
+				matches(" 1 warning,"),
+				matches("replaces it with nothing; from Flux 2.9 on"),
+			},
+		},
+		{
+			name:         "fails if prod runs Flux 2.9",
+			moreFiles:    fluxCluster("prod", withoutRole).with(fluxVersion("prod", "v2.9.0")),
+			wantExitCode: cli.ExitFaults,
+			wantOutput:   []outputCheck{matches("error: .*applies nothing")},
+		},
+		{
+			name:      "does not advise escaping if prod sets the variable",
+			moreFiles: fluxCluster("prod", withRole),
+			wantOutput: []outputCheck{
+				matches(" 1 warning,"),
+				matches("as another Kustomization does"),
+				doesNotMatch(adviceToEscape),
+			},
+		},
+		{
+			name: "advises escaping if prod sets it only for another folder",
+			moreFiles: repoFiles{
+				"clusters/prod/db.yaml": fluxKustomization("db", withRole),
+				"db/a.yaml":             namespacedConfigMap("db"),
+			},
+			wantOutput: []outputCheck{matches(adviceToEscape)},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			files.with(tt.moreFiles).expectRun(t, "validate .", tt.wantExitCode, tt.wantOutput...)
+		})
 	}
 }

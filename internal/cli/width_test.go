@@ -12,40 +12,51 @@ import (
 )
 
 func TestANarrowTerminalGetsTheSameWordsOnShorterLines(t *testing.T) {
-	const narrow = 60
-	application := argoApp("a", "web", "{valuesObject: {replicas: many}} # "+strings.Repeat("word ", 20))
-	files := webChart().with(tree{"a.yaml": application})
+	const unknown, narrow, wide = 0, 60, 200 // Widths in columns.
+	application := argoApp{name: "a", helm: "{valuesObject: {replicas: many}} # " + strings.Repeat("word ", 20)}.yaml()
+	files := webChart().with(repoFiles{"a.yaml": application})
 	store := &countingStore{}
 
-	printAt := func(width int, line string) string {
+	printAt := func(width int, command string) string {
 		var out bytes.Buffer
 		env := files.env(&out)
 		env.StdoutTerminal = true
 		env.TerminalWidth = width
-		env.Lookup = func(name string) (string, bool) { return map[string]string{"NO_COLOR": "1"}[name], name == "NO_COLOR" }
+		env.Lookup = onlyNoColor
 		env.Cache = func() memo.Store { return store }
-		cli.Run(t.Context(), env, strings.Fields(line))
+		cli.Run(t.Context(), env, strings.Fields(command))
 		return out.String()
 	}
 
 	commandOrHeading := regexp.MustCompile(`portcullis|^a\.yaml:`)
-	sourceOrSpace := regexp.MustCompile(`(?m)^[ \d]{6} \|.*|\s`)
-	for _, line := range []string{"validate .", "--help", "helm validate --help", "plan --help"} {
-		usual := printAt(0, line)
-		if wide := printAt(200, line); wide != usual {
-			t.Errorf("%s differs on a wide terminal:\n%s", line, wide)
-		}
 
-		got := printAt(narrow, line)
-		if got == usual || sourceOrSpace.ReplaceAllString(got, "") != sourceOrSpace.ReplaceAllString(usual, "") {
-			t.Errorf("%s prints:\n%s\nand usually:\n%s", line, got, usual)
-		}
-		for row := range strings.SplitSeq(got, "\n") {
-			// A single word, such as a list of APIs, cannot be wrapped.
-			canWrap := len(strings.Fields(row)) > 1 && !commandOrHeading.MatchString(row)
-			if canWrap && utf8.RuneCountInString(row) > narrow {
-				t.Errorf("%s prints the long line %q", line, row)
+	for _, command := range []string{"validate .", "--help", "helm validate --help", "plan --help"} {
+		t.Run(command, func(t *testing.T) {
+			usual := printAt(unknown, command)
+			if got := printAt(wide, command); got != usual {
+				t.Errorf("a wide terminal gets:\n%s\nwant the usual output:\n%s", got, usual)
 			}
-		}
+
+			got := printAt(narrow, command)
+			if got == usual {
+				t.Errorf("a narrow terminal gets the usual lines, want them wrapped:\n%s", got)
+			}
+			if wordsOf(got) != wordsOf(usual) {
+				t.Errorf("a narrow terminal gets:\n%s\nwant the words of:\n%s", got, usual)
+			}
+
+			for line := range strings.SplitSeq(got, "\n") {
+				// A single word, such as a list of APIs, cannot be wrapped.
+				canWrap := len(strings.Fields(line)) > 1 && !commandOrHeading.MatchString(line)
+				if canWrap && utf8.RuneCountInString(line) > narrow {
+					t.Errorf("the line %q has more than %d columns", line, narrow)
+				}
+			}
+		})
 	}
+}
+
+// wordsOf removes all white space, and the quoted source lines, which are cut and not wrapped.
+func wordsOf(output string) string {
+	return regexp.MustCompile(`(?m)^[ \d]{6} \|.*|\s`).ReplaceAllString(output, "")
 }

@@ -1,0 +1,30 @@
+package cli_test
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
+)
+
+func TestExplainDescribesListsAndSuggestsCodes(t *testing.T) {
+	repoFiles{}.expectRun(t, "explain schemaviolation", cli.ExitOK,
+		matches("values.schema.json"),
+		matches("^Fix:$"),
+	)
+	repoFiles{}.expectRun(t, "explain", cli.ExitOK, matches("^NotBuilt +A part"))
+	repoFiles{}.expectRun(t, "explain NotBuild", cli.ExitFailure, matches(`did you mean "NotBuilt"`))
+}
+
+func TestAShellCompletesTheOutputFormats(t *testing.T) {
+	for _, request := range []string{"__complete", "__completeNoDesc"} {
+		var out bytes.Buffer
+		exitCode := cli.Run(t.Context(), repoFiles{}.env(&out), []string{request, "validate", "--output", ""})
+
+		expectExitCode(t, exitCode, cli.ExitOK, out.String())
+		if !strings.Contains(out.String(), "\nsarif\n") {
+			t.Errorf("%s does not offer sarif:\n%s", request, &out)
+		}
+	}
+}
