@@ -5,6 +5,7 @@ package cases_test
 import (
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,20 +22,27 @@ var (
 
 // To exclude a folder that a Kustomization or an Application names takes none of its objects out of the diff.
 func TestExcludeHidesNothingThatAnOwnerApplies(t *testing.T) {
-	for _, name := range sampled(t, testCase.isChange, "misspelt-namespace") {
+	names := selectCases(t, selection{
+		appliesTo: func(c storedCase) bool {
+			_, hasSettings := readTexts(t, c.files)["new/.portcullis.yaml"]
+			return c.isChange() && !hasSettings && len(leafSources(t, c.files)) > 0
+		},
+		alwaysSample: []string{"misspelt-namespace"},
+		atLeast:      5,
+	})
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			work := filepath.Join(t.TempDir(), "case")
 			checkout(t, name, work)
-			folders := leafSources(t, work)
-			settings := filepath.Join(work, "new", ".portcullis.yaml")
-			if _, err := os.Stat(settings); err == nil || len(folders) == 0 {
-				return
-			}
 			want := ownedChanges(t, work)
+
+			settings := filepath.Join(work, "new", ".portcullis.yaml")
+			folders := leafSources(t, os.DirFS(work))
 			folder := folders[randomFor(name+" exclude").IntN(len(folders))]
 			must(t, os.WriteFile(settings, fmt.Appendf(nil, "version: 1\nexclude: [%q]\n", folder), 0o644))
 			got := ownedChanges(t, work)
+
 			for _, change := range want {
 				if !slices.Contains(got, change) {
 					t.Errorf("seed %d: excluding %s hides %s", *seed, folder, change)
@@ -45,38 +53,44 @@ func TestExcludeHidesNothingThatAnOwnerApplies(t *testing.T) {
 }
 
 // leafSources returns the paths that owners name, and that hold no owner themselves.
-func leafSources(t *testing.T, work string) []string {
+func leafSources(t *testing.T, files fs.FS) []string {
 	t.Helper()
-	var folders, owners []string
-	must(t, filepath.WalkDir(work, func(file string, _ os.DirEntry, err error) error {
-		text, _ := os.ReadFile(file) // A folder has no text.
-		if ownerKind.Match(text) {
-			owners = append(owners, strings.TrimPrefix(file, work))
+
+	var folders, ownerFiles []string
+	must(t, fs.WalkDir(files, ".", func(file string, _ fs.DirEntry, err error) error {
+		text, _ := fs.ReadFile(files, file) // A folder has no text.
+		if file != "case.json" && ownerKind.Match(text) {
+			ownerFiles = append(ownerFiles, "/"+file)
 			for _, match := range sourcePath.FindAllSubmatch(text, -1) {
 				folders = append(folders, strings.TrimSuffix(string(match[1]), "/"))
 			}
 		}
 		return err
 	}))
-	return slices.DeleteFunc(folders, func(folder string) bool { return strings.Contains(strings.Join(owners, " "), "/"+folder+"/") })
+
+	holdsOwner := func(folder string) bool { return strings.Contains(strings.Join(ownerFiles, " "), "/"+folder+"/") }
+	return slices.DeleteFunc(folders, holdsOwner)
 }
 
 // ownedChanges returns the objects that the diff lists below a Kustomization or an Application.
 func ownedChanges(t *testing.T, work string) []string {
 	t.Helper()
+
 	text, _ := output(t, inProcess, work, "diff", "-o", "json", "--base", "old", "new")
-	var found diffOutput
+	var diff diffOutput
 	if len(text) > 0 {
-		must(t, json.Unmarshal(text, &found))
+		must(t, json.Unmarshal(text, &diff))
 	}
-	var out []string
-	for _, r := range found.Releases {
-		hasOwner := strings.HasPrefix(r.Name, "Kustomization ") || strings.HasPrefix(r.Name, "Application ")
-		if hasOwner && !strings.Contains(r.Name, "not applied") {
-			for _, o := range r.Objects {
-				out = append(out, fmt.Sprint(o.Kind, " ", o.Name))
+
+	var changed []string
+	for _, release := range diff.Releases {
+		hasOwner := strings.HasPrefix(release.Name, "Kustomization ") || strings.HasPrefix(release.Name, "Application ")
+		if hasOwner && !strings.Contains(release.Name, "not applied") {
+			for _, object := range release.Objects {
+				changed = append(changed, fmt.Sprint(object.Kind, " ", object.Name))
 			}
 		}
 	}
-	return out
+
+	return changed
 }

@@ -14,14 +14,29 @@ import (
 )
 
 func TestArchivesAndFoldersUnpackAlike(t *testing.T) {
-	want := map[string]string{"case.json": "{}\n", "a b/empty": "", "cut": "a: 1", "crlf": "a: 1\r\n", "documents": "---\na: 1 \n\n"}
+	const archive = "-- case.json --\n{}\n" +
+		"-- a b/empty --\n" +
+		"-- cut (no final newline) --\na: 1\n" +
+		"-- crlf --\na: 1\r\n" +
+		"-- documents --\n---\na: 1 \n\n"
+	want := map[string]string{
+		"case.json": "{}\n",
+		"a b/empty": "",
+		"cut":       "a: 1",
+		"crlf":      "a: 1\r\n",
+		"documents": "---\na: 1 \n\n",
+	}
+
+	// Store the same files as the archive a.txtar and as the folder a-ok.
 	stored := fstest.MapFS{
 		"README.md": {},
-		"a.txtar":   {Data: []byte("-- case.json --\n{}\n-- a b/empty --\n-- cut (no final newline) --\na: 1\n-- crlf --\na: 1\r\n-- documents --\n---\na: 1 \n\n")},
+		"a.txtar":   {Data: []byte(archive)},
 	}
+
 	for name, text := range want {
 		stored["a-ok/"+name] = &fstest.MapFile{Data: []byte(text)}
 	}
+
 	group := t.TempDir()
 	must(t, os.CopyFS(group, stored))
 	paths, err := casefile.List(group)
@@ -29,6 +44,7 @@ func TestArchivesAndFoldersUnpackAlike(t *testing.T) {
 	if !slices.Equal(paths, []string{filepath.Join(group, "a"), filepath.Join(group, "a-ok")}) {
 		t.Fatalf("listed %q, want a and a-ok", paths)
 	}
+
 	for _, path := range paths {
 		folder := t.TempDir()
 		must(t, casefile.Unpack(path, folder))
@@ -40,17 +56,39 @@ func TestArchivesAndFoldersUnpackAlike(t *testing.T) {
 	}
 }
 
-func TestUnclearCasesAreRefused(t *testing.T) {
-	for cause, stored := range map[string]fstest.MapFS{
-		"both an archive and a folder": {"a.txtar": {}, "a/values.yaml": {}},
-		"duplicate path":               {"a.txtar": {Data: []byte("-- x --\n-- x (no final newline) --\n")}},
-		"invalid path":                 {"a.txtar": {Data: []byte("-- ../x --\n")}},
-		"a.txtar":                      {"b.txtar": {}},
-	} {
-		group := t.TempDir()
-		must(t, os.CopyFS(group, stored))
-		if _, err := casefile.Open(filepath.Join(group, "a")); err == nil || !strings.Contains(err.Error(), cause) {
-			t.Errorf("got %v, want an error with %q", err, cause)
-		}
+func TestOpeningAnAmbiguousOrMissingCaseFails(t *testing.T) {
+	tests := []struct {
+		name      string
+		wantError string
+		stored    fstest.MapFS
+	}{
+		{
+			name:      "an archive and a folder of one name",
+			wantError: "both an archive and a folder",
+			stored:    fstest.MapFS{"a.txtar": {}, "a/values.yaml": {}},
+		},
+		{
+			name:      "a file twice in an archive",
+			wantError: "duplicate path",
+			stored:    fstest.MapFS{"a.txtar": {Data: []byte("-- x --\n-- x (no final newline) --\n")}},
+		},
+		{
+			name:      "a file outside the archive",
+			wantError: "invalid path",
+			stored:    fstest.MapFS{"a.txtar": {Data: []byte("-- ../x --\n")}},
+		},
+		{name: "no case of that name", wantError: "a.txtar", stored: fstest.MapFS{"b.txtar": {}}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			group := t.TempDir()
+			must(t, os.CopyFS(group, tt.stored))
+
+			_, err := casefile.Open(filepath.Join(group, "a"))
+
+			if err == nil || !strings.Contains(err.Error(), tt.wantError) {
+				t.Errorf("Open() error = %v, want %q", err, tt.wantError)
+			}
+		})
 	}
 }

@@ -8,36 +8,20 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/test/changes"
+	"github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func commitAll(t *testing.T, dir string) {
-	t.Helper()
-	run(t, dir, "git", "add", ".")
-	run(
-		t,
-		dir,
-		"git",
-		"-c",
-		"user.name=Test",
-		"-c",
-		"user.email=test@example.com",
-		"commit",
-		"--allow-empty",
-		"-qm",
-		"Edit",
-	)
-}
-
+// A template from which the sync files are generated looks like a cluster that follows an unknown branch.
 func TestAnUnchangedTemplateOfASyncFileBlocksNoEdit(t *testing.T) {
 	syncFile := func(stage string) string {
 		return strings.NewReplacer(
 			"./clusters/STAGE", "'./clusters/"+stage+"'",
 			"branch: main", "branch: '"+stage+"'",
 			"name: flux-system", "name: fleet",
-		).Replace(changes.Cluster("STAGE"))
+		).Replace(fixture.FluxBootstrap("STAGE"))
 	}
-	dir := filepath.Join(changes.Files{
+
+	dir := filepath.Join(fixture.Files{
 		"generator/sync.yaml":     syncFile("{{ .stage }}"),
 		"clusters/dev/sync.yaml":  syncFile("dev"),
 		"clusters/prod/sync.yaml": syncFile("prod"),
@@ -56,21 +40,23 @@ func TestAnUnchangedTemplateOfASyncFileBlocksNoEdit(t *testing.T) {
 	run(t, dir, "git", "update-ref", "refs/remotes/origin/prod", "HEAD")
 	commitAll(t, dir)
 
-	namespace := changes.Object("v1", "Namespace", "shop", "")
+	namespace := fixture.Namespace("shop")
 	must(t, os.WriteFile(filepath.Join(dir, "clusters/dev/shop.yaml"), []byte(namespace), 0o644))
 
 	validation.check(t, inProcess, dir)
 }
 
+// The base does not build, because its patch has no target. The commit before it is compared instead.
 func TestTheRepairOfAMergePatchPasses(t *testing.T) {
-	dir := filepath.Join(changes.Manifests(changes.Files{
+	dir := filepath.Join(fixture.FluxCluster(fixture.Files{
 		"apps/kustomization.yaml": "{resources: [all.yaml], patchesStrategicMerge: [patch.yaml]}",
-		"apps/all.yaml":           changes.InWeb("ConfigMap", "settings", ""),
+		"apps/all.yaml":           fixture.EmptyConfigMap("settings"),
 	}).Write(t), "new")
 	writePatchFor := func(name string) {
-		patch := changes.InWeb("ConfigMap", name, "data: {color: red}")
+		patch := fixture.ConfigMap{Name: name, Namespace: "web", Data: "color: red"}.YAML()
 		must(t, os.WriteFile(filepath.Join(dir, "apps/patch.yaml"), []byte(patch), 0o644))
 	}
+
 	validation := testCase{
 		Origin: "https://git.example.com/fleet.git",
 		Args:   strings.Fields("validate --base HEAD ."),
@@ -86,4 +72,13 @@ func TestTheRepairOfAMergePatchPasses(t *testing.T) {
 	writePatchFor("settings")
 
 	validation.check(t, inProcess, dir)
+}
+
+// commitAll commits the working tree, even if nothing has changed.
+func commitAll(t *testing.T, dir string) {
+	t.Helper()
+
+	run(t, dir, "git", "add", ".")
+	author := []string{"-c", "user.name=Test", "-c", "user.email=test@example.com"}
+	run(t, dir, "git", append(author, "commit", "--allow-empty", "-qm", "Edit")...)
 }

@@ -6,8 +6,10 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,12 +20,15 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/values"
-	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
 var (
 	mixes        = flag.Int("mixes", 2, "how many seeded mixes of switches each installer of GitLab gets")
-	otherCommand = flag.String("command", "", "test the installers of GitLab and unknown values with this built command")
+	otherCommand = flag.String(
+		"command",
+		"",
+		"test the installers of GitLab and unknown values with this built command",
+	)
 )
 
 const (
@@ -35,77 +40,10 @@ const (
 	byFluxWithSecret = "HelmRelease with valuesFrom"
 )
 
-// difference is a code that a GitLabCore and another installer need not agree on.
-type difference struct {
-	codes, why string
-	applies    func(c gitLabChange, installer string) bool
-}
-
-func everywhere(gitLabChange, string) bool { return true }
-
-var intendedDifferences = []difference{
-	{"ObjectSkipped", "the operator applies no RBAC and no CRDs", everywhere},
-	{
-		"RenderUnstable", "Helm renders once for each upgrade, so a Job suffix from the clock works there",
-		func(c gitLabChange, _ string) bool { return c.after.sets(`"nameSuffixOverride"`) },
-	},
-	{
-		"NotProvided", "so only under the operator does the shared-secrets Job miss the Role that its values ask for",
-		func(c gitLabChange, _ string) bool { return c.after.sets(`"shared-secrets"`) },
-	},
-	{
-		"UpdateRefused", "the operator removes the defaulted rollingUpdate, which the others keep",
-		func(c gitLabChange, _ string) bool { return c.after.sets(`"Recreate"`) },
-	},
-	{
-		"NoRoute NotProvided RouteTimeout RouteRemoved ImagesHeldBack BackupThroughPooler ValueMisread DataDetached " +
-			"DefaultChanged NotCompared",
-		"the operator does not render values that it has refused",
-		func(c gitLabChange, _ string) bool { return c.found["error HostInvalid"] != "" },
-	},
-	{
-		"VersionDowngrade ExternalGitalyNotUpgraded MinorUnmaintained", "the others judge these once the release renders",
-		func(c gitLabChange, _ string) bool { return c.found["error SchemaViolation"] != "" },
-	},
-	{
-		"DefaultChanged", "not intended: an unused default of the published chart 9 counts for the operator and Argo CD",
-		func(c gitLabChange, _ string) bool {
-			return strings.Contains(c.found["warning DefaultChanged"], "gitlab-runner.runners.config")
-		},
-	},
-	{
-		"RenderUnstable", "only Argo CD renders again and again, without Helm's lookup",
-		func(_ gitLabChange, installer string) bool { return installer == byArgoCD },
-	},
-	{
-		"UpgradePathBroken", "the operator goes through each minor; the others go at once, and must not skip a required stop",
-		func(c gitLabChange, _ string) bool {
-			return c.skipsMinor || strings.Contains(c.found["error UpgradePathBroken"], "one minor at a time")
-		},
-	},
-	{
-		"NoRoute", "Helm only notes a route that the values turn off, as the operator's defaults do",
-		func(c gitLabChange, installer string) bool { return installer == byHelm && c.notesRoute },
-	},
-	{
-		"MinorUnmaintained", "a chart that Helm gets as a file does not tell the newest version",
-		func(_ gitLabChange, installer string) bool { return installer == byHelm },
-	},
-	{
-		"NoRoute NotProvided RouteNotAccepted SecretFormat BackupIncomplete", "Helm is given no objects beside the release",
-		func(c gitLabChange, installer string) bool { return installer == byHelm && c.after.beside != "" },
-	},
-}
-
 // gitLabRevision is a GitLabCore, and the documents beside it.
 type gitLabRevision struct {
 	core   *v2alpha1.GitLabCore
 	beside string
-}
-
-func (r gitLabRevision) sets(text string) bool {
-	chart := r.core.Spec.Chart
-	return chart != nil && chart.Values != nil && strings.Contains(string(chart.Values.Raw), text)
 }
 
 // gitLabChange is an install if before has no GitLabCore.
@@ -119,25 +57,24 @@ type gitLabChange struct {
 	notesRoute bool
 }
 
-// Law G7, on the cases that have a GitLabCore.
+// The GitLabCore of a case gets the same findings when Helm, Flux or Argo CD installs its values.
 func TestInstallersAgreeOnCases(t *testing.T) {
-	hasCharts := func(c testCase) bool { return c.isValidation() && slices.Contains(c.Args, "charts") }
-	for _, name := range sampled(t, hasCharts, "gitlab/") {
-		if filepath.Dir(name) != "gitlab" {
-			continue
-		}
+	names := selectCases(t, selection{
+		appliesTo:    storedCase.hasOneGitLabCore,
+		alwaysSample: []string{"gitlab/"},
+		atLeast:      60,
+	})
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			work := filepath.Join(t.TempDir(), "case")
 			args := checkout(t, name, work).Args
 			c := gitLabChange{
 				charts: filepath.Join(work, "charts"),
-				before: readRevision(t, filepath.Join(work, "old")),
-				after:  readRevision(t, filepath.Join(work, args[len(args)-1])),
+				before: readRevision(os.DirFS(work), "old"),
+				after:  readRevision(os.DirFS(work), args[len(args)-1]),
 			}
-			if c.after.core == nil || c.before.core != nil && c.before.core.Name != c.after.core.Name {
-				t.Skip("no single GitLabCore with a fixed version and all its values")
-			}
+
 			// The small charts need this file to be recognised without a GitLabCore.
 			folders, _ := filepath.Glob(filepath.Join(c.charts, "gitlab*", "templates"))
 			for _, folder := range folders {
@@ -145,18 +82,75 @@ func TestInstallersAgreeOnCases(t *testing.T) {
 				must(t, err)
 				must(t, file.Close())
 			}
-			c.compare(t)
+			c.compareInstallers(t)
 		})
 	}
 }
 
-// readRevision reads a file, or the files of a folder.
-func readRevision(t *testing.T, path string) gitLabRevision {
-	t.Helper()
+// All installers get the same findings for single mistakes in the values, and for seeded mixes of three.
+// PUBLISHED_CHARTS takes the place of the stand-in charts.
+func TestInstallersAgreeOnSwitches(t *testing.T) {
+	folder := gitLabChartFolder(t)
+	_, published := os.LookupEnv("PUBLISHED_CHARTS")
+
+	names := slices.Sorted(maps.Keys(mistakes))
+	var trials [][]string
+	for _, name := range names {
+		if randomFor(name).IntN(*every) == 0 {
+			trials = append(trials, []string{name})
+		}
+	}
+
+	random := randomFor("mixes")
+	for range *mixes {
+		order := random.Perm(len(names))
+		trials = append(trials, []string{names[order[0]], names[order[1]], names[order[2]]})
+	}
+
+	for _, trial := range trials {
+		t.Run(strings.Join(trial, "+"), func(t *testing.T) {
+			t.Parallel()
+			first := mistakes[trial[0]]
+			c := gitLabChange{
+				charts:     folder,
+				after:      revisionWithMistakes(t, first.to, trial),
+				skipsMinor: trial[0] == "skipped stop",
+			}
+			if first.from != "" {
+				c.before = revisionWithMistakes(t, first.from, nil)
+			}
+			found := c.compareInstallers(t)
+			if published && len(trial) == 1 && first.want != "" && !slices.Contains(found, first.want) {
+				t.Errorf("a GitLabCore gets %q, want %s", found, first.want)
+			}
+		})
+	}
+}
+
+// sets reports whether the JSON of the chart values contains a text.
+func (r gitLabRevision) sets(text string) bool {
+	chart := r.core.Spec.Chart
+	return chart != nil && chart.Values != nil && strings.Contains(string(chart.Values.Raw), text)
+}
+
+// hasOneGitLabCore reports whether a case validates one GitLabCore that can be rewritten for the other installers.
+func (c storedCase) hasOneGitLabCore() bool {
+	if filepath.Dir(c.name) != "gitlab" || !c.isValidation() || !slices.Contains(c.Args, "charts") {
+		return false
+	}
+
+	before := readRevision(c.files, "old").core
+	after := readRevision(c.files, c.Args[len(c.Args)-1]).core
+	return after != nil && (before == nil || before.Name == after.Name)
+}
+
+// readRevision reads a file, or the files of a folder. The result has a GitLabCore only if there is exactly one, with a
+// fixed version and all its values.
+func readRevision(repository fs.FS, name string) gitLabRevision {
 	var out gitLabRevision
-	files, _ := filepath.Glob(filepath.Join(path, "*.yaml"))
-	for _, file := range append(files, path) {
-		text, _ := os.ReadFile(file) // A folder has none.
+	files, _ := fs.Glob(repository, path.Join(name, "*.yaml"))
+	for _, file := range append(files, path.Clean(name)) {
+		text, _ := fs.ReadFile(repository, file) // A folder has none.
 		for document := range strings.SplitSeq(string(text), "\n---\n") {
 			core := &v2alpha1.GitLabCore{}
 			switch {
@@ -171,115 +165,23 @@ func readRevision(t *testing.T, path string) gitLabRevision {
 			}
 		}
 	}
+
 	return out
 }
 
-const workingValues = `
-global:
-  hosts: {domain: example.com}
-  psql: {host: db.example.com, password: {secret: servers, key: postgresql}}
-  redis: {host: redis.example.com, auth: {secret: servers, key: redis}}
-  appConfig: {object_store: {enabled: true, connection: {secret: servers, key: storage}}}
-  ingress: {class: traefik, configureCertmanager: false, tls: {secretName: tls}}
-gitlab:
-  gitlab-shell: {service: {type: LoadBalancer}}
-  toolbox: {backups: {objectStorage: {config: {secret: servers, key: s3cfg}}}}`
-
-const (
-	withIngress = `global: {ingress: {enabled: true}}`
-	withGateway = `global: {gatewayApi: {enabled: true, configureCertmanager: false, gatewayRef: {name: edge, namespace: code}}}`
-	noServers   = `{postgresql: {install: false}, redis: {install: false}, global: {minio: {enabled: false}}}`
-)
-
-// mistake is an edit of working values, or of the chart version. Want is a finding that a GitLabCore gets for it.
-type mistake struct{ from, to, edit, want string }
-
-var mistakes = map[string]mistake{
-	"none":                {"10.2.4", "10.3.0", "", ""},
-	"lower patch":         {"10.2.4", "10.2.1", "", "error VersionDowngrade"},
-	"lower minor":         {"10.3.0", "10.2.4", "", "error VersionDowngrade"},
-	"lower major":         {"10.0.2", "9.11.4", noServers, "error VersionDowngrade"},
-	"lower pin":           {"10.3.0", "10.3.0", `global: {gitlabVersion: 19.2.1}`, "error VersionDowngrade"},
-	"one older tag":       {"", "10.3.0", `gitlab: {sidekiq: {image: {tag: v19.2.1}}}`, "error VersionDowngrade"},
-	"skipped stop":        {"10.1.2", "10.3.0", "", ""},
-	"lost Ingress":        {"9.11.4", "10.0.2", `global: {ingress: {enabled: null}}`, "error RouteRemoved"},
-	"other Rails keys":    {"10.3.0", "10.3.0", `global: {railsSecrets: {secret: other}}`, "error DataDetached"},
-	"host with port":      {"", "10.3.0", `global: {psql: {host: "db:5432"}}`, "error HostInvalid"},
-	"host with scheme":    {"", "10.3.0", `global: {redis: {host: "redis://redis"}}`, "error HostInvalid"},
-	"images held back":    {"10.2.1", "10.2.4", `global: {gitlabVersion: 19.2.1}`, "warning ImagesHeldBack"},
-	"unmaintained minor":  {"", "10.0.2", "", "warning MinorUnmaintained"},
-	"Ingress turned off":  {"10.3.0", "10.3.0", `global: {ingress: {enabled: false}}`, "warning NoRoute"},
-	"no route":            {"", "10.3.0", `global: {ingress: {enabled: null}}`, "warning NoRoute"},
-	"no SSH":              {"", "10.3.0", `gitlab: {gitlab-shell: null}`, "warning NoRoute"},
-	"no controller":       {"", "10.3.0", `global: {ingress: {class: null}}`, "warning NoRoute"},
-	"short timeout":       {"", "10.1.2", withGateway, "warning RouteTimeout"},
-	"no Secret for Redis": {"", "10.3.0", `global: {redis: {auth: null}}`, "warning NotProvided"},
-	"text for a port":     {"", "10.3.0", `global: {psql: {port: abc}}`, "warning ValueMisread"},
-	"bundled server":      {"", "9.11.4", `redis: null`, "warning BundledServer"},
-	"backup left off": {
-		"", "10.3.0", `gitlab: {toolbox: {backups: {cron: {schedule: "0 2 * * *"}}}}`, "warning SettingInvalid",
-	},
-	"ignored image globals": {
-		"", "10.3.0", `global: {imagePullSecrets: [{name: login}], imageRegistry: mirror}`, "warning SettingInvalid",
-	},
-	"shared certificate": {
-		"", "10.3.0", `global: {ingress: {annotations: {cert-manager.io/cluster-issuer: acme}}}`, "warning NotProvided",
-	},
-	"backup through pooler": {
-		"", "10.3.0", `{global: {psql: {host: pgbouncer}}, gitlab: {toolbox: {backups: {cron: {enabled: true}}}}}`,
-		"warning BackupThroughPooler",
-	},
-	"external Gitaly": {
-		"10.2.4", "10.3.0", `global: {gitaly: {external: [{name: far, hostname: gitaly.example.com}]}}`,
-		"warning ExternalGitalyNotUpgraded",
-	},
-}
-
-// Law G7, on single mistakes and seeded mixes of them. PUBLISHED_CHARTS takes the place of the stand-ins.
-func TestInstallersAgreeOnSwitches(t *testing.T) {
-	folder, published := os.LookupEnv("PUBLISHED_CHARTS")
-	if !published {
-		folder = t.TempDir()
-		must(t, charts.GitLab().WriteArchives(folder, charts.Published()...))
-	}
-	names := slices.Sorted(maps.Keys(mistakes))
-	var trials [][]string
-	for _, name := range names {
-		if randomFor(name).IntN(*every) == 0 {
-			trials = append(trials, []string{name})
-		}
-	}
-	random := randomFor("mixes")
-	for range *mixes {
-		order := random.Perm(len(names))
-		trials = append(trials, []string{names[order[0]], names[order[1]], names[order[2]]})
-	}
-	for _, trial := range trials {
-		t.Run(strings.Join(trial, "+"), func(t *testing.T) {
-			t.Parallel()
-			first := mistakes[trial[0]]
-			c := gitLabChange{charts: folder, after: switched(t, first.to, trial), skipsMinor: trial[0] == "skipped stop"}
-			if first.from != "" {
-				c.before = switched(t, first.from, nil)
-			}
-			found := c.compare(t)
-			if published && len(trial) == 1 && first.want != "" && !slices.Contains(found, first.want) {
-				t.Errorf("a GitLabCore gets %q, want %s", found, first.want)
-			}
-		})
-	}
-}
-
-// switched returns the working values with the edits of some mistakes.
-func switched(t *testing.T, version string, names []string) gitLabRevision {
+// revisionWithMistakes returns the working values with the edits of some mistakes.
+func revisionWithMistakes(t *testing.T, version string, names []string) gitLabRevision {
 	t.Helper()
+
 	edits := []string{workingValues, withIngress}
 	if strings.HasPrefix(version, "9.") {
 		edits = append(edits, noServers)
 	}
+
 	for _, name := range names {
 		edits = append(edits, mistakes[name].edit)
 	}
+
 	text := mergedValues(t, edits)
 	core := &v2alpha1.GitLabCore{}
 	must(t, yaml.Unmarshal(fmt.Appendf(nil, resources[byOperator], "gitlab", "code", version, text), core))
@@ -324,6 +226,7 @@ spec:
 // write gives an installer the effective values of the GitLabCore, with the operator's defaults and overrides.
 func (r gitLabRevision) write(t *testing.T, folder, installer string) {
 	t.Helper()
+
 	version := r.core.Spec.Version.Version
 	layers, err := derive.GitLabCore(r.core, derive.GitLabCoreFacts{
 		ChartVersion: version, Settings: derive.Settings{ManagerServiceAccount: "gitlab-manager"},
@@ -335,14 +238,17 @@ func (r gitLabRevision) write(t *testing.T, folder, installer string) {
 	if installer == byFluxWithSecret {
 		format = fluxWithSecret("global.email.from")
 	}
+
 	text := fmt.Sprintf(format, r.core.Name, r.core.Namespace, version, effective)
 	if installer != byHelm {
 		text += r.beside
 	}
+
 	must(t, os.Mkdir(folder, 0o755))
 	must(t, os.WriteFile(filepath.Join(folder, "gitlab.yaml"), []byte(text+"\n"), 0o644))
 }
 
+// chartOf returns the path of a revision's chart.
 func (c gitLabChange) chartOf(r gitLabRevision) string {
 	found, _ := filepath.Glob(filepath.Join(c.charts, "gitlab-"+r.core.Spec.Version.Version+"*"))
 	return append(found, filepath.Join(c.charts, "gitlab"))[0]
@@ -351,12 +257,22 @@ func (c gitLabChange) chartOf(r gitLabRevision) string {
 // verdict returns the severities and codes that an installer gets, and their messages.
 func (c *gitLabChange) verdict(t *testing.T, installer string) map[string]string {
 	t.Helper()
+
 	work := t.TempDir()
 	c.after.write(t, filepath.Join(work, "new"), installer)
 	args := []string{"validate", "--all-warnings", "--charts", c.charts, "new"}
 	if installer == byHelm {
 		core := c.after.core
-		args = []string{"helm", "validate", core.Name, c.chartOf(c.after), "-n", core.Namespace, "-f", "new/gitlab.yaml"}
+		args = []string{
+			"helm",
+			"validate",
+			core.Name,
+			c.chartOf(c.after),
+			"-n",
+			core.Namespace,
+			"-f",
+			"new/gitlab.yaml",
+		}
 	}
 	if c.before.core != nil {
 		c.before.write(t, filepath.Join(work, "old"), installer)
@@ -366,22 +282,26 @@ func (c *gitLabChange) verdict(t *testing.T, installer string) map[string]string
 			args = append(args, "--base", "old")
 		}
 	}
+
 	text, _ := output(t, commandUnderTest(), work, append(args, "-o", "json")...)
 	var report struct {
 		Results []struct{ Severity, Code, Field, Message string }
 	}
+
 	must(t, json.Unmarshal(text, &report))
 	c.notesRoute = strings.Contains(string(text), "the release has no route for")
 	out := map[string]string{}
 	for _, r := range report.Results {
 		out[r.Severity+" "+r.Code] = r.Field + ": " + r.Message
 	}
+
 	return out
 }
 
-// compare requires the verdict of a GitLabCore from the other installers, and returns it.
-func (c gitLabChange) compare(t *testing.T) []string {
+// compareInstallers requires the verdict of a GitLabCore from the other installers, and returns it.
+func (c gitLabChange) compareInstallers(t *testing.T) []string {
 	t.Helper()
+
 	want := c.verdict(t, byOperator)
 	c.found = want
 	for _, installer := range []string{byHelm, byFlux, byFluxWithSecret, byArgoCD} {
@@ -391,18 +311,13 @@ func (c gitLabChange) compare(t *testing.T) []string {
 				t.Errorf("seed %d: %s misses %s: %s", *seed, installer, found, message)
 			}
 		}
+
 		for found, message := range got {
 			if want[found] == "" && !c.mayDiffer(found, installer) {
 				t.Errorf("seed %d: %s adds %s: %s", *seed, installer, found, message)
 			}
 		}
 	}
-	return slices.Sorted(maps.Keys(want))
-}
 
-func (c gitLabChange) mayDiffer(found, installer string) bool {
-	_, code, _ := strings.Cut(found, " ")
-	return slices.ContainsFunc(intendedDifferences, func(d difference) bool {
-		return slices.Contains(strings.Fields(d.codes), code) && d.applies(c, installer)
-	})
+	return slices.Sorted(maps.Keys(want))
 }

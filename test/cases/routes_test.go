@@ -26,91 +26,116 @@ type routedRelease struct {
 	args []string
 }
 
-// newRoutedRelease uses the chart of a case, or the published chart if PUBLISHED_CHARTS is set.
-func newRoutedRelease(t *testing.T) routedRelease {
-	t.Helper()
-
-	work := filepath.Join(t.TempDir(), "case")
-	checkout(t, "real-values/chosen-own-route-warned", work)
-
-	chart := "charts/gitlab-10.0.2"
-	if folder := os.Getenv("PUBLISHED_CHARTS"); folder != "" {
-		chart = filepath.Join(folder, "gitlab-10.3.0.tgz")
-	}
-
-	return routedRelease{work: work, args: []string{"helm", "validate", "gitlab", chart, "-f", "values.yaml"}}
-}
-
-func (r routedRelease) writeValues(t *testing.T, file string, edits ...string) {
-	t.Helper()
-
-	const others = `
-registry: {enabled: false}
-global: {gatewayApi: {enabled: false, installEnvoy: false, configureCertmanager: false}}`
-	text := mergedValues(t, append([]string{workingValues, withIngress, others}, edits...))
-	writeText(t, r.work, file, string(text))
-}
-
-// Law G7: a route that was turned off in writing is a note, unless the running release has that route.
+// A route that was turned off in writing is a note, unless the running release has that route.
 func TestHelmNotesOnlyRoutesThatWereOff(t *testing.T) {
-	for name, c := range map[string]struct {
-		before, after []string
-		config        string
-		exit          int
-		has, lacks    string
+	tests := []struct {
+		name         string
+		before       []string // Edits of the running values, or nil for an install.
+		after        []string // Edits of the new values.
+		config       string
+		wantExitCode int
+		wantMatch    string
+		wantNoMatch  string // Defaults to any NoRoute finding.
 	}{
-		"turned off": {after: []string{ingressOff}, has: notesHTTP},
-		"turned off for webservice": {
-			after: []string{`global: {ingress: {enabled: null}}`, `gitlab: {webservice: {ingress: {enabled: false}}}`},
-			has:   notesHTTP,
+		{name: "notes an Ingress that is turned off", after: []string{ingressOff}, wantMatch: notesHTTP},
+		{
+			name: "notes an Ingress that is turned off for webservice",
+			after: []string{
+				`global: {ingress: {enabled: null}}`,
+				`gitlab: {webservice: {ingress: {enabled: false}}}`,
+			},
+			wantMatch: notesHTTP,
 		},
-		"no SSH either": {after: []string{ingressOff, sshInternal}, has: notesHTTP + ", ssh"},
-		"SSH turned off": {
-			after: []string{sshInternal, `gitlab: {gitlab-shell: {gatewayRoute: {enabled: false}}}`},
-			has:   "the release has no route for ssh;",
+		{
+			name:      "notes both routes if SSH is internal too",
+			after:     []string{ingressOff, sshInternal},
+			wantMatch: notesHTTP + ", ssh",
 		},
-		"Ingress forgotten": {
-			after: []string{`global: {ingress: {enabled: null}}`, sshInternal}, has: warnsOfHTTP, lacks: warnsOfSSH,
+		{
+			name:      "notes an SSH route that is turned off",
+			after:     []string{sshInternal, `gitlab: {gitlab-shell: {gatewayRoute: {enabled: false}}}`},
+			wantMatch: "the release has no route for ssh;",
 		},
-		"SSH forgotten":   {after: []string{sshInternal}, has: warnsOfSSH, lacks: warnsOfHTTP},
-		"off in the base": {before: []string{ingressOff}, after: []string{ingressOff, `global: {time_zone: CET}`}},
-		"Ingress removed": {before: []string{}, after: []string{ingressOff}, has: warnsOfHTTP, lacks: notesHTTP},
-		"SSH removed beside an own route": {
-			before: []string{ingressOff}, after: []string{ingressOff, sshInternal}, has: warnsOfSSH, lacks: warnsOfHTTP,
+		{
+			name:        "warns of a forgotten Ingress",
+			after:       []string{`global: {ingress: {enabled: null}}`, sshInternal},
+			wantMatch:   warnsOfHTTP,
+			wantNoMatch: warnsOfSSH,
 		},
-		"raised to an error": {
-			after: []string{ingressOff}, config: "severity: {NoRoute: error}",
-			exit: 1, has: "error: .*no Ingress", lacks: notesHTTP,
+		{
+			name:        "warns of a forgotten SSH route",
+			after:       []string{sshInternal},
+			wantMatch:   warnsOfSSH,
+			wantNoMatch: warnsOfHTTP,
 		},
-		"ignore without a route": {
-			before: []string{}, after: []string{ingressOff, sshInternal}, config: "ignores: [{code: NoRoute, reason: r}]",
+		{
+			name:   "accepts an Ingress that was off before",
+			before: []string{ingressOff},
+			after:  []string{ingressOff, `global: {time_zone: CET}`},
 		},
-		"unknown route": {
-			config: "ignores: [{code: NoRoute, route: web, reason: r}]", exit: 2, has: `unknown route "web"`,
+		{
+			name:        "warns of a removed Ingress",
+			before:      []string{},
+			after:       []string{ingressOff},
+			wantMatch:   warnsOfHTTP,
+			wantNoMatch: notesHTTP,
 		},
-	} {
-		t.Run(name, func(t *testing.T) {
+		{
+			name:        "warns only of SSH if the Ingress was off before",
+			before:      []string{ingressOff},
+			after:       []string{ingressOff, sshInternal},
+			wantMatch:   warnsOfSSH,
+			wantNoMatch: warnsOfHTTP,
+		},
+		{
+			name:         "fails if the severity is raised",
+			after:        []string{ingressOff},
+			config:       "severity: {NoRoute: error}",
+			wantExitCode: 1,
+			wantMatch:    "error: .*no Ingress",
+			wantNoMatch:  notesHTTP,
+		},
+		{
+			name:   "an ignore without a route covers both",
+			before: []string{},
+			after:  []string{ingressOff, sshInternal},
+			config: "ignores: [{code: NoRoute, reason: r}]",
+		},
+		{
+			name:         "refuses an ignore of an unknown route",
+			config:       "ignores: [{code: NoRoute, route: web, reason: r}]",
+			wantExitCode: 2,
+			wantMatch:    `unknown route "web"`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 
 			release := newRoutedRelease(t)
-			release.writeValues(t, "values.yaml", c.after...)
-			writeText(t, release.work, ".portcullis.yaml", "version: 1\n"+c.config)
-			if c.before != nil {
-				release.writeValues(t, "running.yaml", c.before...)
+			release.writeValues(t, "values.yaml", tt.after...)
+			writeText(t, release.work, ".portcullis.yaml", "version: 1\n"+tt.config)
+			if tt.before != nil {
+				release.writeValues(t, "running.yaml", tt.before...)
 				release.args = append(release.args, "--base-values", "running.yaml")
 			}
 
-			lacks := cmp.Or(c.lacks, `\[NoRoute\]`)
-			want := testCase{Args: release.args, Exit: []int{c.exit}, Has: []string{c.has}, Lacks: []string{lacks}}
+			want := testCase{
+				Args:  release.args,
+				Exit:  []int{tt.wantExitCode},
+				Has:   []string{tt.wantMatch},
+				Lacks: []string{cmp.Or(tt.wantNoMatch, `\[NoRoute\]`)},
+			}
 			want.check(t, inProcess, release.work)
 		})
 	}
 }
 
+// The ignore that a warning suggests silences that warning, and not the one about the other route.
 func TestTheAdvisedIgnoreCoversOneRoute(t *testing.T) {
 	for name, c := range map[string]struct{ edit, ignored, other string }{
-		"http": {ingressOff, warnsOfHTTP, warnsOfSSH},
-		"ssh":  {sshInternal, warnsOfSSH, warnsOfHTTP},
+		"http": {edit: ingressOff, ignored: warnsOfHTTP, other: warnsOfSSH},
+		"ssh":  {edit: sshInternal, ignored: warnsOfSSH, other: warnsOfHTTP},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -135,4 +160,30 @@ func TestTheAdvisedIgnoreCoversOneRoute(t *testing.T) {
 			want.check(t, inProcess, release.work)
 		})
 	}
+}
+
+// newRoutedRelease uses the chart of a case, or the published chart if PUBLISHED_CHARTS is set.
+func newRoutedRelease(t *testing.T) routedRelease {
+	t.Helper()
+
+	work := filepath.Join(t.TempDir(), "case")
+	checkout(t, "real-values/chosen-own-route-warned", work)
+
+	chart := "charts/gitlab-10.0.2"
+	if folder := os.Getenv("PUBLISHED_CHARTS"); folder != "" {
+		chart = filepath.Join(folder, "gitlab-10.3.0.tgz")
+	}
+
+	return routedRelease{work: work, args: []string{"helm", "validate", "gitlab", chart, "-f", "values.yaml"}}
+}
+
+// writeValues writes working values with some merge patches.
+func (r routedRelease) writeValues(t *testing.T, file string, edits ...string) {
+	t.Helper()
+
+	const others = `
+registry: {enabled: false}
+global: {gatewayApi: {enabled: false, installEnvoy: false, configureCertmanager: false}}`
+	text := mergedValues(t, append([]string{workingValues, withIngress, others}, edits...))
+	writeText(t, r.work, file, string(text))
 }

@@ -3,6 +3,7 @@
 package cases_test
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -26,16 +27,21 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
+// TestMain isolates the tests from the settings of Git.
 func TestMain(m *testing.M) {
 	// Git must read neither the settings nor the ignored names of whoever runs the tests.
 	for name, value := range map[string]string{
-		"GIT_CONFIG_GLOBAL": os.DevNull, "GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": "core.excludesFile", "GIT_CONFIG_VALUE_0": os.DevNull,
+		"GIT_CONFIG_GLOBAL":  os.DevNull,
+		"GIT_CONFIG_COUNT":   "1",
+		"GIT_CONFIG_KEY_0":   "core.excludesFile",
+		"GIT_CONFIG_VALUE_0": os.DevNull,
 	} {
 		err := os.Setenv(name, value)
 		if err != nil {
 			log.Fatal(err)
 		}
 	}
+
 	log.SetOutput(io.Discard) // As the command does.
 	m.Run()
 }
@@ -47,6 +53,7 @@ type runner func(t *testing.T, dir string, stdout, stderr io.Writer, args []stri
 func asProgram(binary string) runner {
 	return func(t *testing.T, dir string, stdout, stderr io.Writer, args []string) int {
 		t.Helper()
+
 		cmd := exec.CommandContext(t.Context(), binary, args...)
 		cmd.Dir = dir
 		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir()}
@@ -64,30 +71,48 @@ func asProgram(binary string) runner {
 // inProcess runs the command in the test's own process, and downloads nothing.
 func inProcess(t *testing.T, dir string, stdout, stderr io.Writer, args []string) int {
 	t.Helper()
-	at := func(name string) string {
+
+	absolute := func(name string) string {
 		if filepath.IsAbs(name) {
 			return name
 		}
 		return filepath.Join(dir, name)
 	}
+
 	cache := t.TempDir()
 	puller := func(options cli.PullOptions) *once.Puller {
-		return once.New(once.Options{Folder: cache, Offline: true, Logf: options.Logf, Limits: chart.DefaultLimits(), Now: time.Now})
+		return once.New(
+			once.Options{
+				Folder:  cache,
+				Offline: true,
+				Logf:    options.Logf,
+				Limits:  chart.DefaultLimits(),
+				Now:     time.Now,
+			},
+		)
 	}
+
 	return cli.Run(t.Context(), cli.Env{
-		Name: "portcullis", Build: cli.Build{Version: "(devel)"}, WorkingDir: dir, Stdin: strings.NewReader(""), Stdout: stdout, Stderr: stderr,
-		Now: time.Now, Branches: gitfs.Branches, Ignored: gitfs.Ignored,
+		Name:       "portcullis",
+		Build:      cli.Build{Version: "(devel)"},
+		WorkingDir: dir,
+		Stdin:      strings.NewReader(""),
+		Stdout:     stdout,
+		Stderr:     stderr,
+		Now:        time.Now,
+		Branches:   gitfs.Branches,
+		Ignored:    gitfs.Ignored,
 		Lookup:     func(string) (string, bool) { return "", false },
-		DirFS:      func(name string) fs.FS { return os.DirFS(at(name)) },
-		CreateFile: func(name string, content []byte) error { return os.WriteFile(at(name), content, 0o644) },
-		MakeDir:    func(name string, mode fs.FileMode) error { return os.MkdirAll(at(name), mode) },
+		DirFS:      func(name string) fs.FS { return os.DirFS(absolute(name)) },
+		CreateFile: func(name string, content []byte) error { return os.WriteFile(absolute(name), content, 0o644) },
+		MakeDir:    func(name string, mode fs.FileMode) error { return os.MkdirAll(absolute(name), mode) },
 		Puller:     func(options cli.PullOptions) replay.Puller { return puller(options) },
 		GitLabCharts: func(ctx context.Context, options cli.PullOptions) chart.Publisher {
 			return puller(options).GitLab(ctx, once.GitLabSource{Repository: "https://charts.example.com"})
 		},
 		Helm: func(_ context.Context, flags cli.HelmDownload) workspace.HelmClient { return localHelm{flags: flags} },
 		Root: func(name string) (fs.FS, error) {
-			root, err := os.OpenRoot(at(name))
+			root, err := os.OpenRoot(absolute(name))
 			if err != nil {
 				return nil, err
 			}
@@ -110,3 +135,24 @@ type localHelm struct {
 }
 
 func (h localHelm) Namespace() string { return cmp.Or(h.flags.ReleaseNamespace, "default") }
+
+// output returns what the command prints to standard output, and its exit code.
+func output(t *testing.T, command runner, dir string, args ...string) ([]byte, int) {
+	t.Helper()
+
+	var text bytes.Buffer
+	code := command(t, dir, &text, io.Discard, args)
+	return text.Bytes(), code
+}
+
+// diffOutput is the JSON form of a diff.
+type diffOutput struct {
+	Hazards  []struct{ Code string }
+	Releases []struct {
+		Name    string
+		Objects []struct{ Change, Kind, Namespace, Name string }
+	}
+
+	Folded       int
+	ChangedPaths map[string][]string
+}

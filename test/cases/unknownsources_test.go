@@ -28,29 +28,17 @@ type harmfulEdit struct {
 	from, to string
 	// before and after are the values of the two revisions.
 	before, after string
-	// unrelated are the target paths that cannot prevent the harm.
-	unrelated []string
-	// related are the target paths that can.
-	related []string
+	// wantErrorWith has the unknown target paths that cannot prevent the harm.
+	wantErrorWith []string
+	// wantWarningWith has the unknown target paths that can.
+	wantWarningWith []string
 }
 
 // otherGitLabValues are values that the published charts need in addition to workingValues.
 const otherGitLabValues = "{certmanager-issuer: {email: ops@example.com}, registry: {storage: {secret: registry}}}"
 
-// gitLabChartFolder returns PUBLISHED_CHARTS, or else a folder with the stand-ins.
-func gitLabChartFolder(t *testing.T) string {
-	t.Helper()
-
-	folder, published := os.LookupEnv("PUBLISHED_CHARTS")
-	if !published {
-		folder = t.TempDir()
-		must(t, charts.GitLab().WriteArchives(folder, charts.Published()...))
-	}
-
-	return folder
-}
-
-// Law C11 in both directions, on GitLab's chart. PUBLISHED_CHARTS takes the place of the stand-ins.
+// A harmful edit of GitLab's values stays an error beside a Secret of unknown content, and becomes a warning only if
+// that Secret could prevent the harm. PUBLISHED_CHARTS takes the place of the stand-in charts.
 func TestUnknownSourcesOfGitLab(t *testing.T) {
 	folder := gitLabChartFolder(t)
 	_, published := os.LookupEnv("PUBLISHED_CHARTS")
@@ -59,48 +47,64 @@ func TestUnknownSourcesOfGitLab(t *testing.T) {
 
 	edits := map[string]harmfulEdit{
 		"keys are named": {
-			code: "DataDetached", from: "10.3.0", after: "global: {railsSecrets: {secret: new}}",
-			unrelated: []string{"global.email.from", "global.psql.host"},
-			related:   []string{wholeFile},
+			code:            "DataDetached",
+			from:            "10.3.0",
+			after:           "global: {railsSecrets: {secret: new}}",
+			wantErrorWith:   []string{"global.email.from", "global.psql.host"},
+			wantWarningWith: []string{wholeFile},
 		},
 		"keys are renamed": {
-			code: "DataDetached", from: "10.3.0",
-			before: "global: {railsSecrets: {secret: old}}", after: "global: {railsSecrets: {secret: new}}",
-			unrelated: []string{wholeFile},
+			code:          "DataDetached",
+			from:          "10.3.0",
+			before:        "global: {railsSecrets: {secret: old}}",
+			after:         "global: {railsSecrets: {secret: new}}",
+			wantErrorWith: []string{wholeFile},
 		},
 		"keys are no longer named": {
-			code: "DataDetached", from: "10.3.0", before: "global: {railsSecrets: {secret: old}}",
-			unrelated: []string{"global.smtp.enabled"},
-			related:   []string{wholeFile},
+			code:            "DataDetached",
+			from:            "10.3.0",
+			before:          "global: {railsSecrets: {secret: old}}",
+			wantErrorWith:   []string{"global.smtp.enabled"},
+			wantWarningWith: []string{wholeFile},
 		},
 		"PostgreSQL is removed": {
-			code: "ServerRemoved", from: "9.11.4",
-			before: "global: {psql: null}", after: "{global: {psql: {host: null}}, postgresql: {install: false}}",
-			unrelated: []string{"global.email.from"},
-			related:   []string{wholeFile},
+			code:            "ServerRemoved",
+			from:            "9.11.4",
+			before:          "global: {psql: null}",
+			after:           "{global: {psql: {host: null}}, postgresql: {install: false}}",
+			wantErrorWith:   []string{"global.email.from"},
+			wantWarningWith: []string{wholeFile},
 		},
 		"PostgreSQL is left with the upgrade": {
-			code: "ServerRemoved", from: "9.11.4", to: "10.0.2", before: "global: {psql: null}",
-			unrelated: []string{"global.email.from"},
-			related:   []string{wholeFile},
+			code:            "ServerRemoved",
+			from:            "9.11.4",
+			to:              "10.0.2",
+			before:          "global: {psql: null}",
+			wantErrorWith:   []string{"global.email.from"},
+			wantWarningWith: []string{wholeFile},
 		},
 		"Ingress is lost": {
-			code: "RouteRemoved", from: "9.11.4", to: "10.0.2", before: noServers,
-			unrelated: []string{"global.email.from", "global.hosts.domain"},
-			related:   []string{wholeFile},
+			code:            "RouteRemoved",
+			from:            "9.11.4",
+			to:              "10.0.2",
+			before:          noServers,
+			wantErrorWith:   []string{"global.email.from", "global.hosts.domain"},
+			wantWarningWith: []string{wholeFile},
 		},
 		"stop is skipped": {
-			code: "UpgradePathBroken", from: "10.1.2", to: "10.3.0",
-			unrelated: []string{"global.email.from"},
-			related:   []string{wholeFile},
+			code:            "UpgradePathBroken",
+			from:            "10.1.2",
+			to:              "10.3.0",
+			wantErrorWith:   []string{"global.email.from"},
+			wantWarningWith: []string{wholeFile},
 		},
 	}
 	if published { // The stand-ins have no upgradeCheck.enabled.
 		edits["stop is skipped in writing"] = harmfulEdit{
 			code: "UpgradePathBroken", from: "10.1.2", to: "10.3.0",
 			before: fmt.Sprintf(check, "19.1.2"), after: fmt.Sprintf(check, "19.3.0"),
-			unrelated: []string{wholeFile},
-			related:   []string{"upgradeCheck.enabled"},
+			wantErrorWith:   []string{wholeFile},
+			wantWarningWith: []string{"upgradeCheck.enabled"},
 		}
 	}
 
@@ -154,7 +158,7 @@ stringData:
   {{- if and .Values.signed (ne (len .Values.token) 64) }}{{ fail "cannot sign" }}{{ end }}`
 )
 
-// Law C11 in both directions, on a chart that the command has no rules for.
+// The same holds for a chart that the command has no rules for.
 func TestUnknownSourcesOfAnyChart(t *testing.T) {
 	folder := t.TempDir()
 	must(t, os.CopyFS(folder, fstest.MapFS{
@@ -167,40 +171,51 @@ func TestUnknownSourcesOfAnyChart(t *testing.T) {
 
 	edits := map[string]harmfulEdit{
 		"claim that values can keep": {
-			code: "DataLoss", before: "data: {enabled: true}", after: "data: {enabled: false}",
-			unrelated: []string{"password", "metrics.enabled"},
-			related:   []string{wholeFile, "data.keep", "mode"},
+			code:            "DataLoss",
+			before:          "data: {enabled: true}",
+			after:           "data: {enabled: false}",
+			wantErrorWith:   []string{"password", "metrics.enabled"},
+			wantWarningWith: []string{wholeFile, "data.keep", "mode"},
 		},
 		"claim that no value can keep": {
-			code: "DataLoss", before: "cache: {enabled: true}", after: "cache: {enabled: false}",
-			unrelated: []string{wholeFile, "mode"},
+			code:          "DataLoss",
+			before:        "cache: {enabled: true}",
+			after:         "cache: {enabled: false}",
+			wantErrorWith: []string{wholeFile, "mode"},
 		},
 		"claim that was on by default": {
-			code: "DataLoss", after: "cache: {enabled: false}",
-			unrelated: []string{"password"},
-			related:   []string{wholeFile},
+			code:            "DataLoss",
+			after:           "cache: {enabled: false}",
+			wantErrorWith:   []string{"password"},
+			wantWarningWith: []string{wholeFile},
 		},
 		"class is changed": {
-			code: "UpdateRefused", before: "data: {class: slow}", after: "data: {class: fast}",
-			unrelated: []string{wholeFile, "password"},
-			related:   []string{"data.enabled"},
+			code:            "UpdateRefused",
+			before:          "data: {class: slow}",
+			after:           "data: {class: fast}",
+			wantErrorWith:   []string{wholeFile, "password"},
+			wantWarningWith: []string{"data.enabled"},
 		},
 		"class is named": {
-			code: "UpdateRefused", after: "data: {class: fast}",
-			unrelated: []string{"password"},
-			related:   []string{wholeFile},
+			code:            "UpdateRefused",
+			after:           "data: {class: fast}",
+			wantErrorWith:   []string{"password"},
+			wantWarningWith: []string{wholeFile},
 		},
 		"required value is missing": {
-			code: "RenderFailed", after: "mail: {enabled: true}",
-			unrelated: []string{"password", "token", "metrics.enabled"},
-			related:   []string{wholeFile},
+			code:            "RenderFailed",
+			after:           "mail: {enabled: true}",
+			wantErrorWith:   []string{"password", "token", "metrics.enabled"},
+			wantWarningWith: []string{wholeFile},
 		},
 		"form of a value is checked": {
-			code: "RenderFailed", after: "signed: true",
-			unrelated: []string{"password"},
-			related:   []string{"token"},
+			code:            "RenderFailed",
+			after:           "signed: true",
+			wantErrorWith:   []string{"password"},
+			wantWarningWith: []string{"token"},
 		},
 	}
+
 	for name, edit := range edits {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -211,6 +226,19 @@ func TestUnknownSourcesOfAnyChart(t *testing.T) {
 	}
 }
 
+// gitLabChartFolder returns PUBLISHED_CHARTS, or else a folder with the stand-ins.
+func gitLabChartFolder(t *testing.T) string {
+	t.Helper()
+
+	folder, published := os.LookupEnv("PUBLISHED_CHARTS")
+	if !published {
+		folder = t.TempDir()
+		must(t, charts.GitLab().WriteArchives(folder, charts.Published()...))
+	}
+
+	return folder
+}
+
 // check requires an error with each unrelated source, and a warning with each related source.
 func (e harmfulEdit) check(t *testing.T, chartFolder, chart string, common ...string) {
 	t.Helper()
@@ -218,7 +246,7 @@ func (e harmfulEdit) check(t *testing.T, chartFolder, chart string, common ...st
 	before := mergedValues(t, append(slices.Clip(common), e.before))
 	after := mergedValues(t, append(slices.Clip(common), e.after))
 
-	for want, targets := range map[string][]string{"error": e.unrelated, "warning": e.related} {
+	for want, targets := range map[string][]string{"error": e.wantErrorWith, "warning": e.wantWarningWith} {
 		for _, target := range targets {
 			work := t.TempDir()
 			must(t, os.CopyFS(work, fstest.MapFS{
@@ -258,6 +286,7 @@ func mergedValues(t *testing.T, edits []string) []byte {
 	return text
 }
 
+// releaseWithSecret returns a HelmRelease with inline values, which takes the target from an unknown Secret.
 func releaseWithSecret(chart, version string, inline []byte, target string) *fstest.MapFile {
 	format := strings.Replace(fluxWithSecret(target), "chart: gitlab", "chart: "+chart, 1)
 

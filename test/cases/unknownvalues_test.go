@@ -25,27 +25,28 @@ var changedByAnyValue = map[string]string{
 	"flux/values-files-version":         "beside a Secret, the rendered text that points to valuesFiles is withheld",
 }
 
-// Law C11: a case keeps its errors and warnings when each HelmRelease gets an unknown value that no chart reads.
+// A case keeps its errors and warnings when each HelmRelease gets an unknown value that no chart reads.
 func TestUnrelatedUnknownValueKeepsFindings(t *testing.T) {
-	for _, name := range sampled(t, testCase.reportsFindings, "unknown-inputs/") {
+	names := selectCases(t, selection{
+		appliesTo: func(c storedCase) bool {
+			isEligible := c.reportsFindings() && changedByAnyValue[c.name] == ""
+			return isEligible && len(withValuesFrom(t, c.files, unrelatedInputs["Secret"])) > 0
+		},
+		alwaysSample: []string{"unknown-inputs/"},
+		atLeast:      5,
+	})
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			if reason := changedByAnyValue[name]; reason != "" {
-				t.Skip(reason)
-			}
+			original := filepath.Join(t.TempDir(), "case")
+			want := checkout(t, name, original).findingsIn(t, original)
 
-			var want []reportedFinding
 			for input, entry := range unrelatedInputs {
 				work := filepath.Join(t.TempDir(), "case")
 				c := checkout(t, name, work)
-				if !addValuesFrom(t, work, entry) {
-					t.Skip("no HelmRelease to add a value to")
-				}
-
-				if want == nil {
-					original := filepath.Join(t.TempDir(), "case")
-					want = checkout(t, name, original).findingsIn(t, original)
+				for file, text := range withValuesFrom(t, os.DirFS(work), entry) {
+					must(t, os.WriteFile(filepath.Join(work, file), []byte(text), 0o644))
 				}
 
 				got := c.findingsIn(t, work)
@@ -62,6 +63,7 @@ func TestUnrelatedUnknownValueKeepsFindings(t *testing.T) {
 // reportedFinding identifies a finding without its line, which an added value moves.
 type reportedFinding struct{ Severity, Code, File, Field string }
 
+// findingsIn runs the case in the folder work, and returns its findings.
 func (c testCase) findingsIn(t *testing.T, work string) []reportedFinding {
 	t.Helper()
 
@@ -93,21 +95,14 @@ var (
 	flowSpec        = regexp.MustCompile(`(?m)^spec: \{`)
 )
 
-// addValuesFrom gives an entry to each HelmRelease that has no valuesFrom, and reports whether it found any.
+// withValuesFrom adds an entry to each HelmRelease that has no valuesFrom, and returns the files that this changes.
 // It edits the text, because some cases are about mistakes that a YAML encoder would correct.
-func addValuesFrom(t *testing.T, work, entry string) bool {
+func withValuesFrom(t *testing.T, files fs.FS, entry string) map[string]string {
 	t.Helper()
 
-	added := false
-	must(t, filepath.WalkDir(work, func(path string, file fs.DirEntry, err error) error {
-		if err != nil || !file.Type().IsRegular() {
-			return err
-		}
-
-		text, err := os.ReadFile(path)
-		must(t, err)
-
-		documents := strings.Split(string(text), "\n---\n")
+	changed := map[string]string{}
+	for name, text := range readTexts(t, files) {
+		documents := strings.Split(text, "\n---\n")
 		for i, document := range documents {
 			isRelease := helmReleaseKind.MatchString(document) && strings.Contains(document, "chart")
 			if !isRelease || strings.Contains(document, "valuesFrom") {
@@ -116,11 +111,11 @@ func addValuesFrom(t *testing.T, work, entry string) bool {
 
 			edited := blockSpec.ReplaceAllString(document, "spec:\n${1}valuesFrom: ["+entry+"]\n${1}")
 			documents[i] = flowSpec.ReplaceAllString(edited, "spec: {valuesFrom: ["+entry+"], ")
-			added = added || documents[i] != document
 		}
+		if edited := strings.Join(documents, "\n---\n"); edited != text {
+			changed[name] = edited
+		}
+	}
 
-		return os.WriteFile(path, []byte(strings.Join(documents, "\n---\n")), 0o644)
-	}))
-
-	return added
+	return changed
 }

@@ -14,24 +14,25 @@ import (
 	"testing"
 )
 
-// Every changed path gets exactly one verdict, and "No changes" needs each to be harmless.
+// After a random edit, diff gives each changed path exactly one verdict: compared, harmless or unread. It prints "No
+// changes" only if all are harmless.
 func TestEveryChangedPathGetsAVerdict(t *testing.T) {
-	for _, name := range sampled(t, testCase.isChange, "never-named", "visible-effect") {
+	names := selectCases(t, selection{
+		appliesTo:    storedCase.isChange,
+		alwaysSample: []string{"never-named", "visible-effect"},
+		atLeast:      10,
+	})
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			work := filepath.Join(t.TempDir(), "case")
 			c := checkout(t, name, work)
 			dir := filepath.Join(work, "old")
-			var files []string
-			must(t, fs.WalkDir(os.DirFS(dir), ".", func(file string, entry fs.DirEntry, err error) error {
-				if err == nil && entry.Type().IsRegular() && !strings.HasPrefix(entry.Name(), ".") && path.Ext(file) != ".md" {
-					files = append(files, file)
-				}
-				return err
-			}))
+			files := editableFiles(t, dir)
 			c.initRevision(t, dir)
 			run(t, dir, "git", "add", "--force", ".")
-			run(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-q", "-m", "base")
+			commitAll(t, dir)
+
 			random := randomFor(name)
 			random.Uint64() // The first number has chosen the case.
 			for _, action := range []string{"edit", "extend", "add", "delete"} {
@@ -41,7 +42,9 @@ func TestEveryChangedPathGetsAVerdict(t *testing.T) {
 				}
 				changeFile(t, action, filepath.Join(dir, file))
 				must(t, os.WriteFile(filepath.Join(dir, "NOTES.md"), []byte(action), 0o644))
+
 				checkVerdict(t, dir, action, file)
+
 				run(t, dir, "git", "checkout", "-q", ".")
 				run(t, dir, "git", "clean", "-qfd")
 			}
@@ -49,8 +52,10 @@ func TestEveryChangedPathGetsAVerdict(t *testing.T) {
 	}
 }
 
+// changeFile deletes a file, extends it with a key, or fills it with invalid YAML.
 func changeFile(t *testing.T, action, file string) {
 	t.Helper()
+
 	switch action {
 	case "delete":
 		must(t, os.Remove(file))
@@ -63,40 +68,62 @@ func changeFile(t *testing.T, action, file string) {
 	}
 }
 
+// checkVerdict runs diff on a working tree in which one file and NOTES.md have changed.
 func checkVerdict(t *testing.T, dir, action, file string) {
 	t.Helper()
+
 	report := filepath.Join(t.TempDir(), "diff.json")
 	text, code := output(t, inProcess, dir, "diff", "--base", "HEAD", "--report", "diff-json="+report)
 	if code == 2 && len(text) == 0 {
 		return // The configuration needs the file, and the command refuses to run.
 	}
+
 	data, err := os.ReadFile(report)
 	must(t, err)
 	var found diffOutput
 	must(t, json.Unmarshal(data, &found))
+
 	paths := found.ChangedPaths
 	settings, _ := os.ReadFile(filepath.Join(dir, ".portcullis.yaml")) // Most cases have none.
 	all := slices.Concat(paths["compared"], paths["harmless"], paths["unread"])
+	isHarmless := slices.Contains(paths["harmless"], file)
 	saysNoChanges := bytes.Contains(text, []byte("No changes"))
 	withoutEffect := slices.Contains(paths["withoutVisibleEffect"], file)
 	isEmpty := len(found.Releases)+len(found.Hazards) == 0
-	deletesCopyOfRoot := action == "delete" && strings.Contains(t.Name(), "dead-copy") && path.Base(file) == "application.yaml"
+	deletesCopyOfRoot := action == "delete" && strings.Contains(t.Name(), "dead-copy") &&
+		path.Base(file) == "application.yaml"
+
 	var problem string
 	switch {
 	case len(all) != 2 || !slices.Contains(all, file) || !slices.Contains(paths["harmless"], "NOTES.md"):
 		problem = "each changed file must have one verdict"
-	case slices.Contains(paths["harmless"], file) && !bytes.Contains(settings, []byte("exclude")) && !deletesCopyOfRoot:
-		problem = "nothing says that it is harmless"
-	case saysNoChanges != slices.Contains(paths["harmless"], file):
+	case isHarmless && !bytes.Contains(settings, []byte("exclude")) && !deletesCopyOfRoot:
+		problem = "the file counts as harmless, although nothing excludes it"
+	case saysNoChanges != isHarmless:
 		problem = `"No changes" must mean that every file is harmless`
 	case (withoutEffect || slices.Contains(paths["unread"], file)) && !bytes.Contains(text, []byte(file)):
 		problem = "a file that the diff does not account for must be named"
 	case withoutEffect && len(found.Releases) > 0:
-		problem = "the only edit has an effect"
+		problem = "the only edit is said to have no effect, but a release changes"
 	case slices.Contains(paths["compared"], file) && isEmpty && !withoutEffect:
-		problem = "nothing shows its effect"
+		problem = "the file counts as compared, but the diff shows nothing of it"
 	default:
 		return
 	}
+
 	t.Errorf("seed %d, %s %s: %s: %v\n%s", *seed, action, file, problem, paths, text)
+}
+
+// editableFiles lists the files below a folder that are neither hidden nor Markdown.
+func editableFiles(t *testing.T, dir string) []string {
+	t.Helper()
+
+	var files []string
+	must(t, fs.WalkDir(os.DirFS(dir), ".", func(file string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() && !strings.HasPrefix(entry.Name(), ".") && path.Ext(file) != ".md" {
+			files = append(files, file)
+		}
+		return err
+	}))
+	return files
 }

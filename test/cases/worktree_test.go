@@ -9,9 +9,51 @@ import (
 	"testing"
 )
 
-// committed returns a repository with one commit of the old revision of a case, and of a script in its folder shop.
-func committed(t *testing.T, name string) string {
+// A file that only becomes executable is classed as unread, harmless or compared, like any changed file.
+func TestAChangedModeGetsAVerdict(t *testing.T) {
+	for file, want := range map[string]testCase{
+		"shop/generate.sh": {
+			Exit: []int{2},
+			Has:  []string{`"unread": \[\s*"shop/generate.sh"`},
+		},
+		"shop/README.md": {
+			Exit: []int{0},
+			Has:  []string{`"harmless": \[\s*"shop/README.md"`},
+		},
+		"app.yaml": {
+			Exit:  []int{0},
+			Has:   []string{`"compared": \[\s*"app.yaml"`},
+			Lacks: []string{"withoutVisibleEffect"},
+		},
+	} {
+		t.Run(file, func(t *testing.T) {
+			dir := commitOldRevision(t, "changed-files/markdown-of-a-plugin")
+			run(t, dir, "git", "add", "--chmod=+x", file)
+			want.Args = strings.Fields("diff --base HEAD -o json")
+			want.check(t, inProcess, dir)
+		})
+	}
+}
+
+// A diff that is limited to the folder web still names a changed file outside it.
+func TestANamedFolderHidesNoChangedFile(t *testing.T) {
+	dir := commitOldRevision(t, "changed-files/helmfile-wildcard")
+	must(t, os.WriteFile(filepath.Join(dir, "prod/shop.yaml"), []byte("persistence: false\n"), 0o644))
+
+	want := testCase{
+		Args:  strings.Fields("diff --base HEAD web"),
+		Exit:  []int{0},
+		Has:   []string{"not compared: prod/shop.yaml"},
+		Lacks: []string{"No changes"},
+	}
+
+	want.check(t, inProcess, dir)
+}
+
+// commitOldRevision returns a repository with one commit: a case's old revision, and the script shop/generate.sh.
+func commitOldRevision(t *testing.T, name string) string {
 	t.Helper()
+
 	work := filepath.Join(t.TempDir(), "case")
 	dir := filepath.Join(work, "old")
 	checkout(t, name, work).initRevision(t, dir)
@@ -19,27 +61,4 @@ func committed(t *testing.T, name string) string {
 	must(t, os.WriteFile(filepath.Join(dir, "shop/generate.sh"), []byte("cat terms.md\n"), 0o644))
 	commitAll(t, dir)
 	return dir
-}
-
-func TestAChangedModeGetsAVerdict(t *testing.T) {
-	for file, c := range map[string]testCase{
-		"shop/generate.sh": {Exit: []int{2}, Has: []string{`"unread": \[\s*"shop/generate.sh"`}},
-		"shop/README.md":   {Exit: []int{0}, Has: []string{`"harmless": \[\s*"shop/README.md"`}},
-		"app.yaml":         {Exit: []int{0}, Has: []string{`"compared": \[\s*"app.yaml"`}, Lacks: []string{"withoutVisibleEffect"}},
-	} {
-		t.Run(file, func(t *testing.T) {
-			dir := committed(t, "changed-files/markdown-of-a-plugin")
-			run(t, dir, "git", "add", "--chmod=+x", file)
-			c.Args = strings.Fields("diff --base HEAD -o json")
-			c.check(t, inProcess, dir)
-		})
-	}
-}
-
-func TestANamedFolderHidesNoChangedFile(t *testing.T) {
-	dir := committed(t, "changed-files/helmfile-wildcard")
-	must(t, os.WriteFile(filepath.Join(dir, "prod/shop.yaml"), []byte("persistence: false\n"), 0o644))
-	testCase{
-		Args: strings.Fields("diff --base HEAD web"), Exit: []int{0}, Has: []string{"not compared: prod/shop.yaml"}, Lacks: []string{"No changes"},
-	}.check(t, inProcess, dir)
 }

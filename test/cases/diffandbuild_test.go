@@ -3,7 +3,6 @@
 package cases_test
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -17,9 +16,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// otherObjects are the cases in which a diff rightly names other objects than those that differ between two builds.
-var otherObjects = map[string]string{
-	"argocd/appset-cluster-deselected":             "build has a placeholder for the clusters that the new selector may match",
+// intendedDisagreements are the cases in which a diff rightly names other objects than those that differ between two
+// builds.
+var intendedDisagreements = map[string]string{
+	"argocd/appset-cluster-deselected":             "build has a placeholder for the clusters that may match",
 	"argocd/argo-kept-cluster-changed":             "equal objects go to another cluster",
 	"argocd/move-into-set":                         "build does not print generated Applications",
 	"changed-files/taken-off-the-list-application": takenForRoot,
@@ -46,34 +46,66 @@ const (
 
 // Where both revisions build, diff names exactly the objects that differ between the outputs of build.
 func TestDiffNamesWhatDiffersBetweenBuilds(t *testing.T) {
-	for _, name := range sampled(t, testCase.isChange, "skipped-crds", "cluster-scoped") {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			work := filepath.Join(t.TempDir(), "case")
-			c := checkout(t, name, work)
-			text, code := output(t, inProcess, work, "diff", "-o", "json", "--base", "old", "new")
+	t.Parallel()
 
-			before, after := c.built(t, filepath.Join(work, "old")), c.built(t, filepath.Join(work, "new"))
-			if code != 0 {
-				c.skipIncomplete(t)
+	// Only a run tells whether a case builds, so the selection keeps its results.
+	comparisons := map[string]*diffAndBuilds{}
+	names := selectCases(t, selection{
+		appliesTo: func(c storedCase) bool {
+			if c.isChange() {
+				comparisons[c.name] = runDiffAndBuilds(t, c.name)
 			}
-			var found diffOutput
-			must(t, json.Unmarshal(text, &found))
-			problems := found.disagreements(before, after)
-			if reason := otherObjects[name]; (reason == "") != (len(problems) == 0) {
-				t.Errorf("diff and build disagree in %q; expected exception: %q", problems, reason)
+			return comparisons[c.name] != nil
+		},
+		alwaysSample: []string{"skipped-crds", "cluster-scoped"},
+		atLeast:      8,
+	})
+	for _, name := range names {
+		t.Run(name, func(t *testing.T) {
+			got := comparisons[name]
+			disagreements := got.diff.disagreements(got.before, got.after)
+
+			reason, isException := intendedDisagreements[name]
+			if !isException && len(disagreements) > 0 {
+				t.Errorf("diff and build disagree: %q", disagreements)
+			}
+			if isException && len(disagreements) == 0 {
+				t.Errorf("diff and build agree, want a difference because %s", reason)
 			}
 		})
 	}
 }
 
-// skipIncomplete skips a case whose diff is incomplete although both revisions build. Only a change that is blocked may have one.
-func (c testCase) skipIncomplete(t *testing.T) {
+// diffAndBuilds has the diff of a change, and the builds of its two revisions.
+type diffAndBuilds struct {
+	diff          diffOutput
+	before, after builtObjects
+}
+
+// runDiffAndBuilds returns nil if a revision does not build, or if the diff says that it is incomplete.
+// Where both revisions build, only a change that is blocked may have an incomplete diff.
+func runDiffAndBuilds(t *testing.T, name string) *diffAndBuilds {
 	t.Helper()
-	if slices.Equal(c.Exit, []int{0}) {
-		t.Fatal("both revisions build and the change passes, but the diff is incomplete")
+
+	work := filepath.Join(t.TempDir(), "case")
+	c := checkout(t, name, work)
+	text, exitCode := output(t, inProcess, work, "diff", "-o", "json", "--base", "old", "new")
+	got := &diffAndBuilds{
+		before: c.build(t, filepath.Join(work, "old")),
+		after:  c.build(t, filepath.Join(work, "new")),
 	}
-	t.Skip("the diff says that it is incomplete")
+	if got.before == nil || got.after == nil {
+		return nil
+	}
+	if exitCode != 0 {
+		if slices.Equal(c.Exit, []int{0}) {
+			t.Errorf("%s: both revisions build and the change passes, but the diff is incomplete", name)
+		}
+		return nil
+	}
+
+	must(t, json.Unmarshal(text, &got.diff))
+	return got
 }
 
 type objectName struct{ kind, namespace, name string }
@@ -81,20 +113,23 @@ type objectName struct{ kind, namespace, name string }
 // builtObjects has the sorted contents that an object has in all clusters.
 type builtObjects map[objectName][]string
 
+// disagreements lists the objects that differ only according to the diff, or only according to the builds.
 func (d diffOutput) disagreements(before, after builtObjects) []string {
 	var out []string
 	named := map[objectName]bool{}
-	for _, r := range d.Releases {
-		for _, o := range r.Objects {
+	for _, release := range d.Releases {
+		for _, o := range release.Objects {
 			id := objectName{o.Kind, o.Namespace, o.Name}
 			named[id] = true
 			// A diff also shows the files that nothing is known to apply.
-			isUnapplied := strings.HasPrefix(r.Name, "Manifests") || strings.HasSuffix(r.Name, "not applied by any known cluster")
+			isUnapplied := strings.HasPrefix(release.Name, "Manifests") ||
+				strings.HasSuffix(release.Name, "not applied by any known cluster")
 			if !isUnapplied && slices.Equal(before[id], after[id]) {
 				out = append(out, fmt.Sprint("only diff: ", o.Change, id))
 			}
 		}
 	}
+
 	all := maps.Clone(before)
 	maps.Copy(all, after)
 	for id := range all {
@@ -105,44 +140,49 @@ func (d diffOutput) disagreements(before, after builtObjects) []string {
 			out = append(out, fmt.Sprint("only build: ", id))
 		}
 	}
+
 	slices.Sort(out)
 	return out
 }
 
 // ownerMark matches the labels and annotations by which a tool knows its objects. A diff names the owner instead.
-var ownerMark = regexp.MustCompile(`(fluxcd\.io|controlplane\.io)/name(space)?$|^meta\.helm\.sh/|/tracking-id$|^app\.kubernetes\.io/(managed-by|instance)$`)
+var ownerMark = regexp.MustCompile(`(fluxcd\.io|controlplane\.io)/name(space)?$|^meta\.helm\.sh/|` +
+	`/tracking-id$|^app\.kubernetes\.io/(managed-by|instance)$`)
 
-// built skips the test unless a revision builds.
-func (c testCase) built(t *testing.T, dir string) builtObjects {
+// build returns the objects of a revision without the marks of their owners, or nil if it does not build.
+func (c testCase) build(t *testing.T, dir string) builtObjects {
 	t.Helper()
+
 	c.initRevision(t, dir)
-	var text, problems bytes.Buffer
-	code := inProcess(t, dir, &text, &problems, []string{"build", "-o", "json", "--show-secrets", "."})
-	if code != 0 {
-		t.Logf("%s: %s", filepath.Base(dir), &problems)
-		t.Skip("a revision of the case does not build, so there is no build to compare with its diff")
+	text, exitCode := output(t, inProcess, dir, "build", "-o", "json", "--show-secrets", ".")
+	if exitCode != 0 {
+		return nil
 	}
+
 	var found struct {
 		Objects []struct{ Object map[string]any }
 	}
-	must(t, json.Unmarshal(text.Bytes(), &found))
+
+	must(t, json.Unmarshal(text, &found))
 	out := builtObjects{}
 	for _, o := range found.Objects {
-		u := unstructured.Unstructured{Object: o.Object}
+		object := unstructured.Unstructured{Object: o.Object}
 		isMarked := false
 		for _, field := range []string{"labels", "annotations"} {
-			pairs, _, _ := unstructured.NestedMap(u.Object, "metadata", field)
+			pairs, _, _ := unstructured.NestedMap(object.Object, "metadata", field)
 			count := len(pairs)
 			maps.DeleteFunc(pairs, func(key string, _ any) bool { return ownerMark.MatchString(key) })
 			isMarked = isMarked || len(pairs) < count
-			must(t, unstructured.SetNestedField(u.Object, fmt.Sprint(pairs), "metadata", field))
+			must(t, unstructured.SetNestedField(object.Object, fmt.Sprint(pairs), "metadata", field))
 		}
-		if u.GetKind() == "Namespace" && !isMarked {
+		if object.GetKind() == "Namespace" && !isMarked {
 			continue // A tool creates it on request, and never deletes it.
 		}
-		id := objectName{u.GetKind(), u.GetNamespace(), cmp.Or(u.GetName(), u.GetGenerateName())}
-		out[id] = append(out[id], fmt.Sprint(u.Object))
+
+		id := objectName{object.GetKind(), object.GetNamespace(), cmp.Or(object.GetName(), object.GetGenerateName())}
+		out[id] = append(out[id], fmt.Sprint(object.Object))
 		slices.Sort(out[id])
 	}
+
 	return out
 }
