@@ -1,82 +1,160 @@
 package references_test
 
 import (
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestABaseThatNothingAppliesIsNotTakenForApplied(t *testing.T) {
-	const template = "{apiVersion: v1, kind: Pod, metadata: {name: '{{ .Release.Name }}'}, spec: {containers: [{name: a, image: a}], " +
-		"volumes: [{name: v, nfs: {path: /, server: '{{ .Values.server }}'}}]}}"
-	in := func(folder, objects string) changes.Files {
-		return changes.Flux(template, "values: {server: nas}").With(changes.Files{
-			folder + "/kustomization.yaml": "resources: [store]", folder + "/store/kustomization.yaml": "resources: [objects.yaml]",
-			folder + "/store/objects.yaml": objects,
+// A folder named base may hold objects that only an overlay makes valid.
+func TestAnIncompleteBaseFailsOnlyIfItIsApplied(t *testing.T) {
+	const template = `{apiVersion: v1, kind: Pod, metadata: {name: '{{ .Release.Name }}'}, spec: {
+  containers: [{name: a, image: a}],
+  volumes: [{name: v, nfs: {path: /, server: '{{ .Values.server }}'}}]}}`
+	inFolder := func(folder, objects string) Files {
+		return FluxRelease{Template: template, Spec: "values: {server: nas}"}.Files().With(Files{
+			folder + "/kustomization.yaml":       "resources: [store]",
+			folder + "/store/kustomization.yaml": "resources: [objects.yaml]",
+			folder + "/store/objects.yaml":       objects,
 		})
 	}
-	overlay := func(values string) changes.Files {
-		return changes.Files{
-			"apps/store.yaml":         changes.Kustomization("store", "./prod", "prune: true"),
-			"prod/kustomization.yaml": "resources: [../base/store]\npatches: [{target: {kind: HelmRelease}, patch: '- {op: add, path: /spec/values, value: " + values + "}'}]",
+
+	overlayWithValues := func(values string) Files {
+		return Files{
+			"apps/store.yaml": Kustomization{Name: "store", Path: "./prod", Spec: "prune: true"}.YAML(),
+			"prod/kustomization.yaml": "resources: [../base/store]\npatches: [{target: {kind: HelmRelease}, " +
+				"patch: '- {op: add, path: /spec/values, value: " + values + "}'}]",
 		}
 	}
-	release := changes.HelmRelease("store", "values: {}")
-	ingress := changes.Object("networking.k8s.io/v1", "Ingress", "store, namespace: web", "spec: {rules: [{host: 'https://example.com'}]}")
-	declared := changes.Files{".portcullis.yaml": "version: 1\nclusters: [{name: lab, paths: [base]}]"}
-	for name, c := range map[string]struct {
-		files changes.Files
-		exit  int
-		note  bool
+
+	releaseWithoutServer := HelmRelease{Name: "store", Spec: "values: {}"}.YAML()
+	invalidIngress := Object{
+		APIVersion: "networking.k8s.io/v1",
+		Kind:       "Ingress",
+		Name:       "store",
+		Namespace:  "web",
+		Body:       "spec: {rules: [{host: 'https://example.com'}]}",
+	}.YAML()
+	baseAsCluster := Files{".portcullis.yaml": "version: 1\nclusters: [{name: lab, paths: [base]}]"}
+
+	tests := []struct {
+		name           string
+		files          Files
+		wantExitCode   int
+		wantUnusedNote bool
 	}{
-		"completed by an overlay":     {files: in("base", release).With(overlay("{server: nas}"))},
-		"not completed by an overlay": {files: in("base", release).With(overlay("{}")), exit: 1},
-		"without an overlay":          {files: in("base", release), exit: 2},
-		"no base":                     {files: in("lab", release), exit: 1},
-		"declared as a cluster":       {files: in("base", release).With(declared), exit: 1},
-		"a placeholder":               {files: in("base", ingress), note: true},
-		"no known cluster":            {files: changes.Files{"base/kustomization.yaml": "resources: [a.yaml]", "base/a.yaml": ingress}, exit: 1},
-	} {
-		got := run(t, filepath.Join(c.files.Write(t), "new"), []string{"."})
-		noted := slices.ContainsFunc(got.Summary.Notes, func(note string) bool { return strings.Contains(note, "nothing applies: 1 (base)") })
-		if got.exit != c.exit || noted != c.note || (len(got.Results) == 0) != (c.exit == 0) {
-			t.Errorf("%s: want exit code %d and a note: %v, got %+v", name, c.exit, c.note, got)
-		}
+		{
+			name:  "passes if an overlay completes the release",
+			files: inFolder("base", releaseWithoutServer).With(overlayWithValues("{server: nas}")),
+		},
+		{
+			name:         "fails if the overlay does not complete it",
+			files:        inFolder("base", releaseWithoutServer).With(overlayWithValues("{}")),
+			wantExitCode: 1,
+		},
+		{
+			name:         "is not checked without an overlay",
+			files:        inFolder("base", releaseWithoutServer),
+			wantExitCode: 2,
+		},
+		{
+			name:         "fails in a folder with another name",
+			files:        inFolder("lab", releaseWithoutServer),
+			wantExitCode: 1,
+		},
+		{
+			name:         "fails if the base is declared as a cluster",
+			files:        inFolder("base", releaseWithoutServer).With(baseAsCluster),
+			wantExitCode: 1,
+		},
+		{
+			name:           "only notes an invalid placeholder",
+			files:          inFolder("base", invalidIngress),
+			wantUnusedNote: true,
+		},
+		{
+			name: "fails if no cluster is known",
+			files: Files{
+				"base/kustomization.yaml": "resources: [a.yaml]",
+				"base/a.yaml":             invalidIngress,
+			},
+			wantExitCode: 1,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := validateFiles(t, tt.files, ".")
+
+			got.expectExitCode(t, tt.wantExitCode)
+			got.expectNote(t, `nothing applies: 1 \(base\)`, tt.wantUnusedNote)
+			if want := tt.wantExitCode != 0; (len(got.Results) > 0) != want {
+				t.Errorf("findings = %+v, want any: %t", got.Results, want)
+			}
+		})
 	}
 }
 
+// A Service has the unknown field prot. In a base that nothing applies, a note takes the place of the warning.
 func TestAnUnknownFieldOfAnUnusedBaseIsReportedOnRequest(t *testing.T) {
-	in := func(folder string) changes.Files {
-		return changes.Files{
-			folder + "/kustomization.yaml": "resources: [a.yaml]", folder + "/a.yaml": changes.InWeb("Service", "a", "spec: {ports: [{port: 80<<|, prot: TCP>>}]}"),
+	inFolder := func(folder string) Files {
+		return Files{
+			folder + "/kustomization.yaml": "resources: [a.yaml]",
+			folder + "/a.yaml": Object{
+				Kind:      "Service",
+				Name:      "a",
+				Namespace: "web",
+				Body:      "spec: {ports: [{port: 80" + Added(", prot: TCP") + "}]}",
+			}.YAML(),
 			".git/HEAD": "ref: refs/heads/main\n",
 		}
 	}
-	cluster := changes.Manifests(changes.Files{"apps/a.yaml": changes.InWeb("ConfigMap", "a", "")})
-	unused := cluster.With(in("base/a"))
-	for name, c := range map[string]struct {
-		files changes.Files
-		paths string
-		left  bool
+
+	cluster := FluxCluster(Files{"apps/a.yaml": EmptyConfigMap("a")})
+	unused := cluster.With(inFolder("base/a"))
+
+	tests := []struct {
+		name         string
+		files        Files
+		paths        string
+		wantOnlyNote bool
 	}{
-		"the whole repository":   {unused, ".", true},
-		"its folder":             {unused, "base/a", false},
-		"its file":               {unused, "base/a/a.yaml", false},
-		"its folder with others": {unused, "base/a apps clusters", false},
-		"an overlay":             {cluster.With(in("lab/a")), ".", false},
-		"without an applier":     {in("base/a"), ".", false},
-		"a base that is used":    {unused.With(changes.Files{"apps/kustomization.yaml": "resources: [a.yaml, ../base/a]"}), ".", false},
-	} {
-		got := run(t, filepath.Join(c.files.Write(t), "new"), strings.Fields(c.paths))
-		noted := slices.ContainsFunc(got.Summary.Notes, func(note string) bool { return strings.Contains(note, "nothing applies: 1 (base/a)") })
-		if reported := slices.ContainsFunc(got.Results, func(f result) bool { return f.Code == "FieldUnknown" }); reported == c.left || noted != c.left {
-			t.Errorf("%s: want it left out: %v, got %+v", name, c.left, got)
-		}
+		{
+			name:         "only notes it for the whole repository",
+			files:        unused,
+			paths:        ".",
+			wantOnlyNote: true,
+		},
+		{name: "reports it if its folder is named", files: unused, paths: "base/a"},
+		{name: "reports it if its file is named", files: unused, paths: "base/a/a.yaml"},
+		{
+			name:  "reports it if its folder is named among others",
+			files: unused,
+			paths: "base/a apps clusters",
+		},
+		{name: "reports it in an overlay", files: cluster.With(inFolder("lab/a")), paths: "."},
+		{name: "reports it if no cluster is known", files: inFolder("base/a"), paths: "."},
+		{
+			name:  "reports it in a base that is used",
+			files: unused.With(Files{"apps/kustomization.yaml": "resources: [a.yaml, ../base/a]"}),
+			paths: ".",
+		},
 	}
-	if out, _ := changes.Run(t, unused.Write(t), "validate"); !strings.Contains(out, "[FieldUnknown]") {
-		t.Errorf("a change that adds the field gives:\n%s", out)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := validateFiles(t, tt.files, strings.Fields(tt.paths)...)
+
+			got.expectNote(t, `nothing applies: 1 \(base/a\)`, tt.wantOnlyNote)
+			if reported := slices.Contains(got.codes(), "FieldUnknown"); reported == tt.wantOnlyNote {
+				t.Errorf("reports FieldUnknown = %t, want %t; report: %+v", reported, !tt.wantOnlyNote, got)
+			}
+		})
 	}
+
+	RunCases(t, []Case{{
+		Name:         "reports it in the change that adds it",
+		Files:        unused,
+		WantFindings: []string{"warning FieldUnknown"},
+	}})
 }

@@ -4,47 +4,133 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestAClassThatIsKnownFromElsewhereIsNoSlip(t *testing.T) {
+// A claim names a StorageClass that no manifest defines, beside one with a similar name.
+func TestAMissingStorageClassIsReportedOnlyIfItLooksLikeATypo(t *testing.T) {
 	const (
-		slip     = `never bound unless the cluster has it already; did you mean "bulk-a1"?`
-		resource = "resource \"kubernetes_storage_class_v1\" \"a\" {\n  metadata {\n    name = \"bulks-a1\"\n  }\n}\n"
-		manifest = "resource \"kubectl_manifest\" \"a\" {\n  yaml_body = <<-YAML\n    kind: StorageClass\n    metadata:\n      name: bulks-a1\n  YAML\n}\n"
+		typoMessage    = `never bound unless the cluster has it already; did you mean "bulk-a1"?`
+		terraformClass = `resource "kubernetes_storage_class_v1" "a" {
+  metadata {
+    name = "bulks-a1"
+  }
+}
+`
+		terraformManifest = `resource "kubectl_manifest" "a" {
+  yaml_body = <<-YAML
+    kind: StorageClass
+    metadata:
+      name: bulks-a1
+  YAML
+}
+`
 	)
-	for name, c := range map[string]struct{ wanted, class, terraform, more, want string }{
-		"another backend":     {wanted: "ebs-sc", class: "efs-sc"},
-		"another access mode": {wanted: "ceph-rwx", class: "ceph-rwo"},
-		"of a cloud":          {wanted: "azurefile", class: "azurefiles"},
-		"of Terraform":        {wanted: "bulks-a1", class: "bulk-a1", terraform: resource},
-		"of a manifest there": {wanted: "bulks-a1", class: "bulk-a1", terraform: manifest},
-		"a slip":              {wanted: "bulks-a1", class: "bulk-a1", want: slip},
-		"of another kind":     {wanted: "bulks-a1", class: "bulk-a1", terraform: strings.Replace(resource, "storage_class", "secret", 1), want: slip},
-		"of another name":     {wanted: "bulks-a1", class: "bulk-a1", terraform: strings.Replace(resource, "a1", "a1${var.b}", 1), want: slip},
-		"a slip in a backend": {wanted: "esf-sc", class: "efs-sc", want: `did you mean "efs-sc"?`},
-		"a wrong separator":   {wanted: "nfs-client", class: "nfsclient", want: `did you mean "nfsclient"?`},
-		"a slip of one in use": {
-			wanted: "bulks-a1", class: "bulk-a1", more: changes.Claim("logs, namespace: web", "1Gi", "storageClassName: bulk-a1"),
-			want: `already; check the name: the files have "bulk-a1", which is in use`,
+
+	tests := []struct {
+		name        string
+		claimed     string
+		defined     string
+		terraform   string
+		moreObjects string
+		wantMessage string // Of the only finding, or empty for none.
+	}{
+		{name: "accepts another backend", claimed: "ebs-sc", defined: "efs-sc"},
+		{name: "accepts another access mode", claimed: "ceph-rwx", defined: "ceph-rwo"},
+		{name: "accepts a class that a cloud provides", claimed: "azurefile", defined: "azurefiles"},
+		{
+			name:      "accepts a class that Terraform creates",
+			claimed:   "bulks-a1",
+			defined:   "bulk-a1",
+			terraform: terraformClass,
 		},
-	} {
-		objects := changes.Object("storage.k8s.io/v1", "StorageClass", c.class, "provisioner: a.example.com") +
-			changes.Claim("data, namespace: web", "1Gi", "storageClassName: "+c.wanted) + c.more
-		_, got := codesOf(t, changes.Manifests(changes.Files{"apps/all.yaml": objects, "iac/main.tf": c.terraform}))
-		if len(got.Results) != min(1, len(c.want)) || c.want != "" && !strings.Contains(got.Results[0].Message, c.want) {
-			t.Errorf("%s: want %q, got %+v", name, c.want, got)
-		}
+		{
+			name:      "accepts a class in a manifest of Terraform",
+			claimed:   "bulks-a1",
+			defined:   "bulk-a1",
+			terraform: terraformManifest,
+		},
+		{
+			name:        "reports a typo",
+			claimed:     "bulks-a1",
+			defined:     "bulk-a1",
+			wantMessage: typoMessage,
+		},
+		{
+			name:        "reports it if Terraform creates another kind",
+			claimed:     "bulks-a1",
+			defined:     "bulk-a1",
+			terraform:   strings.Replace(terraformClass, "storage_class", "secret", 1),
+			wantMessage: typoMessage,
+		},
+		{
+			name:        "reports it if Terraform creates another name",
+			claimed:     "bulks-a1",
+			defined:     "bulk-a1",
+			terraform:   strings.Replace(terraformClass, "a1", "a1${var.b}", 1),
+			wantMessage: typoMessage,
+		},
+		{
+			name:        "reports a typo in a backend",
+			claimed:     "esf-sc",
+			defined:     "efs-sc",
+			wantMessage: `did you mean "efs-sc"?`,
+		},
+		{
+			name:        "reports a wrong separator",
+			claimed:     "nfs-client",
+			defined:     "nfsclient",
+			wantMessage: `did you mean "nfsclient"?`,
+		},
+		{
+			name:        "says that the similar class is in use",
+			claimed:     "bulks-a1",
+			defined:     "bulk-a1",
+			moreObjects: Claim{Name: "logs", Namespace: "web", Spec: "storageClassName: bulk-a1"}.YAML(),
+			wantMessage: `already; check the name: the files have "bulk-a1", which is in use`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			objects := storageClass(tt.defined) + claimOfClass(tt.claimed) + tt.moreObjects
+			files := FluxCluster(Files{"apps/all.yaml": objects, "iac/main.tf": tt.terraform})
+
+			got := validateFiles(t, files, ".")
+
+			if tt.wantMessage == "" {
+				got.expectNoFindings(t)
+				return
+			}
+			got.expectCodes(t, "ReferenceMissing")
+			if message := got.Results[0].Message; !strings.Contains(message, tt.wantMessage) {
+				t.Errorf("message = %q, want it to contain %q", message, tt.wantMessage)
+			}
+		})
 	}
 }
 
+// The removal shows that the class came from the files. The class of another backend is not suggested.
 func TestTheRemovalOfAClassWithAKnownNameIsReported(t *testing.T) {
-	class := func(name string) string {
-		return changes.Object("storage.k8s.io/v1", "StorageClass", name, "provisioner: a.example.com")
-	}
-	objects := class("efs-sc") + "<<" + class("ebs-sc") + "|>>" + changes.Claim("data, namespace: web", "1Gi", "storageClassName: ebs-sc")
-	out, _ := changes.Run(t, changes.Manifests(changes.Files{"apps/all.yaml": objects}).Write(t), "validate")
-	if !strings.Contains(out, "[ReferenceMissing]") || strings.Contains(out, "efs-sc") {
-		t.Errorf("got\n%s", out)
-	}
+	objects := storageClass("efs-sc") + Removed(storageClass("ebs-sc")) + claimOfClass("ebs-sc")
+
+	Case{
+		Files:        FluxCluster(Files{"apps/all.yaml": objects}),
+		WantFindings: []string{"warning ReferenceMissing"},
+		WantNoMatch:  "efs-sc",
+	}.Check(t)
+}
+
+// storageClass returns the manifest of a StorageClass.
+func storageClass(name string) string {
+	return Object{
+		APIVersion: "storage.k8s.io/v1",
+		Kind:       "StorageClass",
+		Name:       name,
+		Body:       "provisioner: a.example.com",
+	}.YAML()
+}
+
+// claimOfClass returns a claim that names a StorageClass.
+func claimOfClass(class string) string {
+	return Claim{Name: "data", Namespace: "web", Spec: "storageClassName: " + class}.YAML()
 }

@@ -1,136 +1,150 @@
 package references_test
 
 import (
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-// codesOf validates some files, and returns the report with the codes of its findings.
-func codesOf(t *testing.T, files changes.Files, args ...string) (string, report) {
-	t.Helper()
-	got := run(t, filepath.Join(files.Write(t), "new"), append(args, "."))
-	codes := make([]string, len(got.Results))
-	for i, f := range got.Results {
-		codes[i] = f.Code
+// Without --pull, a values file at a URL is not read.
+func TestARemoteValuesFileIsCountedAsNotChecked(t *testing.T) {
+	application := Application{
+		Name:   "web",
+		Path:   "charts/web",
+		Source: "helm: {valueFiles: ['https://example.com/a.yaml']}",
 	}
-	return strings.Join(codes, " "), got
-}
 
-func TestAValuesFileThatIsNotReadIsCountedAsNotChecked(t *testing.T) {
-	files := changes.Chart("").With(changes.Files{"root.yaml": changes.Application("web", "charts/web, helm: {valueFiles: ['https://example.com/a.yaml']}", "")})
-	if codes, got := codesOf(t, files); codes != "ReferenceMissing" || got.exit != 2 || len(got.Summary.NotChecked) != 1 {
-		t.Errorf("got %+v", got)
-	}
-}
+	got := validateFiles(t, WebChart("").With(Files{"root.yaml": application.YAML()}), ".")
 
-func TestAnUnusedKeyNeedsAValueThatIsMeantForTheChart(t *testing.T) {
-	const template = "name: '{{ .Values.name }}', hosts: '{{ join \",\" .Values.hosts }}'"
-	for written, want := range map[string]string{
-		"volumes: []": "", "volumes: {}": "", "volumes: [a]": "UnknownValue", "host: []": "UnknownValue",
-		"contact: team": "UnknownValue", "policy: Always": "UnknownValue",
-	} {
-		files := changes.ChartInCluster(changes.ConfigMap(template), "values: {"+written+"}").With(changes.Files{
-			"charts/web/values.yaml": "{name: web, hosts: [a], contact: '', policy: Never}",
-		})
-		if codes, got := codesOf(t, files); codes != want {
-			t.Errorf("%s: want %q, got %+v", written, want, got)
-		}
+	got.expectExitCode(t, 2)
+	got.expectCodes(t, "ReferenceMissing")
+	if len(got.Summary.NotChecked) != 1 {
+		t.Errorf("not checked = %+v, want one entry", got.Summary.NotChecked)
 	}
 }
 
+// Secrets are often kept outside Git, so one that valuesFrom names and no file defines gets only a note.
 func TestAMissingSecretOfValuesNeedsEvidence(t *testing.T) {
-	release := func(kind, beside string) changes.Files {
-		return changes.ChartInCluster("", "valuesFrom: [{kind: "+kind+", name: web-values}]").With(changes.Files{"apps/more.yaml": beside})
+	valuesFrom := func(kind, beside string) Files {
+		return FluxRelease{
+			Spec:          "valuesFrom: [{kind: " + kind + ", name: web-values}]",
+			WithNamespace: true,
+		}.Files().
+			With(Files{"apps/more.yaml": beside})
 	}
-	for name, c := range map[string]struct {
-		files changes.Files
-		want  string
+
+	tests := []struct {
+		name      string
+		files     Files
+		wantCodes []string
 	}{
-		"merely absent": {files: release("Secret", changes.InWeb("Secret", "login", ""))},
-		"a slip":        {release("Secret", changes.InWeb("Secret", "web-value", "")), "ReferenceMissing"},
-		"another kind":  {release("Secret", changes.InWeb("ConfigMap", "web-values", "")), "ReferenceMissing"},
-		"a ConfigMap":   {release("ConfigMap", changes.InWeb("Secret", "login", "")), "ReferenceMissing"},
-	} {
-		codes, got := codesOf(t, c.files)
-		named := slices.ContainsFunc(got.Summary.Notes, func(note string) bool { return strings.HasSuffix(note, "Secret web/web-values") })
-		if codes != c.want || named != (c.want == "") {
-			t.Errorf("%s: want %q, or else a note, got %+v", name, c.want, got)
-		}
+		{
+			name:  "only notes a Secret that is absent",
+			files: valuesFrom("Secret", Object{Kind: "Secret", Name: "login", Namespace: "web"}.YAML()),
+		},
+		{
+			name:      "reports it beside a Secret with a similar name",
+			files:     valuesFrom("Secret", Object{Kind: "Secret", Name: "web-value", Namespace: "web"}.YAML()),
+			wantCodes: []string{"ReferenceMissing"},
+		},
+		{
+			name:      "reports it beside a ConfigMap of that name",
+			files:     valuesFrom("Secret", EmptyConfigMap("web-values")),
+			wantCodes: []string{"ReferenceMissing"},
+		},
+		{
+			name:      "always reports an absent ConfigMap",
+			files:     valuesFrom("ConfigMap", Object{Kind: "Secret", Name: "login", Namespace: "web"}.YAML()),
+			wantCodes: []string{"ReferenceMissing"},
+		},
 	}
-	out, _ := changes.Run(t, release("Secret", "<<"+changes.InWeb("Secret", "web-values", "stringData: {values.yaml: '{}'}")+"|>>").Write(t), "validate")
-	if !strings.Contains(out, "[ReferenceMissing]") {
-		t.Errorf("a change that removes the Secret gives:\n%s", out)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := validateFiles(t, tt.files, ".")
+
+			got.expectCodes(t, tt.wantCodes...)
+			got.expectNote(t, "Secret web/web-values$", len(tt.wantCodes) == 0)
+		})
 	}
+
+	values := Object{
+		Kind:      "Secret",
+		Name:      "web-values",
+		Namespace: "web",
+		Body:      "stringData: {values.yaml: '{}'}",
+	}.YAML()
+	RunCases(t, []Case{{
+		Name:         "reports a change that removes the Secret",
+		Files:        valuesFrom("Secret", Removed(values)),
+		WantFindings: []string{"warning ReferenceMissing"},
+	}})
 }
 
-func TestWhatOnlyMayProvideAnObjectShowsNoOrder(t *testing.T) {
-	user := changes.PodOf("Deployment", "web, namespace: web", "volumes: [{name: a, secret: {secretName: db-login}}]")
-	operated := changes.Object("rabbitmq.com/v1beta1", "RabbitmqCluster", "db, namespace: web", "spec: {}")
-	for provider, want := range map[string]string{
-		changes.InWeb("Secret", "db-login", ""): "AppliedTooLate",
-		operated:                                "",
-		operated + changes.InWeb("Secret", "db-login", ""): "AppliedTooLate",
-	} {
-		if codes, got := codesOf(t, changes.Layers("wait: true", "dependsOn: [{name: a}]", user, provider)); codes != want {
-			t.Errorf("%s: want %q, got %+v", provider, want, got)
-		}
+// The Kustomization b waits for a Deployment that needs the Secret db-login.
+func TestASecretIsAppliedTooLateOnlyIfALaterManifestDefinesIt(t *testing.T) {
+	deployment := PodOwner{
+		Kind:      "Deployment",
+		Name:      "web",
+		Namespace: "web",
+		PodSpec:   "volumes: [{name: a, secret: {secretName: db-login}}]",
+	}.YAML()
+	rabbitMQ := Object{
+		APIVersion: "rabbitmq.com/v1beta1",
+		Kind:       "RabbitmqCluster",
+		Name:       "db",
+		Namespace:  "web",
+		Body:       "spec: {}",
+	}.YAML()
+
+	tests := []struct {
+		name         string
+		appliedLater string
+		wantCodes    []string
+	}{
+		{
+			name:         "reports the Secret",
+			appliedLater: Object{Kind: "Secret", Name: "db-login", Namespace: "web"}.YAML(),
+			wantCodes:    []string{"AppliedTooLate"},
+		},
+		{name: "accepts a resource whose operator may create the Secret", appliedLater: rabbitMQ},
+		{
+			name:         "reports the Secret beside such a resource",
+			appliedLater: rabbitMQ + Object{Kind: "Secret", Name: "db-login", Namespace: "web"}.YAML(),
+			wantCodes:    []string{"AppliedTooLate"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			files := TwoKustomizations{
+				SpecA:      "wait: true",
+				ManifestsA: deployment,
+				SpecB:      "dependsOn: [{name: a}]",
+				ManifestsB: tt.appliedLater,
+			}.Files()
+
+			got := validateFiles(t, files, ".")
+
+			got.expectCodes(t, tt.wantCodes...)
+		})
 	}
 }
 
 func TestAnObjectWithoutANameIsReportedAtItsLine(t *testing.T) {
-	_, got := codesOf(t, changes.Files{
-		"clusters/eu/sync.yaml": changes.Cluster("eu"),
-		"clusters/eu/apps.yaml": strings.Replace(changes.Kustomization("apps", "./clusters/eu", "prune: true"), "name: apps, ", "", 1),
-	})
-	isPlaced := func(f result) bool {
+	named := Kustomization{Name: "apps", Path: "./clusters/eu", Spec: "prune: true"}.YAML()
+	files := Files{
+		"clusters/eu/sync.yaml": FluxBootstrap("eu"),
+		"clusters/eu/apps.yaml": strings.Replace(named, "name: apps, ", "", 1),
+	}
+
+	got := validateFiles(t, files, ".")
+
+	got.expectExitCode(t, 1)
+	isAtTheObject := func(f result) bool {
 		return f.File == "clusters/eu/apps.yaml" && f.Line == 2 && strings.Contains(f.Message, "has no metadata.name")
 	}
-	if !slices.ContainsFunc(got.Results, isPlaced) || got.exit != 1 {
-		t.Errorf("got %+v", got)
-	}
-}
-
-func TestAValuesFileThatAnotherChartGetsHasNoUnusedKeysOfItsFolder(t *testing.T) {
-	for helm, want := range map[string]string{"{valueFiles: [/pin/values.yaml]}": "", "{}": "UnknownValue"} {
-		files := changes.Chart(changes.ConfigMap("a: '{{ .Values.replicas }}'")).With(changes.Files{
-			"root.yaml": changes.Application("web", "charts/web, helm: "+helm, ""), "pin/values.yaml": "replicas: 2\n",
-			"pin/Chart.yaml": "apiVersion: v2\nname: pin\nversion: 1.0.0\ndependencies: [{name: web, version: 1.0.0, repository: 'file://../charts/web'}]\n",
-		})
-		if codes, got := codesOf(t, files); codes != want {
-			t.Errorf("%s: want %q, got %+v", helm, want, got)
-		}
-	}
-}
-
-func TestAPrintedMapIsNotBlamedOnAnEqualOne(t *testing.T) {
-	template := changes.ConfigMap("ini: 'guests = {{ .Values.guests }}', b: '{{ .Values.ingress.enabled }}'")
-	codes, got := codesOf(t, changes.ChartInCluster(template, "values:\n    guests: {enabled: false}\n    ingress: {enabled: false}"))
-	if codes != "ValueMisread" || got.Results[0].Line != 8 {
-		t.Errorf("got %+v", got)
-	}
-}
-
-func TestAThresholdIsNoTag(t *testing.T) {
-	for _, c := range []struct{ key, preset, written, image, want string }{
-		{"SA_TAG", "3.5", "2.0", "a:1", ""},
-		{"SA_TAG", "2.0", "2.0", "a:2.1", ""},
-		{"APP_TAG", "1.0", "2.0", "a:{{ .Values.APP_TAG }}", "ValueMisread"},
-		{"APP_TAG", "1.0", "2.0", "a:v{{ .Values.APP_TAG }}-slim", "ValueMisread"},
-		{"APP_TAG", "1.0", "1.10", "a:1", "ValueMisread"},
-		{"GIT_TAG", "null", "2.0", "a:1", "ValueMisread"},
-		{"IMAGE_TAG", "1.0", "2.0", "a:1", "ValueMisread"},
-		{"tag", "1.0", "1.10", "a:1", "ValueMisread"},
-		{"tag", "1.0", "2.0", "a:1", "ValueMisread"},
-		{"version", "1.0", "2.0", "a:1", "ValueMisread"},
-	} {
-		template := changes.ConfigMap("a: '{{ .Values."+c.key+" }}'") + changes.Workload("Deployment", "web", "web", c.image, "")
-		files := changes.ChartInCluster(template, "values: {"+c.key+": "+c.written+"}").With(changes.Files{"charts/web/values.yaml": c.key + ": " + c.preset})
-		if codes, got := codesOf(t, files); codes != c.want {
-			t.Errorf("%+v: got %+v", c, got)
-		}
+	if !slices.ContainsFunc(got.Results, isAtTheObject) {
+		t.Errorf("findings = %+v, want one about the missing name at clusters/eu/apps.yaml:2", got.Results)
 	}
 }

@@ -1,53 +1,149 @@
 package references_test
 
 import (
-	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestWhatNoClusterGetsIsNotJudgedAsOne(t *testing.T) {
-	// The Deployment has a slip in a name, which needs a cluster to matter, and a field that is wrong in any.
-	deployment := strings.Replace(changes.Workload("Deployment", "old, namespace: web", "old", "a:1", ""), "'a:1'",
-		"'a:1', envFrom: [{configMapRef: {name: old-setings}}], imagePulPolicy: Always", 1)
-	app := changes.Files{
-		"w/old/kustomization.yaml": "resources: [all.yaml]\n", "w/old/all.yaml": deployment + changes.InWeb("ConfigMap", "old-settings", ""),
+// A Deployment has a misspelt reference (old-setings) and a misspelt field (imagePulPolicy). The field is always
+// reported. The reference matters only if a cluster may apply the file.
+func TestReferencesAreNotCheckedInFilesThatNoClusterApplies(t *testing.T) {
+	const mistakes = "envFrom: [{configMapRef: {name: old-setings}}], imagePulPolicy: Always"
+	valid := Workload{Kind: "Deployment", Name: "old", Namespace: "web", AppLabel: "old", Image: "a:1"}.YAML()
+	deployment := strings.Replace(valid, "'a:1'", "'a:1', "+mistakes, 1)
+	app := Files{
+		"w/old/kustomization.yaml": "resources: [all.yaml]\n",
+		"w/old/all.yaml":           deployment + EmptyConfigMap("old-settings"),
 	}
-	owner := changes.Kustomization("old", "./w/old", "prune: true")
-	listing := func(resources string) changes.Files {
-		return app.With(changes.Files{"clusters/eu/sync.yaml": changes.Cluster("eu"), "clusters/eu/kustomization.yaml": "resources: [" + resources + "]\n"})
+
+	kustomizationOfApp := Kustomization{Name: "old", Path: "./w/old", Spec: "prune: true"}.YAML()
+	clusterListing := func(resources string) Files {
+		return app.With(Files{
+			"clusters/eu/sync.yaml":          FluxBootstrap("eu"),
+			"clusters/eu/kustomization.yaml": "resources: [" + resources + "]\n",
+		})
 	}
-	cluster := listing("sync.yaml")
-	for name, c := range map[string]struct {
-		files changes.Files
-		// leftover is what the summary names in place of the warning.
-		leftover string
+
+	cluster := clusterListing("sync.yaml")
+
+	tests := []struct {
+		name          string
+		files         Files
+		wantUnapplied string // The path that a note names in place of the warning about the reference.
 	}{
-		"an overlay":                                     {cluster, "w/old"},
-		"a Kustomization that is not listed":             {cluster.With(changes.Files{"clusters/eu/old.yaml": owner}), "clusters/eu/old.yaml"},
-		"a Kustomization in a folder that is not listed": {cluster.With(changes.Files{"clusters/eu/off/ks.yaml": owner}), "clusters/eu/off"},
-		"a Kustomization that is listed":                 {files: listing("sync.yaml, old.yaml").With(changes.Files{"clusters/eu/old.yaml": owner})},
-		"a Kustomization of another cluster":             {files: cluster.With(changes.Files{"flux/edge/ks.yaml": owner})},
-		"a Kustomization without a root":                 {files: app.With(changes.Files{"off/ks.yaml": owner})},
-		"an overlay without any applier":                 {files: app},
-		"an overlay in the paths of a cluster":           {files: cluster.With(changes.Files{".portcullis.yaml": "version: 1\nclusters: [{name: eu, paths: [clusters/eu, w/old]}]"})},
-	} {
-		got := run(t, filepath.Join(c.files.Write(t), "new"), []string{"."})
-		want := []string{"FieldUnknown", "ReferenceMissing"}
-		if c.leftover != "" {
-			want = want[:1]
-		}
-		codes := make([]string, len(got.Results))
-		for i, f := range got.Results {
-			codes[i] = f.Code
-		}
-		slices.Sort(codes)
-		noted := slices.ContainsFunc(got.Summary.Notes, func(note string) bool { return strings.Contains(note, "nothing applies: 1 ("+c.leftover+")") })
-		if !slices.Equal(codes, want) || noted != (c.leftover != "") {
-			t.Errorf("%s: want %v and a note about %q, got %+v", name, want, c.leftover, got)
-		}
+		{name: "notes an overlay that nothing applies", files: cluster, wantUnapplied: "w/old"},
+		{
+			name:          "notes a Kustomization that is not listed",
+			files:         cluster.With(Files{"clusters/eu/old.yaml": kustomizationOfApp}),
+			wantUnapplied: "clusters/eu/old.yaml",
+		},
+		{
+			name:          "notes a folder that is not listed",
+			files:         cluster.With(Files{"clusters/eu/off/ks.yaml": kustomizationOfApp}),
+			wantUnapplied: "clusters/eu/off",
+		},
+		{
+			name:  "checks a Kustomization that is listed",
+			files: clusterListing("sync.yaml, old.yaml").With(Files{"clusters/eu/old.yaml": kustomizationOfApp}),
+		},
+		{
+			name:  "checks a Kustomization of another cluster",
+			files: cluster.With(Files{"flux/edge/ks.yaml": kustomizationOfApp}),
+		},
+		{
+			name:  "checks a Kustomization if no root is known",
+			files: app.With(Files{"off/ks.yaml": kustomizationOfApp}),
+		},
+		{name: "checks an overlay if no cluster is known", files: app},
+		{
+			name: "checks an overlay in the configured paths of a cluster",
+			files: cluster.With(
+				Files{".portcullis.yaml": "version: 1\nclusters: [{name: eu, paths: [clusters/eu, w/old]}]"},
+			),
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := validateFiles(t, tt.files, ".")
+
+			if tt.wantUnapplied == "" {
+				got.expectCodes(t, "FieldUnknown", "ReferenceMissing")
+				got.expectNote(t, "nothing applies: ", false)
+			} else {
+				got.expectCodes(t, "FieldUnknown")
+				got.expectNote(t, regexp.QuoteMeta("nothing applies: 1 ("+tt.wantUnapplied+")"), true)
+			}
+		})
+	}
+}
+
+// The new release takes values from a ConfigMap that does not exist. The cluster applies only the folder apps.
+func TestMissingValuesAreReportedOnlyWhereAClusterGetsTheRelease(t *testing.T) {
+	release := HelmRelease{Name: "other", Spec: "valuesFrom: [{kind: ConfigMap, name: settings}]"}.YAML()
+	addedIn := func(folder string) Files {
+		return FluxRelease{}.Files().With(Files{
+			folder + "/release.yaml":       Added(release),
+			folder + "/kustomization.yaml": Added("resources: [release.yaml]"),
+		})
+	}
+
+	RunCases(t, []Case{
+		{
+			Name:         "reports it in an applied folder",
+			Files:        addedIn("apps/other"),
+			WantFindings: []string{"warning ReferenceMissing"},
+		},
+		{
+			Name:  "does not report it in a folder that nothing applies",
+			Files: addedIn("unused/other"),
+		},
+	})
+}
+
+// The new object has an outdated API version. The cluster applies only the folder apps.
+func TestWarningsAreLeftOutInSampleFoldersThatNothingApplies(t *testing.T) {
+	outdated := Object{
+		APIVersion: "source.toolkit.fluxcd.io/v1beta1",
+		Kind:       "HelmRepository",
+		Name:       "old",
+		Namespace:  "flux-system",
+		Body:       "spec: {interval: 1h, url: 'https://example.com'}",
+	}.YAML()
+	addedIn := func(folder string) Files {
+		return FluxRelease{}.Files().With(Files{folder + "/source.yaml": Added(outdated)})
+	}
+
+	const warning, note = "v1beta1", "warnings are left out"
+
+	RunCases(t, []Case{
+		{
+			Name:         "warns in an archive that is applied",
+			Files:        addedIn("apps/archive"),
+			WantFindings: []string{"warning APINotServed"},
+			WantOutput:   warning,
+			WantNoMatch:  note,
+		},
+		{
+			Name:         "warns in an ordinary folder that is not applied",
+			Files:        addedIn("other"),
+			WantFindings: []string{"warning APINotServed"},
+			WantOutput:   warning,
+			WantNoMatch:  note,
+		},
+		{
+			Name:        "only notes an archive that is not applied",
+			Files:       addedIn("archive/apps"),
+			WantOutput:  note,
+			WantNoMatch: warning,
+		},
+		{
+			Name:        "only notes examples that are not applied",
+			Files:       addedIn("other/examples"),
+			WantOutput:  note,
+			WantNoMatch: warning,
+		},
+	})
 }

@@ -8,57 +8,82 @@ import (
 	"strings"
 )
 
-// marked is a line of a profile whose value names something else.
-var marked = regexp.MustCompile(`^(.*: )(\S+) # reference$`)
+// markedLine matches a line in testdata/profiles whose value names something else: "secretName: tls # reference".
+var markedLine = regexp.MustCompile(`^(.*: )(\S+) # reference$`)
 
-// mutant is a file with one broken reference. Line is 0 for the file as it is.
+// mutant is a file with one broken reference.
 type mutant struct {
-	chart, text, change string
-	line                int
-	// slip says that one letter or digit is wrong.
-	slip bool
+	chart string
+	text  string
+	// change describes the edit, such as "port: 80 -> 81".
+	change string
+	// line is the edited line, or 0 for the unchanged file.
+	line int
+	// isTypo is true if one letter or digit is wrong, and false if the whole value is.
+	isTypo bool
 }
 
-// mutants returns two for each marked line: a slip of the keyboard, and a name or number that is wrong as a whole.
+// mutants returns the unchanged file, and two mutants for each marked line: one with a typo, and one with another name.
 func mutants(chart, text string, random *rand.Rand) []mutant {
-	out, lines := []mutant{{chart: chart, text: text}}, strings.Split(text, "\n")
+	all := []mutant{{chart: chart, text: text}}
+
+	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		parts := marked.FindStringSubmatch(line)
-		if parts == nil {
+		match := markedLine.FindStringSubmatch(line)
+		if match == nil {
 			continue
 		}
-		for n, wrong := range []string{slip(parts[2], random), rename(parts[2], random)} {
+
+		key, value := match[1], match[2]
+		for n, wrong := range []string{withTypo(value, random), otherName(value, random)} {
 			changed := slices.Clone(lines)
-			changed[i] = parts[1] + wrong
-			out = append(out, mutant{chart, strings.Join(changed, "\n"), strings.TrimSpace(parts[1]) + " " + parts[2] + " -> " + wrong, i + 1, n == 0})
+			changed[i] = key + wrong
+			all = append(all, mutant{
+				chart:  chart,
+				text:   strings.Join(changed, "\n"),
+				change: strings.TrimSpace(key) + " " + value + " -> " + wrong,
+				line:   i + 1,
+				isTypo: n == 0,
+			})
 		}
 	}
-	return out
+
+	return all
 }
 
-// slip drops, doubles or replaces a letter, or swaps two.
-func slip(value string, random *rand.Rand) string {
+// withTypo mistypes one letter of a name, or raises a number slightly.
+func withTypo(value string, random *rand.Rand) string {
 	if number, err := strconv.Atoi(value); err == nil {
 		return strconv.Itoa(number + 1 + random.IntN(9))
 	}
+
 	for {
 		i := random.IntN(len(value) - 1)
 		before, letter, next, after := value[:i], value[i:i+1], value[i+1:i+2], value[i+2:]
-		wrong := before + []string{next, letter + letter + next, string(rune('a'+random.IntN(26))) + next, next + letter}[random.IntN(4)] + after
+		typos := []string{
+			next,                                     // Dropped.
+			letter + letter + next,                   // Doubled.
+			string(rune('a'+random.IntN(26))) + next, // Replaced.
+			next + letter,                            // Swapped.
+		}
+
+		wrong := before + typos[random.IntN(len(typos))] + after
 		if wrong != value && !strings.ContainsAny(letter+next, ".-") {
 			return wrong
 		}
 	}
 }
 
-// rename adds a word, drops or replaces the last one, or takes an unrelated name.
-func rename(value string, random *rand.Rand) string {
+// otherName adds a word, drops or replaces the last one, or takes an unrelated name.
+func otherName(value string, random *rand.Rand) string {
 	if _, err := strconv.Atoi(value); err == nil {
 		return []string{"8000", "3001", "5000"}[random.IntN(3)]
 	}
+
 	choices := []string{value + "-old", "my-" + value, "legacy"}
 	if at := strings.LastIndex(value, "-"); at > 0 {
 		choices = append(choices, value[:at], value[:at]+"-main")
 	}
+
 	return choices[random.IntN(len(choices))]
 }

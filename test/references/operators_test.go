@@ -3,39 +3,102 @@ package references_test
 import (
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestWhatComesFromOutsideTheFilesIsNoMistake(t *testing.T) {
-	release := changes.Flux("{{ if .Values.password }}{{ end }}", "valuesFrom: [{kind: Secret, name: db-pguser-web, valuesKey: password, targetPath: password}]")
-	database := func(name string) changes.Files {
-		return release.With(changes.Files{"apps/db.yaml": changes.Object("postgres-operator.crunchydata.com/v1beta1", "PostgresCluster", name+", namespace: web", "")})
+// Secrets are often created in the cluster, so the name of the database beside the release makes no difference.
+func TestValuesMayComeFromASecretThatAnOperatorCreates(t *testing.T) {
+	release := FluxRelease{
+		Template: "{{ if .Values.password }}{{ end }}",
+		Spec:     "valuesFrom: [{kind: Secret, name: db-pguser-web, valuesKey: password, targetPath: password}]",
+	}.Files()
+
+	for _, name := range []string{"db", "shop"} {
+		t.Run("beside the database "+name, func(t *testing.T) {
+			database := Object{
+				APIVersion: "postgres-operator.crunchydata.com/v1beta1",
+				Kind:       "PostgresCluster",
+				Name:       name,
+				Namespace:  "web",
+			}
+
+			got := validateFiles(t, release.With(Files{"apps/db.yaml": database.YAML()}), ".")
+
+			got.expectNoFindings(t)
+		})
 	}
-	route := changes.Object("networking.k8s.io/v1", "Ingress", "llm, namespace: web", "spec: {defaultBackend: {service: {name: llm-gpu-predictor, port: {number: 80}}}}") +
-		changes.InWeb("Service", "llm-cpu-predictor", "spec: {ports: [{port: 80}]}")
-	model := func(name string) changes.Files {
-		return changes.Manifests(changes.Files{"apps/all.yaml": route + changes.Object("serving.example.com/v1", "Model", name+", namespace: web", "spec: {}")})
-	}
-	variables := func(data string) string {
-		return changes.Object("v1", "ConfigMap", "vars, namespace: flux-system", "data: {"+data+"}")
-	}
-	substituting := changes.Files{
-		"clusters/eu/sync.yaml": changes.Cluster("eu") + changes.Kustomization("apps", "./apps", "prune: true, postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}"),
-		"apps/all.yaml":         changes.InWeb("ConfigMap", "settings", "data: {zone: 'a${ZONE}'}"), "local/b/vars.yaml": variables("OTHER: b"),
-	}
-	for name, c := range map[string]struct {
-		files changes.Files
-		want  string
+}
+
+// The missing Service llm-gpu-predictor looks like a typo, unless its name starts with that of a custom resource.
+func TestAServiceMayComeFromAnUnknownOperator(t *testing.T) {
+	ingress := Object{
+		APIVersion: "networking.k8s.io/v1",
+		Kind:       "Ingress",
+		Name:       "llm",
+		Namespace:  "web",
+		Body:       "spec: {defaultBackend: {service: {name: llm-gpu-predictor, port: {number: 80}}}}",
+	}.YAML()
+	similarService := Object{
+		Kind:      "Service",
+		Name:      "llm-cpu-predictor",
+		Namespace: "web",
+		Body:      "spec: {ports: [{port: 80}]}",
+	}.YAML()
+
+	tests := []struct {
+		name      string
+		modelName string
+		wantCodes []string
 	}{
-		"values from the Secret of an operator": {files: database("db")},
-		"values from that of another database":  {files: database("shop")},
-		"a Service of an unknown operator":      {files: model("llm-gpu")},
-		"a slip beside an unrelated resource":   {model("speech"), "ReferenceMissing"},
-		"variables that several files define":   {files: substituting.With(changes.Files{"local/a/vars.yaml": variables("ZONE: a")})},
-		"variables that one file defines":       {substituting, "ManifestInvalid"},
-	} {
-		if codes, got := codesOf(t, c.files); codes != c.want {
-			t.Errorf("%s: want %q, got %+v", name, c.want, got)
-		}
+		{name: "accepts it beside a resource that it is named after", modelName: "llm-gpu"},
+		{
+			name:      "reports it beside an unrelated resource",
+			modelName: "speech",
+			wantCodes: []string{"ReferenceMissing"},
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			model := Object{
+				APIVersion: "serving.example.com/v1",
+				Kind:       "Model",
+				Name:       tt.modelName,
+				Namespace:  "web",
+				Body:       "spec: {}",
+			}
+			files := FluxCluster(Files{"apps/all.yaml": ingress + similarService + model.YAML()})
+
+			got := validateFiles(t, files, ".")
+
+			got.expectCodes(t, tt.wantCodes...)
+		})
+	}
+}
+
+// No cluster applies the ConfigMap vars. If several files define it, it is unknown which one is applied by hand.
+func TestAVariableMayComeFromOneOfSeveralUnappliedConfigMaps(t *testing.T) {
+	apps := Kustomization{
+		Name: "apps",
+		Path: "./apps",
+		Spec: "prune: true, postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}",
+	}.YAML()
+	files := Files{
+		"clusters/eu/sync.yaml": FluxBootstrap("eu") + apps,
+		"apps/all.yaml":         ConfigMap{Namespace: "web", Data: "zone: 'a${ZONE}'"}.YAML(),
+		"local/b/vars.yaml":     ConfigMap{Name: "vars", Namespace: "flux-system", Data: "OTHER: b"}.YAML(),
+	}
+
+	t.Run("reports a variable that the only ConfigMap lacks", func(t *testing.T) {
+		got := validateFiles(t, files, ".")
+
+		got.expectCodes(t, "ManifestInvalid")
+	})
+
+	t.Run("accepts it beside a second ConfigMap", func(t *testing.T) {
+		second := ConfigMap{Name: "vars", Namespace: "flux-system", Data: "ZONE: a"}
+
+		got := validateFiles(t, files.With(Files{"local/a/vars.yaml": second.YAML()}), ".")
+
+		got.expectNoFindings(t)
+	})
 }

@@ -4,14 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
-
-// served returns a Deployment with some ports, and its Service with some.
-func served(declared, offered string) string {
-	deployment := strings.Replace(changes.Workload("Deployment", "web, namespace: web", "web", "a:1", ""), "'a:1'", "'a:1', ports: ["+declared+"]", 1)
-	return deployment + changes.Object("v1", "Service", "web, namespace: web, labels: {app: web}", "spec: {selector: {app: web}, ports: ["+offered+"]}")
-}
 
 const (
 	clientPort  = "{name: client, containerPort: 11211}"
@@ -21,52 +15,185 @@ const (
 	toBoth      = toClient + ", " + toMetrics
 )
 
-func TestAChartMayHaveAnIdlePort(t *testing.T) {
-	monitor := changes.Object("monitoring.coreos.com/v1", "ServiceMonitor", "web, namespace: web",
-		"spec: {selector: {matchLabels: {app: web}}, endpoints: [{port: metrics}]}")
-	chart := func(template string) changes.Files { return changes.ChartInCluster(template, "values: {}") }
-	asked := served(clientPort, toClient+", {name: metrics, port: 9150, targetPort: '{{ .Values.port | default `client` }}'}")
-	for name, c := range map[string]struct {
-		files changes.Files
-		want  string
+// Charts often keep the Service's port of an exporter that is turned off, and a pod may listen on a number that it
+// does not declare. Any other port without a target is reported.
+func TestAServicePortWithoutAContainerPort(t *testing.T) {
+	monitor := Object{
+		APIVersion: "monitoring.coreos.com/v1",
+		Kind:       "ServiceMonitor",
+		Name:       "web",
+		Namespace:  "web",
+		Body:       "spec: {selector: {matchLabels: {app: web}}, endpoints: [{port: metrics}]}",
+	}.YAML()
+	const toValue = "{name: metrics, port: 9150, targetPort: '{{ .Values.port | default `client` }}'}"
+	targetFromValue := ports{container: clientPort, service: toClient + ", " + toValue}.YAML()
+
+	tests := []struct {
+		name      string
+		files     Files
+		wantCodes []string
 	}{
-		"of an exporter that is off": {files: chart(served(clientPort, toBoth))},
-		"that is scraped":            {chart(served(clientPort, toBoth) + monitor), "ReferenceMissing"},
-		"that a value asks for":      {changes.ChartInCluster(asked, "values: {port: exporter}"), "ReferenceMissing"},
-		"under another name":         {chart(served(clientPort+", {name: http-metrics, containerPort: 9150}", toBoth)), "ReferenceMissing"},
-		"for the application":        {chart(served(metricsPort, toBoth)), "ReferenceMissing"},
-		"that is the only one":       {chart(served(clientPort, toMetrics)), "ReferenceMissing"},
-		"by a number":                {files: chart(served("{containerPort: 8080}", "{port: 80}"))},
-		"by a number in a manifest":  {files: changes.Manifests(changes.Files{"apps/web.yaml": served("{containerPort: 8080}", "{port: 80}")})},
-		"in a manifest":              {changes.Manifests(changes.Files{"apps/web.yaml": served(clientPort, toBoth)}), "ReferenceMissing"},
-	} {
-		if codes, got := codesOf(t, c.files); codes != c.want {
-			t.Errorf("%s: want %q, got %+v", name, c.want, got)
-		}
+		{
+			name:  "accepts a chart's port for an exporter that is off",
+			files: inChart(ports{container: clientPort, service: toBoth}.YAML()),
+		},
+		{
+			name:      "reports it if a ServiceMonitor scrapes it",
+			files:     inChart(ports{container: clientPort, service: toBoth}.YAML() + monitor),
+			wantCodes: []string{"ReferenceMissing"},
+		},
+		{
+			name: "reports it if a value names the target",
+			files: FluxRelease{
+				Template:      targetFromValue,
+				Spec:          "values: {port: exporter}",
+				WithNamespace: true,
+			}.Files(),
+			wantCodes: []string{"ReferenceMissing"},
+		},
+		{
+			name: "reports it if the container has it under another name",
+			files: inChart(ports{
+				container: clientPort + ", {name: http-metrics, containerPort: 9150}",
+				service:   toBoth,
+			}.YAML()),
+			wantCodes: []string{"ReferenceMissing"},
+		},
+		{
+			name:      "reports the port of the application",
+			files:     inChart(ports{container: metricsPort, service: toBoth}.YAML()),
+			wantCodes: []string{"ReferenceMissing"},
+		},
+		{
+			name:      "reports the only port",
+			files:     inChart(ports{container: clientPort, service: toMetrics}.YAML()),
+			wantCodes: []string{"ReferenceMissing"},
+		},
+		{
+			name:  "accepts an undeclared number in a chart",
+			files: inChart(ports{container: "{containerPort: 8080}", service: "{port: 80}"}.YAML()),
+		},
+		{
+			name:  "accepts an undeclared number in a manifest",
+			files: inManifest(ports{container: "{containerPort: 8080}", service: "{port: 80}"}.YAML()),
+		},
+		{
+			name:      "reports the exporter's port in a manifest",
+			files:     inManifest(ports{container: clientPort, service: toBoth}.YAML()),
+			wantCodes: []string{"ReferenceMissing"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := validateFiles(t, tt.files, ".")
+
+			got.expectCodes(t, tt.wantCodes...)
+		})
 	}
 }
 
+// A port without a target is reported if the change causes it, in a manifest and in a chart alike.
 func TestAChangeIsEvidenceOfAWrongPort(t *testing.T) {
-	for name, c := range map[string]struct {
-		objects string
-		want    int
+	tests := []struct {
+		name         string
+		objects      string
+		wantFindings []string
 	}{
-		"the declared port goes":   {served(metricsPort+"<<, {containerPort: 80}|>>", "{port: 80}"), 1},
-		"the declared port moves":  {served("{name: metrics, containerPort: <<9150|9151>>}", "{port: 80, targetPort: 9150}"), 1},
-		"the target moves":         {served(metricsPort, "{port: 80, targetPort: <<9150|8080>>}"), 1},
-		"an undeclared one moves":  {served(metricsPort, "{port: 80, targetPort: <<8081|8080>>}"), 1},
-		"an old undeclared port":   {served("{containerPort: 8080}", "{port: <<80|81>>, targetPort: 8081}"), 0},
-		"the exporter goes":        {served(clientPort+"<<, "+metricsPort+"|>>", toBoth), 1},
-		"a dead port is added":     {served(clientPort, toClient+"<<|, "+toMetrics+">>"), 1},
-		"one more undeclared port": {served(metricsPort, "{name: a, port: 80}<<|, {name: b, port: 443}>>"), 0},
-		"an old idle port":         {served(clientPort, "{name: client, port: <<1|2>>, targetPort: client}, "+toMetrics), 0},
-	} {
-		for form, files := range map[string]changes.Files{
-			"manifest": changes.Manifests(changes.Files{"apps/web.yaml": c.objects}), "chart": changes.ChartInCluster(c.objects, "values: {}"),
-		} {
-			if out, _ := changes.Run(t, files.Write(t), "validate"); strings.Count(out, "[ReferenceMissing]") != c.want {
-				t.Errorf("%s, as a %s: want %d warnings, got\n%s", name, form, c.want, out)
-			}
-		}
+		{
+			name: "reports a removed container port",
+			objects: ports{
+				container: metricsPort + Removed(", {containerPort: 80}"),
+				service:   "{port: 80}",
+			}.YAML(),
+			wantFindings: []string{"warning ReferenceMissing"},
+		},
+		{
+			name: "reports a changed container port",
+			objects: ports{
+				container: "{name: metrics, containerPort: " + Changed("9150", "9151") + "}",
+				service:   "{port: 80, targetPort: 9150}",
+			}.YAML(),
+			wantFindings: []string{"warning ReferenceMissing"},
+		},
+		{
+			name: "reports a changed target",
+			objects: ports{
+				container: metricsPort,
+				service:   "{port: 80, targetPort: " + Changed("9150", "8080") + "}",
+			}.YAML(),
+			wantFindings: []string{"warning ReferenceMissing"},
+		},
+		{
+			name: "reports a changed target that was undeclared before",
+			objects: ports{
+				container: metricsPort,
+				service:   "{port: 80, targetPort: " + Changed("8081", "8080") + "}",
+			}.YAML(),
+			wantFindings: []string{"warning ReferenceMissing"},
+		},
+		{
+			name: "accepts an unchanged undeclared target",
+			objects: ports{
+				container: "{containerPort: 8080}",
+				service:   "{port: " + Changed("80", "81") + ", targetPort: 8081}",
+			}.YAML(),
+		},
+		{
+			name:         "reports a removed exporter",
+			objects:      ports{container: clientPort + Removed(", "+metricsPort), service: toBoth}.YAML(),
+			wantFindings: []string{"warning ReferenceMissing"},
+		},
+		{
+			name:         "reports a new port with an unknown target name",
+			objects:      ports{container: clientPort, service: toClient + Added(", "+toMetrics)}.YAML(),
+			wantFindings: []string{"warning ReferenceMissing"},
+		},
+		{
+			name: "accepts one more undeclared number",
+			objects: ports{
+				container: metricsPort,
+				service:   "{name: a, port: 80}" + Added(", {name: b, port: 443}"),
+			}.YAML(),
+		},
+		{
+			name: "accepts an unchanged port of an exporter that is off",
+			objects: ports{
+				container: clientPort,
+				service:   "{name: client, port: " + Changed("1", "2") + ", targetPort: client}, " + toMetrics,
+			}.YAML(),
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			RunCases(t, []Case{
+				{Name: "in a manifest", Files: inManifest(tt.objects), WantFindings: tt.wantFindings},
+				{Name: "in a chart", Files: inChart(tt.objects), WantFindings: tt.wantFindings},
+			})
+		})
+	}
+}
+
+// ports describes a Deployment and its Service by the items of their lists of ports.
+type ports struct{ container, service string }
+
+func (p ports) YAML() string {
+	deployment := Workload{Kind: "Deployment", Name: "web", Namespace: "web", AppLabel: "web", Image: "a:1"}.YAML()
+	service := Object{
+		Kind:      "Service",
+		Name:      "web",
+		Namespace: "web",
+		Metadata:  "labels: {app: web}",
+		Body:      "spec: {selector: {app: web}, ports: [" + p.service + "]}",
+	}
+	return strings.Replace(deployment, "'a:1'", "'a:1', ports: ["+p.container+"]", 1) + service.YAML()
+}
+
+// inChart returns a cluster that installs the objects with a chart.
+func inChart(objects string) Files {
+	return FluxRelease{Template: objects, Spec: "values: {}", WithNamespace: true}.Files()
+}
+
+// inManifest returns a cluster that applies the objects as they are.
+func inManifest(objects string) Files {
+	return FluxCluster(Files{"apps/web.yaml": objects})
 }

@@ -1,51 +1,43 @@
 package references_test
 
 import (
-	"regexp"
-	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
+// The Secret db-auth may exist only in the cluster. It is taken for a mistake only when the change writes that name
+// beside the similar db-login, and all other objects are known.
 func TestASimilarNameCountsOnlyWhereTheChangeWritesTheReference(t *testing.T) {
-	const template = "{apiVersion: v1, kind: Pod, metadata: {name: 'a{{ .Values.name }}'}, spec: {containers: [{name: a, image: a}], " +
-		"volumes: [{name: v, secret: {secretName: '{{ .Values.name }}'}}]}}"
-	login := changes.Object("v1", "Namespace", "web", "") + secret("db-login, namespace: web")
-	for name, c := range map[string]struct{ values, beside, want string }{
-		"written":         {"<<other|db-auth>>", login, `web.yaml:7:.*did you mean "db-login"`},
-		"old reference":   {"db-auth", "<<|" + login + ">>", ""},
-		"nothing like it": {"<<other|cache>>", login, ""},
-		"beside a gap":    {"<<other|db-auth>>", login + changes.Kustomization("vendor", "./missing", "prune: true"), ""},
-	} {
-		files := changes.Flux(template, "values: {name: "+c.values+"}").With(changes.Files{"apps/beside.yaml": c.beside})
-		out, _ := changes.Run(t, files.Write(t), "validate")
-		got := regexp.MustCompile(`.*ReferenceMissing.*`).FindString(out)
-		if (got == "") != (c.want == "") || !regexp.MustCompile(c.want).MatchString(got) {
-			t.Errorf("%s: want /%s/, got:\n%s", name, c.want, out)
-		}
+	const template = `{apiVersion: v1, kind: Pod, metadata: {name: 'a{{ .Values.name }}'}, spec: {
+  containers: [{name: a, image: a}],
+  volumes: [{name: v, secret: {secretName: '{{ .Values.name }}'}}]}}`
+	releaseMounting := func(secretName, otherObjects string) Files {
+		release := FluxRelease{Template: template, Spec: "values: {name: " + secretName + "}"}
+		return release.Files().With(Files{"apps/beside.yaml": otherObjects})
 	}
-}
 
-func TestMissingValuesAreReportedOnlyWhereAClusterGetsTheRelease(t *testing.T) {
-	release := "<<|" + changes.HelmRelease("other", "valuesFrom: [{kind: ConfigMap, name: settings}]") + ">>"
-	for folder, want := range map[string]bool{"apps/other": true, "unused/other": false} {
-		files := changes.Flux("", "").With(changes.Files{
-			folder + "/release.yaml": release, folder + "/kustomization.yaml": "<<|resources: [release.yaml]>>",
-		})
-		if out, _ := changes.Run(t, files.Write(t), "validate"); strings.Contains(out, "ReferenceMissing") != want {
-			t.Errorf("in %s: want a finding: %v, got:\n%s", folder, want, out)
-		}
-	}
-}
+	dbLogin := Namespace("web") + secret("db-login", "web")
+	unreadable := Kustomization{Name: "vendor", Path: "./missing", Spec: "prune: true"}.YAML()
 
-func TestWarningsAreLeftOutInSampleFoldersThatNothingApplies(t *testing.T) {
-	old := "<<|" + changes.Object("source.toolkit.fluxcd.io/v1beta1", "HelmRepository", "old, namespace: flux-system",
-		"spec: {interval: 1h, url: 'https://example.com'}") + ">>"
-	for folder, want := range map[string]bool{"apps/archive": true, "other": true, "archive/apps": false, "other/examples": false} {
-		out, _ := changes.Run(t, changes.Flux("", "").With(changes.Files{folder + "/source.yaml": old}).Write(t), "validate")
-		if strings.Contains(out, "v1beta1") != want || strings.Contains(out, "warnings are left out") == want {
-			t.Errorf("in %s: want a finding in place of the note: %v, got:\n%s", folder, want, out)
-		}
-	}
+	RunCases(t, []Case{
+		{
+			Name:         "reports a new reference beside a similar name",
+			Files:        releaseMounting(Changed("other", "db-auth"), dbLogin),
+			WantFindings: []string{"warning ReferenceMissing"},
+			WantMatch:    `web.yaml:7:.*did you mean "db-login"`,
+		},
+		{
+			Name:  "accepts an old reference beside a new similar name",
+			Files: releaseMounting("db-auth", Added(dbLogin)),
+		},
+		{
+			Name:  "accepts a new reference that resembles no name",
+			Files: releaseMounting(Changed("other", "cache"), dbLogin),
+		},
+		{
+			Name:  "accepts a new reference that an unreadable Kustomization may provide",
+			Files: releaseMounting(Changed("other", "db-auth"), dbLogin+unreadable),
+		},
+	})
 }
