@@ -1,30 +1,85 @@
 package helm_test
 
-import (
-	"testing"
+import "testing"
 
-	"github.com/portcullis-operator/portcullis/internal/testing/program"
-)
+// Each script runs in Bash beside a copy of the chart testdata/shop. wantOutput is a regular expression.
 
-func TestAChartAPIVersionIsRefusedAsByHelm4(t *testing.T) {
-	const (
-		define   = `api() { printf 'apiVersion: %s\nname: shop\nversion: 1.0.0\n' "$1" >shop/Chart.yaml; }; `
-		validate = "portcullis helm validate shop ./shop"
-		refused  = `set apiVersion: v2 in its Chart.yaml`
-	)
-	command := program.Command(t)
+// Helm 4 refuses to install a chart with an unknown apiVersion. Helm 3 did not, so a running release may have one.
+func TestValidateRefusesAnUnknownChartAPIVersionLikeHelm4(t *testing.T) {
+	runInNewShells(t, newShellWithSetAPIVersion, []scriptCase{
+		{
+			name: "refuses v3 in a folder",
+			script: `
+				set_api_version v3
+				portcullis helm validate shop ./shop`,
+			wantExit:   1,
+			wantOutput: `set apiVersion: v2 in its Chart.yaml`,
+		},
+		{
+			name: "refuses a Kubernetes apiVersion in an archive",
+			script: `
+				set_api_version apps/v1
+				COPYFILE_DISABLE=1 tar czf shop.tgz shop
+				portcullis helm validate shop ./shop.tgz`,
+			wantExit:   1,
+			wantOutput: `set apiVersion: v2 in its Chart.yaml`,
+		},
+		{
+			name: "accepts an empty apiVersion",
+			script: `
+				set_api_version ''
+				portcullis helm validate shop ./shop`,
+			wantOutput: `^1 passed`,
+		},
+		{
+			name: "accepts v3 in a subchart",
+			script: `
+				set_api_version v3
+				cp -R shop sub && rm -r sub/templates
+				mkdir shop/charts && mv sub shop/charts
+				set_api_version v2
+				portcullis helm validate shop ./shop`,
+			wantOutput: `^1 passed`,
+		},
+		{
+			name: "refuses an upgrade that keeps v3",
+			script: `
+				set_api_version v3
+				git_commit
+				portcullis helm validate shop ./shop --base HEAD --set replicas=2`,
+			wantExit:   1,
+			wantOutput: `set apiVersion: v2 in its Chart.yaml`,
+		},
+		{
+			name: "accepts an upgrade from v3 to v2",
+			script: `
+				set_api_version v3
+				git_commit
+				set_api_version v2
+				portcullis helm validate shop ./shop --base HEAD`,
+			wantOutput: `^1 passed`,
+		},
+		{
+			name: "still finds a deleted claim in an upgrade from v3",
+			script: `
+				set_api_version v3
+				git_commit
+				set_api_version v2
+				rm shop/templates/data.yaml
+				portcullis helm validate shop ./shop --base HEAD`,
+			wantExit:   1,
+			wantOutput: `DataLoss`,
+		},
+	})
+}
 
-	for _, c := range []trial{
-		{"api v3; " + validate, 1, refused},
-		{"api apps/v1; COPYFILE_DISABLE=1 tar czf shop.tgz shop; " + validate + ".tgz", 1, refused},
-		{"api ''; " + validate, 0, `^1 passed`},
-		{"api v3; cp -R shop sub; mkdir shop/charts; rm -r sub/templates; mv sub shop/charts; api v2; " + validate, 0, `^1 passed`},
-		// Helm 3 may have installed the running release.
-		{"api v3; commit; " + validate + " --base HEAD --set replicas=2", 1, refused},
-		{"api v3; commit; api v2; " + validate + " --base HEAD", 0, `^1 passed`},
-		{"api v3; commit; api v2; rm shop/templates/data.yaml; " + validate + " --base HEAD", 1, `DataLoss`},
-	} {
-		c.script = define + c.script
-		c.check(t, newShell(t, command))
-	}
+// newShellWithSetAPIVersion returns a shell with the function set_api_version, which rewrites shop/Chart.yaml.
+func newShellWithSetAPIVersion(tb testing.TB) shell {
+	tb.Helper()
+
+	sh := newShell(tb)
+	sh.functions += `
+set_api_version() { printf 'apiVersion: %s\nname: shop\nversion: 1.0.0\n' "$1" >shop/Chart.yaml; }
+`
+	return sh
 }

@@ -3,69 +3,93 @@ package helm_test
 import (
 	"strings"
 	"testing"
-
-	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
-// cacheFunctions check a misspelt key, which only the analysis of the templates can tell from a key without a default.
-// An entry that is written again has another checksum, because it is encrypted anew.
+// cacheFunctions are Bash functions. check_chart sets the misspelt key "greting", which makes the command analyse
+// the chart's templates and cache the result. A rewritten entry gets another checksum, because it is encrypted anew.
 const cacheFunctions = `
-check() {
+check_chart() {
   portcullis helm validate shop ./shop --set greting=hi "$@"
   portcullis helm diff shop ./shop --set greting=hi --base-values shop/values.yaml "$@"
   echo "exit code $?"
 }
-entries() { find "$HOME" -type f -path '*/portcullis/results/*'; }
-checksums() { for entry in $(entries | sort); do cksum "$entry"; done; }
+cache_entries() { find "$HOME" -type f -path '*/portcullis/results/*'; }
+cache_checksums() { for entry in $(cache_entries | sort); do cksum "$entry"; done; }
 `
 
-func TestNoStateOfTheCacheChangesTheOutput(t *testing.T) {
-	command := program.Command(t)
-	for name, prepare := range map[string]string{
-		"empty":     `true`,
-		"warm":      `check`,
-		"truncated": `check; for entry in $(entries); do : >"$entry"; done`,
-		"damaged":   `check; for entry in $(entries); do echo more >>"$entry"; done`,
-		// Root can write to a read-only folder, but nobody can write below a file.
-		"not writable":              `touch "$HOME/.cache" "$HOME/Library"`,
-		"on a full disk":            `trap '' XFSZ; ulimit -f 0`,
-		"written by others as well": `check & check &`,
-		"of an earlier chart":       `echo '# {{ .Values.greting }}' >shop/templates/old.yaml; check; rm shop/templates/old.yaml`,
-	} {
-		t.Run(name, func(t *testing.T) {
-			s := newShell(t, command)
-			want := s.succeed(t, cacheFunctions+"check --no-cache")
+func TestOutputIsTheSameInEveryStateOfTheCache(t *testing.T) {
+	tests := []struct {
+		name    string
+		prepare string // Bash, run before the check.
+	}{
+		{name: "empty", prepare: `true`},
+		{name: "warm", prepare: `check_chart`},
+		{
+			name:    "truncated entries",
+			prepare: `check_chart; for entry in $(cache_entries); do : >"$entry"; done`,
+		},
+		{
+			name:    "damaged entries",
+			prepare: `check_chart; for entry in $(cache_entries); do echo more >>"$entry"; done`,
+		},
+		{
+			// Root can write to a read-only folder, but nobody can write below a file.
+			name:    "not writable",
+			prepare: `touch "$HOME/.cache" "$HOME/Library"`,
+		},
+		{name: "full disk", prepare: `trap '' XFSZ; ulimit -f 0`},
+		{name: "concurrent writers", prepare: `check_chart & check_chart &`},
+		{
+			name: "filled from an earlier chart that read the misspelt key",
+			prepare: `
+				echo '# {{ .Values.greting }}' >shop/templates/old.yaml
+				check_chart
+				rm shop/templates/old.yaml`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			sh := newShell(t)
+			sh.functions += cacheFunctions
+			want := sh.mustRun(t, "check_chart --no-cache")
 			if !strings.Contains(want, "greeting") {
-				t.Fatalf("the misspelt key gets no suggestion:\n%s", want)
+				t.Fatalf("output without a cache:\n%s\nwant it to suggest the key greeting", want)
 			}
 
-			got := s.succeed(t, cacheFunctions+"{ "+prepare+"\n} >/dev/null 2>&1; check; wait")
+			// Limits and background jobs last for one script, so both steps share it.
+			prepareSilently := "{ " + tt.prepare + "\n} >/dev/null 2>&1"
+			got := sh.mustRun(t, prepareSilently+"; check_chart; wait")
+
 			if got != want {
-				t.Errorf("the output is\n%s\nbut without a cache it is\n%s", got, want)
+				t.Errorf("output:\n%s\nwant the same as without a cache:\n%s", got, want)
 			}
 		})
 	}
 }
 
-func TestTheCacheHoldsTheAnalysisAndNoRender(t *testing.T) {
-	s := newShell(t, program.Command(t))
-	entriesAfter := func(flags string) string {
-		return s.succeed(t, cacheFunctions+"check "+flags+" >/dev/null 2>&1; checksums")
+// A render can hold passwords, so only the analysis of the chart, which no value affects, may be cached.
+func TestCacheHoldsTheChartAnalysisButNoRender(t *testing.T) {
+	sh := newShell(t)
+	sh.functions += cacheFunctions
+
+	sh.mustRun(t, "check_chart --no-cache")
+	if got := sh.mustRun(t, "cache_checksums"); got != "" {
+		t.Errorf("cache after --no-cache = %q, want it empty", got)
 	}
 
-	if entries := entriesAfter("--no-cache"); entries != "" {
-		t.Errorf("--no-cache has written:\n%s", entries)
+	sh.mustRun(t, "check_chart --set password=first")
+	before := sh.mustRun(t, "cache_checksums")
+	if before == "" {
+		t.Fatal("the cache is empty, want the analysis of the chart")
 	}
 
-	first := entriesAfter("--set password=first")
-	if first == "" {
-		t.Fatal("the chart's analysis is not cached")
-	}
-	if second := entriesAfter("--set password=second,replicas=2"); second != first {
-		t.Errorf("other values have changed the entries from\n%s\nto\n%s", first, second)
+	sh.mustRun(t, "check_chart --set password=second,replicas=2")
+	if got := sh.mustRun(t, "cache_checksums"); got != before {
+		t.Errorf("cache after other values:\n%s\nwant it unchanged:\n%s", got, before)
 	}
 }
 
+// greeterWithItsCRD is a template. The cache remembers the digest of a custom resource that has passed its CRD.
 const greeterWithItsCRD = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: greeters.example.com}
@@ -89,35 +113,51 @@ metadata: {name: shop}
 text: {{ .Values.greeting }}
 `
 
-func TestAnObjectThatHasPassedIsCheckedAgainAfterAnEdit(t *testing.T) {
-	s := newShell(t, program.Command(t))
-	s.write(t, "shop/templates/greeter.yaml", []byte(greeterWithItsCRD))
-	s.succeed(t, "portcullis helm validate shop ./shop")
+func TestCachedPassDoesNotHideAnErrorAfterAnEdit(t *testing.T) {
+	sh := newShell(t)
+	sh.functions += cacheFunctions
+	sh.write(t, "shop/templates/greeter.yaml", []byte(greeterWithItsCRD))
+	sh.mustRun(t, "portcullis helm validate shop ./shop")
 
-	for _, edit := range []string{"greeting=a-greeting-that-is-much-too-long", "longest=2"} {
-		if output := s.succeed(t, cacheFunctions+"check --set "+edit); !strings.Contains(output, "at most") {
-			t.Errorf("with %s, the CRD's limit is not reported:\n%s", edit, output)
-		}
-	}
+	sh.runInOrder(t, []scriptCase{
+		{
+			name:       "reports maxLength after the text has grown",
+			script:     `check_chart --set greeting=a-greeting-that-is-much-too-long`,
+			wantOutput: `at most`,
+		},
+		{
+			name:       "reports maxLength after the CRD's limit has shrunk",
+			script:     `check_chart --set longest=2`,
+			wantOutput: `at most`,
+		},
+	})
 }
 
+// A value that the user keeps off the disk may be a secret, which could be guessed from a digest.
 func TestValuesThatAreNotOnDiskLeaveNoDigestInTheCache(t *testing.T) {
-	s := newShell(t, program.Command(t))
-	s.write(t, "shop/templates/greeter.yaml", []byte(greeterWithItsCRD))
-	entriesAfter := func(flags string) string {
-		validate := "portcullis helm validate shop ./shop -f v.yaml " + flags
-		return s.succeed(t, installPlugin+cacheFunctions+validate+" >/dev/null 2>&1 && checksums")
-	}
+	sh := newShellWithSecretsPlugin(t) // Its s.yaml sets the greeting.
+	sh.functions += cacheFunctions
+	sh.write(t, "shop/templates/greeter.yaml", []byte(greeterWithItsCRD))
 
-	before := entriesAfter("")
+	const validate = "portcullis helm validate shop ./shop -f v.yaml "
+	sh.mustRun(t, validate)
+	before := sh.mustRun(t, "cache_checksums")
+
 	for _, flags := range []string{
-		"-f secrets://s.yaml", "-f <(cat s.yaml)", "-f - <s.yaml", "--set greeting=hunter2", "--set-file greeting=<(printf hunter2)",
+		"-f secrets://s.yaml",
+		"-f <(cat s.yaml)",
+		"-f - <s.yaml",
+		"--set greeting=hunter2",
+		"--set-file greeting=<(printf hunter2)",
 	} {
-		if entriesAfter(flags) != before {
-			t.Fatalf("%s has changed the cache", flags)
+		sh.mustRun(t, validate+flags)
+		if got := sh.mustRun(t, "cache_checksums"); got != before {
+			t.Fatalf("cache after %s:\n%s\nwant it unchanged:\n%s", flags, got, before)
 		}
 	}
-	if entriesAfter("-f s.yaml") == before {
-		t.Error("the pass of an object with values from files is not cached")
+
+	sh.mustRun(t, validate+"-f s.yaml")
+	if got := sh.mustRun(t, "cache_checksums"); got == before {
+		t.Error("the cache is unchanged after values from a plain file, want the Greeter's pass to be cached")
 	}
 }

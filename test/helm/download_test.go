@@ -1,111 +1,137 @@
 package helm_test
 
 import (
-	"bytes"
 	"io"
 	"log"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/ProtonMail/go-crypto/openpgp"
-	"github.com/ProtonMail/go-crypto/openpgp/packet"
 	ociserver "github.com/google/go-containerregistry/pkg/registry"
-	"helm.sh/helm/v3/pkg/provenance"
 	"helm.sh/helm/v4/pkg/registry"
 	repo "helm.sh/helm/v4/pkg/repo/v1"
-
-	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-func read(t *testing.T, path ...string) []byte {
-	t.Helper()
-	content, err := os.ReadFile(filepath.Join(path...))
-	must(t, err)
-	return content
+// Version 2.0.0 of the chart drops the claim of 1.0.0, so DataLoss proves that both versions were found.
+// Every case also fails if the token hunter2 is printed.
+func TestValidateDownloadsChartsAndValuesLikeHelm(t *testing.T) {
+	sh := newShell(t)
+	sh.mustRun(t, `
+		set -e
+		export COPYFILE_DISABLE=1
+		tar czf shop-1.0.0.tgz shop
+		rm shop/templates/data.yaml
+		sed -i.old s/1.0.0/2.0.0/ shop/Chart.yaml
+		tar czf shop-2.0.0.tgz shop
+		echo 'memory: 4GB' >v.yaml`)
+	sh.setenv("REPOSITORY", serveChartRepository(t, sh.dir))
+	sh.setenv("OCI_CHART", serveShopFromRegistry(t, sh.dir, "1.0.0", "2.0.0"))
+
+	// Write the files that "helm repo add acme" would.
+	sh.setenv("HELM_REPOSITORY_CONFIG", "repositories.yaml")
+	sh.setenv("HELM_REPOSITORY_CACHE", ".")
+	sh.mustRun(t, `cp index.yaml acme-index.yaml`)
+	sh.mustRun(t, `echo "repositories: [{name: acme, url: $REPOSITORY}]" >repositories.yaml`)
+
+	sh.runInOrder(t, []scriptCase{
+		{
+			name:       "downloads both versions from a named repository",
+			script:     `portcullis helm validate shop acme/shop --base-version 1.0.0`,
+			wantExit:   1,
+			wantOutput: `DataLoss`,
+		},
+		{
+			name:       "resolves a version range in --repo",
+			script:     `portcullis helm validate shop shop --repo $REPOSITORY --version 2.x --base-version 1.0.0`,
+			wantExit:   1,
+			wantOutput: `DataLoss`,
+		},
+		{
+			name:       "reads --base-chart from disk despite --repo",
+			script:     `portcullis helm validate shop shop --repo $REPOSITORY --base-chart shop-1.0.0.tgz`,
+			wantExit:   1,
+			wantOutput: `DataLoss`,
+		},
+		{
+			name:       "accepts the base version as helm list prints it",
+			script:     `portcullis helm validate shop acme/shop --base-version shop-1.0.0`,
+			wantExit:   1,
+			wantOutput: `DataLoss`,
+		},
+		{
+			name:       "downloads both versions from an OCI registry",
+			script:     `portcullis helm validate shop oci://$OCI_CHART --plain-http --base-version 1.0.0`,
+			wantExit:   1,
+			wantOutput: `DataLoss`,
+		},
+		{
+			name:       "downloads an archive by its URL",
+			script:     `portcullis helm validate shop $REPOSITORY/shop-2.0.0.tgz --base-chart shop-1.0.0.tgz`,
+			wantExit:   1,
+			wantOutput: `DataLoss`,
+		},
+		{
+			name:       "locates an error in a downloaded values file",
+			script:     `portcullis helm validate shop acme/shop -f "$REPOSITORY/v.yaml?token=hunter2"`,
+			wantExit:   1,
+			wantOutput: `/v.yaml:1:1: error`,
+		},
+		{
+			name:       "stops if a values file is not served",
+			script:     `portcullis helm validate shop acme/shop -f "$REPOSITORY/none.yaml?token=hunter2"`,
+			wantExit:   2,
+			wantOutput: `404`,
+		},
+		{
+			name:       "suggests helm repo update for an unknown version",
+			script:     `portcullis helm validate shop acme/shop --version 3.0.0`,
+			wantExit:   2,
+			wantOutput: `helm repo update`,
+		},
+		{
+			name:       "suggests helm repo add for an unknown repository",
+			script:     `portcullis helm validate shop other/shop`,
+			wantExit:   2,
+			wantOutput: `helm repo add`,
+		},
+	})
 }
 
-// serve publishes the archives of a folder as a chart repository.
-func serve(t *testing.T, dir string) string {
+// serveChartRepository serves a folder with an index of its archives, and returns the URL.
+func serveChartRepository(t *testing.T, dir string) string {
 	t.Helper()
+
 	server := httptest.NewServer(http.FileServer(http.Dir(dir)))
 	t.Cleanup(server.Close)
+
 	index, err := repo.IndexDirectory(dir, server.URL)
 	must(t, err)
 	must(t, index.WriteFile(filepath.Join(dir, "index.yaml"), 0o600))
+
 	return server.URL
 }
 
-func testDownloads(t *testing.T, command string) {
+// serveShopFromRegistry pushes each dir/shop-VERSION.tgz to a new OCI registry, and returns the chart's reference.
+func serveShopFromRegistry(t *testing.T, dir string, versions ...string) string {
 	t.Helper()
-	s := newShell(t, command)
-	s.succeed(t, `export COPYFILE_DISABLE=1; tar czf shop-1.0.0.tgz shop && rm shop/templates/data.yaml &&
-		sed -i.old s/1.0.0/2.0.0/ shop/Chart.yaml && tar czf shop-2.0.0.tgz shop && echo 'memory: 4GB' >v.yaml`)
-	address := serve(t, s.dir)
-	s.succeed(t, "cp index.yaml acme-index.yaml; echo 'repositories: [{name: acme, url: "+address+"}]' >repositories.yaml")
 
-	oci := httptest.NewServer(ociserver.New(ociserver.Logger(log.New(io.Discard, "", 0))))
-	defer oci.Close()
-	artifact := strings.TrimPrefix(oci.URL, "http://") + "/charts/shop"
-	client, err := registry.NewClient(registry.ClientOptPlainHTTP(), registry.ClientOptBasicAuthAllHosts("user", "none"),
-		registry.ClientOptCredentialsFile(filepath.Join(s.dir, "logins.json")))
+	server := httptest.NewServer(ociserver.New(ociserver.Logger(log.New(io.Discard, "", 0))))
+	t.Cleanup(server.Close)
+
+	client, err := registry.NewClient(
+		registry.ClientOptPlainHTTP(),
+		registry.ClientOptBasicAuthAllHosts("user", "none"),
+		registry.ClientOptCredentialsFile(filepath.Join(dir, "logins.json")),
+	)
 	must(t, err)
-	for _, version := range []string{"1.0.0", "2.0.0"} {
-		_, err := client.Push(read(t, s.dir, "shop-"+version+".tgz"), artifact+":"+version)
+
+	reference := strings.TrimPrefix(server.URL, "http://") + "/charts/shop"
+	for _, version := range versions {
+		_, err := client.Push(readFile(t, dir, "shop-"+version+".tgz"), reference+":"+version)
 		must(t, err)
 	}
 
-	s.env = append(s.env, "HELM_REPOSITORY_CONFIG=repositories.yaml", "HELM_REPOSITORY_CACHE=.")
-	const validate = "portcullis helm validate shop "
-	for _, c := range []trial{
-		{validate + "acme/shop --base-version 1.0.0", 1, `DataLoss`},
-		{validate + "shop --repo " + address + " --version 2.x --base-version 1.0.0", 1, `DataLoss`},
-		{validate + "shop --repo " + address + " --base-chart shop-1.0.0.tgz", 1, `DataLoss`},
-		{validate + "acme/shop --base-version shop-1.0.0", 1, `DataLoss`},
-		{validate + "oci://" + artifact + " --plain-http --base-version 1.0.0", 1, `DataLoss`},
-		{validate + address + "/shop-2.0.0.tgz --base-chart shop-1.0.0.tgz", 1, `DataLoss`},
-		{validate + "acme/shop -f '" + address + "/v.yaml?token=hunter2'", 1, `/v.yaml:1:1: error`},
-		{validate + "acme/shop -f '" + address + "/none.yaml?token=hunter2'", 2, `404`},
-		{validate + "acme/shop --version 3.0.0", 2, `helm repo update`},
-		{validate + "other/shop", 2, `helm repo add`},
-	} {
-		c.check(t, s)
-	}
-}
-
-// testPullForGitLabCore publishes a chart with a trusted signature, one with another signature, and one without any.
-func testPullForGitLabCore(t *testing.T, command string) {
-	t.Helper()
-	s := newShell(t, command)
-	must(t, charts.WriteArchives(s.dir, "10.2.1", "10.3.0", "10.4.1"))
-	for _, version := range []string{"10.3.0", "10.4.1"} {
-		key, err := openpgp.NewEntity("Charts", "", "charts@example.com", &packet.Config{Algorithm: packet.PubKeyAlgoEdDSA})
-		must(t, err)
-		signature, err := (&provenance.Signatory{Entity: key}).ClearSign(filepath.Join(s.dir, "gitlab-"+version+".tgz"))
-		must(t, err)
-		s.write(t, "gitlab-"+version+".tgz.prov", []byte(signature))
-		var keyring bytes.Buffer
-		must(t, key.Serialize(&keyring))
-		s.write(t, version+".gpg", keyring.Bytes())
-	}
-	address := serve(t, s.dir)
-	s.env = append(s.env, "DYNAMIC_CHART_REPOSITORY="+address, "CHART_KEYSERVER="+address, "DYNAMIC_CHART_KEYRING=10.3.0.gpg")
-	s.write(t, "gitlab.yaml", read(t, "../../examples/gitlab.yaml"))
-	const pull = " portcullis validate --no-render --pull --plain-http "
-	minor := func(minor string) string { return "sed s/10.3/" + minor + "/ gitlab.yaml |" }
-	for _, c := range []trial{
-		{"portcullis validate --no-render gitlab.yaml", 2, `^not checked: .*--pull`},
-		{pull + "gitlab.yaml", 0, `^1 passed`},
-		{"portcullis validate --no-render gitlab.yaml", 0, `^1 passed`},
-		{minor("10.4") + pull + "-", 2, `not signed by a trusted key`},
-		{minor("10.2") + "DYNAMIC_CHART_VERIFY=false" + pull + "-", 0, `^1 passed`},
-		{minor("10.2") + pull + "-", 2, `has no signature`},
-		{minor("10.9") + pull + "-", 1, `error: .*VersionUnavailable`},
-		{"mkdir pks; cp 10.3.0.gpg pks/lookup; DYNAMIC_CHART_KEYRING=" + pull + "gitlab.yaml", 2, `not the pinned signing key`},
-	} {
-		c.check(t, s)
-	}
+	return reference
 }

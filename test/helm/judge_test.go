@@ -1,20 +1,16 @@
 package helm_test
 
 import (
-	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"helm.sh/helm/v4/pkg/strvals"
 	"sigs.k8s.io/yaml"
-
-	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
 var (
@@ -22,70 +18,160 @@ var (
 	firstSeed = flag.Uint64("seed", 0, "the seed of the first change")
 )
 
-// edits has the values of the install and those that the upgrade adds. Only Helm says what they do.
-var edits = [][2]string{
-	{"", "replicas=2"}, {"", "replicas=many"}, {"", "tier=front"}, {"", "memory=4GB"}, {"", "memory=1Gi"}, {"", "greeting=7"},
-	{"", "greeting=null"}, {"", "service.port=70000"}, {"", "service.port=8080"}, {"", "service.headless=true"},
-	{"", "uploads.enabled=false"}, {"uploads.keep=true", "uploads.enabled=false"}, {"", "uploads.enabled=false,uploads.keep=true"},
-	{"", "uploads.name=files"}, {"", "uploads.size=1Gi"}, {"", "uploads.class=fast"}, {"uploads.enabled=false", "uploads.enabled=true"},
-	{"", "database.enabled=false"}, {"", "database.size=5Gi"}, {"", "database.service=db"}, {"", "settings.enabled=false"},
-	{"settings.immutable=true", "greeting=welcome"}, {"", "settings.immutable=true"}, {"migration.enabled=true", "migration.tag=v2"},
-	{"migration.enabled=true", "migration.enabled=false"}, {"", "refuseUpgrade=true"}, {"uploads.hook=true", "replicas=3"},
-	{"", "uploads.hook=true"},
+// valuesEdit is a change to the values of testdata/shop, in the syntax of --set.
+type valuesEdit struct {
+	install string // Set from the install on.
+	upgrade string // Added by the upgrade.
 }
 
-// TestHelmAgrees upgrades releases with the helm on the PATH, on the cluster in JUDGE_KUBECONFIG. Helm must fail exactly where the
-// command predicts it, and delete exactly the predicted objects. The commands in the advice must work.
-func TestHelmAgrees(t *testing.T) {
+// edits have no expected results, because Helm is the reference. Seed N applies edit N, and later seeds combine two.
+var edits = []valuesEdit{
+	{upgrade: "replicas=2"},
+	{upgrade: "replicas=many"},
+	{upgrade: "tier=front"},
+	{upgrade: "memory=4GB"},
+	{upgrade: "memory=1Gi"},
+	{upgrade: "greeting=7"},
+	{upgrade: "greeting=null"},
+	{upgrade: "service.port=70000"},
+	{upgrade: "service.port=8080"},
+	{upgrade: "service.headless=true"},
+	{upgrade: "uploads.enabled=false"},
+	{install: "uploads.keep=true", upgrade: "uploads.enabled=false"},
+	{upgrade: "uploads.enabled=false,uploads.keep=true"},
+	{upgrade: "uploads.name=files"},
+	{upgrade: "uploads.size=1Gi"},
+	{upgrade: "uploads.class=fast"},
+	{install: "uploads.enabled=false", upgrade: "uploads.enabled=true"},
+	{upgrade: "database.enabled=false"},
+	{upgrade: "database.size=5Gi"},
+	{upgrade: "database.service=db"},
+	{upgrade: "settings.enabled=false"},
+	{install: "settings.immutable=true", upgrade: "greeting=welcome"},
+	{upgrade: "settings.immutable=true"},
+	{install: "migration.enabled=true", upgrade: "migration.tag=v2"},
+	{install: "migration.enabled=true", upgrade: "migration.enabled=false"},
+	{upgrade: "refuseUpgrade=true"},
+	{install: "uploads.hook=true", upgrade: "replicas=3"},
+	{upgrade: "uploads.hook=true"},
+}
+
+// Helm must fail exactly where the command predicts it, and delete exactly the predicted objects. The advised
+// commands must work. The test uses the helm on the PATH and the cluster in JUDGE_KUBECONFIG.
+func TestHelmAgreesWithThePredictedUpgrade(t *testing.T) {
 	kubeconfig := os.Getenv("JUDGE_KUBECONFIG")
 	if kubeconfig == "" {
 		t.Skip("JUDGE_KUBECONFIG is not set")
 	}
-	command := program.Command(t)
+
 	for seed := *firstSeed; seed < *firstSeed+*changes; seed++ {
 		t.Run(fmt.Sprint("seed-", seed), func(t *testing.T) {
-			s := newShell(t, command)
-			s.env = append(s.env, "KUBECONFIG="+kubeconfig, fmt.Sprintf("HELM_NAMESPACE=helm-%d-%d", os.Getpid(), seed))
-			defer s.run(t, `kubectl delete namespace --wait=false "$HELM_NAMESPACE"`)
-			judge(t, s, seed)
+			sh := newShell(t)
+			sh.setenv("KUBECONFIG", kubeconfig)
+			sh.setenv("HELM_NAMESPACE", fmt.Sprintf("helm-%d-%d", os.Getpid(), seed))
+			defer sh.run(t, `kubectl delete namespace --wait=false "$HELM_NAMESPACE"`)
+			upgradeArgs, baseArgs := installAndEdit(t, sh, seed)
+
+			predicted := predictUpgrade(t, sh, upgradeArgs+" "+baseArgs)
+			actual := upgradeWithHelm(t, sh, upgradeArgs)
+
+			expectAgreement(t, predicted, actual)
+
+			// The advice on one error cannot be expected to correct a second error.
+			advice := predicted.advisedCommands(t)
+			if len(advice) > 0 && predicted.failures+predicted.losses == 1 {
+				expectAdviceToWork(t, sh, advice, upgradeArgs)
+			}
 		})
 	}
 }
 
-// prepare installs a release, and returns the arguments of its upgrade and those that name the base.
-func prepare(t *testing.T, s shell, seed uint64) (upgrade, base string) {
+// expectAgreement compares a prediction with what Helm did.
+func expectAgreement(t *testing.T, predicted prediction, actual helmResult) {
 	t.Helper()
+
+	wantExit := 0
+	if actual.failed || actual.deletedAClaim() {
+		wantExit = 1
+	}
+	if predicted.exitCode != wantExit {
+		t.Fatalf("exit code = %d, want %d", predicted.exitCode, wantExit)
+	}
+	if got := predicted.failures > 0; got != actual.failed {
+		t.Fatalf("failure predicted = %t, but Helm failed = %t", got, actual.failed)
+	}
+	if actual.failed {
+		return // Helm may have stopped before its deletions.
+	}
+
+	if got := predicted.losses > 0; got != actual.deletedAClaim() {
+		t.Fatalf("data loss predicted = %t, but Helm deleted %q", got, actual.deleted)
+	}
+	if got := predicted.deletions(); !slices.Equal(got, actual.deleted) {
+		t.Errorf("predicted deletions = %q, but Helm deleted %q", got, actual.deleted)
+	}
+}
+
+// expectAdviceToWork rolls the release back, runs the advised commands, and upgrades again.
+func expectAdviceToWork(t *testing.T, sh shell, advice []string, upgradeArgs string) {
+	t.Helper()
+
+	sh.mustRun(t, "helm rollback shop 1")
+	for _, command := range advice {
+		sh.mustRun(t, command)
+	}
+
+	actual := upgradeWithHelm(t, sh, upgradeArgs)
+	t.Log("followed the advice")
+
+	if actual.failed {
+		t.Errorf("Helm failed after the advice %q, want it to succeed", advice)
+	}
+	if actual.deletedAClaim() {
+		t.Errorf("Helm deleted %q after the advice %q, want every claim kept", actual.deleted, advice)
+	}
+}
+
+// installAndEdit installs a release. It returns the arguments of the seed's upgrade, and the flags that name the base.
+func installAndEdit(t *testing.T, sh shell, seed uint64) (upgradeArgs, baseArgs string) {
+	t.Helper()
+
 	random := rand.New(rand.NewPCG(seed, 0))
-	chosen := [][2]string{edits[seed%uint64(len(edits))]}
+	chosen := []valuesEdit{edits[seed%uint64(len(edits))]}
 	if seed >= uint64(len(edits)) {
 		chosen = append(chosen, edits[random.IntN(len(edits))])
 	}
-	before := []string{"replicas=1"}
-	var after []string
+	t.Logf("edits: %+v", chosen)
+
+	installed := []string{"replicas=1"}
+	var added []string
 	for _, edit := range chosen {
-		before = append(before, edit[0])
-		after = append(after, edit[1])
+		installed = append(installed, edit.install)
+		added = append(added, edit.upgrade)
 	}
-	s.write(t, "values.yaml", valuesFile(t, before))
-	s.succeed(t, "commit && helm install shop ./shop --create-namespace -f values.yaml && helm get values shop > running.txt")
-	upgrade = "shop ./shop -f values.yaml"
-	base = "--base-values running.txt"
+
+	sh.write(t, "values.yaml", valuesFile(t, installed))
+	sh.mustRun(t, "git_commit")
+	sh.mustRun(t, "helm install shop ./shop --create-namespace -f values.yaml")
+	sh.mustRun(t, "helm get values shop > running.txt")
+
+	// Choose one of four ways to pass the new values.
+	const runningValues = "--base-values running.txt"
 	switch random.IntN(4) {
 	case 0:
-		upgrade += " --set " + strings.Join(after, ",")
+		return "shop ./shop -f values.yaml --set " + strings.Join(added, ","), runningValues
 	case 1:
-		s.write(t, "more.yaml", valuesFile(t, after))
-		upgrade += " -f more.yaml"
+		sh.write(t, "more.yaml", valuesFile(t, added))
+		return "shop ./shop -f values.yaml -f more.yaml", runningValues
 	case 2:
-		upgrade = "shop ./shop --reuse-values --set " + strings.Join(after, " --set ")
+		return "shop ./shop --reuse-values --set " + strings.Join(added, " --set "), runningValues
 	default:
-		s.write(t, "values.yaml", valuesFile(t, slices.Concat(before, after)))
-		base = "--base HEAD"
+		sh.write(t, "values.yaml", valuesFile(t, slices.Concat(installed, added)))
+		return "shop ./shop -f values.yaml", "--base HEAD"
 	}
-	t.Logf("%q, with %s %s", chosen, upgrade, base)
-	return upgrade, base
 }
 
+// valuesFile converts assignments in the syntax of --set to YAML.
 func valuesFile(t *testing.T, assignments []string) []byte {
 	t.Helper()
 	tree := map[string]any{}
@@ -95,110 +181,4 @@ func valuesFile(t *testing.T, assignments []string) []byte {
 	text, err := yaml.Marshal(tree)
 	must(t, err)
 	return text
-}
-
-type prediction struct {
-	Hazards  []struct{ Severity, Code, Message, Remedy string }
-	Releases []struct {
-		Objects []struct{ Change, Kind, Name string }
-	}
-}
-
-var advisedCommand = regexp.MustCompile(`: (kubectl [^;]*)`)
-
-// advisedCommands returns the commands in the fixes of the hazards. It fails the test if it cannot read one of them.
-func (p prediction) advisedCommands(t *testing.T) []string {
-	t.Helper()
-
-	var commands []string
-	for _, h := range p.Hazards {
-		matches := advisedCommand.FindAllStringSubmatch(h.Remedy, -1)
-		if len(matches) != strings.Count(h.Remedy, "kubectl ") {
-			t.Fatalf("the pattern %s misses a command in the advice: %s", advisedCommand, h.Remedy)
-		}
-		for _, match := range matches {
-			commands = append(commands, match[1])
-		}
-	}
-	return commands
-}
-
-func judge(t *testing.T, s shell, seed uint64) {
-	t.Helper()
-	upgrade, base := prepare(t, s, seed)
-	findings, code := s.run(t, "portcullis helm validate "+upgrade+" "+base+" --report diff-json=diff.json")
-	var predicted prediction
-	must(t, json.Unmarshal([]byte(s.succeed(t, "cat diff.json")), &predicted))
-	var failures, losses int
-	for _, h := range predicted.Hazards {
-		if h.Severity == "error" && h.Code == "DataLoss" {
-			losses++
-		} else if h.Severity == "error" {
-			failures++
-		}
-	}
-
-	answer, failed, deleted := upgradeWithHelm(t, s, upgrade)
-	lost := slices.ContainsFunc(deleted, isClaim)
-	t.Logf("Helm failed: %t, deleted: %q", failed, deleted)
-	wantCode := 0
-	if failed || lost {
-		wantCode = 1
-	}
-	if failed != (failures > 0) || code != wantCode || !failed && lost != (losses > 0) {
-		t.Fatalf("exit code %d\n%s\nHelm:\n%s", code, findings, answer)
-	}
-	if removed := predicted.removed(); !failed && !slices.Equal(removed, deleted) {
-		t.Errorf("predicted the deletion of %q\n%s", removed, findings)
-	}
-	if advice := predicted.advisedCommands(t); len(advice) > 0 && failures+losses == 1 {
-		s.succeed(t, "helm rollback shop 1")
-		for _, command := range advice {
-			s.succeed(t, command)
-		}
-		answer, failed, deleted = upgradeWithHelm(t, s, upgrade)
-		t.Log("followed the advice")
-		if failed || slices.ContainsFunc(deleted, isClaim) {
-			t.Errorf("after the advice, Helm deleted %q\n%s\n%s", deleted, findings, answer)
-		}
-	}
-}
-
-func isClaim(name string) bool { return strings.HasPrefix(name, "PersistentVolumeClaim/") }
-
-var deletedClaim = regexp.MustCompile(`PersistentVolumeClaim \S+/(\S+) is deleted`)
-
-// removed includes a claim that is deleted and created again, which only its finding shows.
-func (p prediction) removed() []string {
-	var names []string
-	for _, release := range p.Releases {
-		for _, o := range release.Objects {
-			if o.Change == "removed" {
-				names = append(names, o.Kind+"/"+o.Name)
-			}
-		}
-	}
-	for _, h := range p.Hazards {
-		if found := deletedClaim.FindStringSubmatch(h.Message); found != nil {
-			names = append(names, "PersistentVolumeClaim/"+found[1])
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
-func upgradeWithHelm(t *testing.T, s shell, arguments string) (answer string, failed bool, deleted []string) {
-	t.Helper()
-	const list = `kubectl -n "$HELM_NAMESPACE" get deployments,statefulsets,jobs,services,configmaps,persistentvolumeclaims ` +
-		`-o jsonpath='{range .items[*]}{.kind}/{.metadata.name} {.metadata.uid}{.metadata.deletionTimestamp}{"\n"}{end}'`
-	before := s.succeed(t, list)
-	answer, code := s.run(t, "helm upgrade --timeout 1m "+arguments)
-	after := s.succeed(t, list)
-	for line := range strings.Lines(before) {
-		if !strings.Contains(after, line) {
-			deleted = append(deleted, strings.Fields(line)[0])
-		}
-	}
-	slices.Sort(deleted)
-	return answer, code != 0, deleted
 }

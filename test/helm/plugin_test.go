@@ -2,31 +2,110 @@ package helm_test
 
 import "testing"
 
-// installPlugin writes a getter that, like helm-secrets, needs the real Helm. It "decrypts" the word SEALED.
-const installPlugin = `export HELM_PLUGINS=~/plugins; mkdir -p ~/plugins/secrets
-printf 'name: secrets\nversion: 1.0.0\ndownloaders: [{command: get, protocols: [secrets]}]' >~/plugins/secrets/plugin.yaml
-printf '#!/bin/sh\n[ "$HELM_BIN" = helm ] && sed s/SEALED/hunter2/ "${4#secrets://}"' >~/plugins/secrets/get
-chmod +x ~/plugins/secrets/get; echo 'greeting: SEALED-new' >s.yaml; echo 'replicas: 3' >v.yaml
-`
+// Each script runs in Bash beside a copy of the chart testdata/shop. wantOutput is a regular expression.
+// The plugin "decrypts" SEALED to hunter2, and every case fails if hunter2 is printed.
 
-func testPlugins(t *testing.T, command string) {
-	t.Helper()
-	const (
-		release  = " shop ./shop -f v.yaml -f secrets://s.yaml "
-		validate = onTerminal + "portcullis helm validate" + release
-		diff     = "portcullis helm diff" + release
-	)
-	for name, c := range map[string]trial{
-		"an invalid value":  {"echo 'memory: SEALED' >s.yaml;" + validate, 1, `^s.yaml:1:1: error`},
-		"a short value":     {"echo 'replicsa: 42' >s.yaml;" + validate, 0, `replicsa: \[masked\]`},
-		"a changed value":   {"echo '{greeting: hunter2-old, replicas: 2}' |" + diff + "--base-values -", 0, `- ?2\n *\+ ?3`},
-		"a removed value":   {"echo 'tier: hunter2-old' |" + diff + "--base-values -", 0, `UpdateRefused`},
-		"a single value":    {"echo SEALED-new >s.yaml; echo null | portcullis helm diff shop ./shop --set-file greeting=secrets://s.yaml --base-values -", 0, `masked`},
-		"an unchanged file": {"commit; echo 'uploads: {enabled: false}' >v.yaml;" + validate + "--base HEAD", 1, `DataLoss`},
-		"a changed file":    {"commit; echo 'uploads: {enabled: false}' >s.yaml;" + validate + "--base HEAD", 2, `encrypted.*--base-values`},
-		"a failure":         {"rm s.yaml;" + validate, 2, `read s.yaml: plugin "secrets" exited`},
-	} {
-		c.script = installPlugin + c.script
-		t.Run(name, func(t *testing.T) { c.check(t, newShell(t, command)) })
-	}
+// A report on a terminal quotes source lines, so it is the one that could reveal a decrypted value.
+func TestValidateReadsValuesThroughAGetterPlugin(t *testing.T) {
+	runInNewShells(t, newShellWithSecretsPlugin, []scriptCase{
+		{
+			name: "locates an invalid value in the encrypted file",
+			script: `
+				echo 'memory: SEALED' >s.yaml
+				export PORTCULLIS_FORCE_TTY=1 NO_COLOR=1
+				portcullis helm validate shop ./shop -f v.yaml -f secrets://s.yaml`,
+			wantExit:   1,
+			wantOutput: `^s.yaml:1:1: error`,
+		},
+		{
+			name: "masks even a short value",
+			script: `
+				echo 'replicsa: 42' >s.yaml
+				export PORTCULLIS_FORCE_TTY=1 NO_COLOR=1
+				portcullis helm validate shop ./shop -f v.yaml -f secrets://s.yaml`,
+			wantOutput: `replicsa: \[masked\]`,
+		},
+		{
+			name: "checks an upgrade if the encrypted file is unchanged",
+			script: `
+				git_commit
+				echo 'uploads: {enabled: false}' >v.yaml
+				export PORTCULLIS_FORCE_TTY=1 NO_COLOR=1
+				portcullis helm validate shop ./shop -f v.yaml -f secrets://s.yaml --base HEAD`,
+			wantExit:   1,
+			wantOutput: `DataLoss`,
+		},
+		{
+			name: "asks for --base-values if the encrypted file has changed",
+			script: `
+				git_commit
+				echo 'uploads: {enabled: false}' >s.yaml
+				export PORTCULLIS_FORCE_TTY=1 NO_COLOR=1
+				portcullis helm validate shop ./shop -f v.yaml -f secrets://s.yaml --base HEAD`,
+			wantExit:   2,
+			wantOutput: `encrypted.*--base-values`,
+		},
+		{
+			name: "stops if the plugin fails",
+			script: `
+				rm s.yaml
+				export PORTCULLIS_FORCE_TTY=1 NO_COLOR=1
+				portcullis helm validate shop ./shop -f v.yaml -f secrets://s.yaml`,
+			wantExit:   2,
+			wantOutput: `read s.yaml: plugin "secrets" exited`,
+		},
+	})
+}
+
+// The running values are plain text, but may have come from the encrypted file too.
+func TestDiffHidesValuesOfAGetterPlugin(t *testing.T) {
+	runInNewShells(t, newShellWithSecretsPlugin, []scriptCase{
+		{
+			name: "shows the changed replicas, but not the changed secret",
+			script: `
+				echo '{greeting: hunter2-old, replicas: 2}' |
+					portcullis helm diff shop ./shop -f v.yaml -f secrets://s.yaml --base-values -`,
+			wantOutput: `- ?2\n *\+ ?3`,
+		},
+		{
+			name: "reports the effect of a removed value without printing it",
+			script: `
+				echo 'tier: hunter2-old' |
+					portcullis helm diff shop ./shop -f v.yaml -f secrets://s.yaml --base-values -`,
+			wantOutput: `UpdateRefused`,
+		},
+		{
+			name: "masks a value of --set-file",
+			script: `
+				echo SEALED-new >s.yaml
+				echo null | portcullis helm diff shop ./shop --set-file greeting=secrets://s.yaml --base-values -`,
+			wantOutput: `masked`,
+		},
+	})
+}
+
+// newShellWithSecretsPlugin returns a shell with a getter for secrets://, the encrypted s.yaml and the plain v.yaml.
+func newShellWithSecretsPlugin(tb testing.TB) shell {
+	tb.Helper()
+
+	sh := newShell(tb)
+	sh.write(tb, "s.yaml", []byte("greeting: SEALED-new\n"))
+	sh.write(tb, "v.yaml", []byte("replicas: 3\n"))
+
+	// Like helm-secrets, the getter needs HELM_BIN to name the real Helm.
+	sh.setenv("HELM_PLUGINS", tb.TempDir())
+	sh.mustRun(tb, `
+mkdir "$HELM_PLUGINS/secrets" && cd "$HELM_PLUGINS/secrets"
+cat >plugin.yaml <<'END'
+name: secrets
+version: 1.0.0
+downloaders: [{command: get, protocols: [secrets]}]
+END
+cat >get <<'END'
+#!/bin/sh
+[ "$HELM_BIN" = helm ] && sed s/SEALED/hunter2/ "${4#secrets://}"
+END
+chmod +x get`)
+
+	return sh
 }
