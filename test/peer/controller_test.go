@@ -19,112 +19,152 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 )
 
-// controller is a running program, with the child processes that it renders in.
+// controller is a running program whose use of resources is measured, including that of its child processes.
 type controller struct {
-	pid     int
-	metrics string
+	pid            int
+	metricsAddress string
 }
 
-func freeAddress(b *testing.B) string {
-	b.Helper()
-	return fmt.Sprint("127.0.0.1:", servers.FreePort(b))
+// controllerCommand says how to start a controller.
+type controllerCommand struct {
+	program     string
+	metricsFlag string // The name of the flag that takes the metrics address.
+	args        []string
+	env         []string
 }
 
-// start runs a program until the benchmark ends, with Go's default garbage collection. The flag names its metrics address.
-func start(b *testing.B, program, metricsFlag string, env []string, args ...string) controller {
+// usage is what a controller consumed in a period.
+type usage struct {
+	wallSeconds float64
+	cpuSeconds  float64
+	apiRequests float64
+	peakMiB     float64 // Set by the caller, who samples memoryMiB.
+}
+
+// startController runs a program until the benchmark ends, and waits for its first request to the API server.
+func startController(b *testing.B, command controllerCommand) controller {
 	b.Helper()
-	c := controller{metrics: freeAddress(b)}
+
 	log, err := os.Create(filepath.Join(b.TempDir(), "log"))
 	Expect(err).NotTo(HaveOccurred())
-	cmd := exec.Command(program, append(args, metricsFlag+"="+c.metrics)...)
-	cmd.Env = append([]string{"KUBECONFIG=" + os.Getenv("KUBECONFIG"), "HOME=" + b.TempDir()}, env...)
-	cmd.Stdout, cmd.Stderr = log, log
+
+	metricsAddress := freeAddress(b)
+	cmd := exec.Command(command.program, append(command.args, command.metricsFlag+"="+metricsAddress)...)
+	// Nothing else is inherited, so that the user's GOGC does not affect the result.
+	cmd.Env = append([]string{"KUBECONFIG=" + os.Getenv("KUBECONFIG"), "HOME=" + b.TempDir()}, command.env...)
+	cmd.Stdout = log
+	cmd.Stderr = log
 	Expect(cmd.Start()).To(Succeed())
+
 	b.Cleanup(func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 		_ = log.Close()
 		if text, err := os.ReadFile(log.Name()); err == nil && b.Failed() {
-			b.Logf("the end of the log of %s:\n%s", program, text[max(0, len(text)-2000):])
+			b.Logf("the end of the log of %s:\n%s", command.program, text[max(0, len(text)-2000):])
 		}
 	})
-	c.pid = cmd.Process.Pid
-	Eventually(c.requests, time.Minute, 200*time.Millisecond).Should(BeNumerically(">", 0))
-	return c
+
+	started := controller{pid: cmd.Process.Pid, metricsAddress: metricsAddress}
+	Eventually(started.apiRequests, time.Minute, 200*time.Millisecond).
+		Should(BeNumerically(">", 0), "API requests of %s", command.program)
+	return started
 }
 
-// requests is how many the controller has sent to the API server, by client-go's own count.
-func (c controller) requests() (float64, error) {
-	answer, err := http.Get("http://" + c.metrics + "/metrics")
+// startMeasuring returns a function that gives the usage since this call.
+func (c controller) startMeasuring() func() usage {
+	requestsBefore, err := c.apiRequests()
+	Expect(err).NotTo(HaveOccurred())
+	start := time.Now()
+	cpuBefore := c.cpuSeconds()
+
+	return func() usage {
+		used := usage{wallSeconds: time.Since(start).Seconds(), cpuSeconds: c.cpuSeconds() - cpuBefore}
+
+		// Ask last, because serving the metrics takes CPU time.
+		requests, err := c.apiRequests()
+		Expect(err).NotTo(HaveOccurred())
+		used.apiRequests = requests - requestsBefore
+		return used
+	}
+}
+
+// apiRequests returns how many requests the controller has sent to the API server, by client-go's own count.
+func (c controller) apiRequests() (float64, error) {
+	response, err := http.Get("http://" + c.metricsAddress + "/metrics")
 	if err != nil {
 		return 0, err
 	}
-	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(answer.Body)
+	defer func() { _ = response.Body.Close() }()
+
+	metrics, err := io.ReadAll(response.Body)
+	if err != nil {
+		return 0, err
+	}
+
 	sum := 0.0
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(string(metrics)) {
 		if strings.HasPrefix(line, "rest_client_requests_total{") {
-			sum += number(line[strings.LastIndex(line, " "):])
+			fields := strings.Fields(line)
+			sum += parseNumber(fields[len(fields)-1])
 		}
 	}
-	return sum, err
+	return sum, nil
 }
 
-func number(text string) float64 {
-	n, _ := strconv.ParseFloat(strings.TrimSpace(text), 64)
-	return n
-}
-
-func (c controller) processes() []string {
-	pids := []string{strconv.Itoa(c.pid)}
-	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", c.pid))
-	for _, file := range files {
-		text, _ := os.ReadFile(file)
-		pids = append(pids, strings.Fields(string(text))...)
-	}
-	return pids
-}
-
-// cpu is in seconds, and includes the children that have ended.
-func (c controller) cpu() float64 {
+// cpuSeconds returns the CPU time so far, including that of children that have ended.
+func (c controller) cpuSeconds() float64 {
 	const ticksPerSecond = 100
+
 	ticks := 0.0
-	for _, pid := range c.processes() {
-		text, _ := os.ReadFile("/proc/" + pid + "/stat")
-		if _, after, ok := strings.Cut(string(text), ") "); ok {
-			for _, field := range strings.Fields(after)[11:15] { // utime, stime, cutime and cstime
-				ticks += number(field)
+	for _, pid := range c.processIDs() {
+		if _, afterName, ok := strings.Cut(readProcFile("/proc/"+pid+"/stat"), ") "); ok {
+			for _, field := range strings.Fields(afterName)[11:15] { // utime, stime, cutime and cstime
+				ticks += parseNumber(field)
 			}
 		}
 	}
 	return ticks / ticksPerSecond
 }
 
-// memory is the proportional set size in MiB, which counts the program's text once for all its processes.
-func (c controller) memory() float64 {
+// memoryMiB returns the proportional set size, which counts the program's text once for all its processes.
+func (c controller) memoryMiB() float64 {
 	kibibytes := 0.0
-	for _, pid := range c.processes() {
-		text, _ := os.ReadFile("/proc/" + pid + "/smaps_rollup")
-		if _, after, ok := strings.Cut(string(text), "\nPss:"); ok {
-			kibibytes += number(strings.Fields(after)[0])
+	for _, pid := range c.processIDs() {
+		if _, size, ok := strings.Cut(readProcFile("/proc/"+pid+"/smaps_rollup"), "\nPss:"); ok {
+			kibibytes += parseNumber(strings.Fields(size)[0])
 		}
 	}
 	return kibibytes / 1024
 }
 
-// usage is what a controller took.
-type usage struct{ seconds, cpu, requests, memory float64 }
+// processIDs returns the controller and its running children, in which the operator renders charts.
+func (c controller) processIDs() []string {
+	childLists, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", c.pid))
+	Expect(err).NotTo(HaveOccurred())
 
-// measure returns a function that gives the usage since this call.
-func (c controller) measure() func() usage {
-	count := func() float64 {
-		n, err := c.requests()
-		Expect(err).NotTo(HaveOccurred())
-		return n
+	pids := []string{strconv.Itoa(c.pid)}
+	for _, file := range childLists {
+		pids = append(pids, strings.Fields(readProcFile(file))...)
 	}
-	requests := count()
-	began, cpu := time.Now(), c.cpu()
-	return func() usage {
-		return usage{seconds: time.Since(began).Seconds(), cpu: c.cpu() - cpu, requests: count() - requests}
-	}
+	return pids
+}
+
+// readProcFile returns a file of /proc, or nothing if its process has just ended.
+func readProcFile(path string) string {
+	text, _ := os.ReadFile(path)
+	return string(text)
+}
+
+// parseNumber fails the benchmark unless the text is a number.
+func parseNumber(text string) float64 {
+	number, err := strconv.ParseFloat(text, 64)
+	Expect(err).NotTo(HaveOccurred())
+	return number
+}
+
+// freeAddress returns an unused port on loopback, as host:port.
+func freeAddress(b *testing.B) string {
+	b.Helper()
+	return fmt.Sprint("127.0.0.1:", servers.FreePort(b))
 }

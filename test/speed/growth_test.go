@@ -5,12 +5,110 @@ package speed_test
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
 	"testing"
 )
 
+// BenchmarkGrowth checks 2,000 and 200 HelmReleases. Linear growth gives a ratio of at most 10.
+func BenchmarkGrowth(b *testing.B) {
+	dir := b.TempDir()
+	chartDir := filepath.Join(dir, "web")
+	workspace{dir: ".", cache: dir}.run(b, *helm, "package", "../../examples/charts/web", "-d", chartDir)
+	for i := range 2000 {
+		writeFile(b, filepath.Join(chartDir, fmt.Sprint(i, ".yaml")), fmt.Sprint("replicaCount: ", i))
+	}
+	releases := readReleases(b, dir)
+	url := serveCharts(b, releases)
+
+	measure := func(count int) cost {
+		fleet := writeFleet(b, url, releases[:count], "a")
+		return median(3, func() cost { return runValidate(b, workspace{dir: fleet, cache: b.TempDir()}) })
+	}
+
+	report(b, "2000 releases", measure(2000), baselines{"200": measure(200)})
+}
+
+// BenchmarkGrowthInChangedOwners checks a change to 1,000 and to 200 Applications. Linear growth gives at most 5.
+func BenchmarkGrowthInChangedOwners(b *testing.B) {
+	measure := func(repository argoRepository) cost {
+		work := workspace{dir: repository.commitAndEdit(b)}
+		return work.medianRun(b, 3, *portcullis, "validate", "--no-cache", "--base", "HEAD", ".")
+	}
+
+	many := measure(argoRepository{applications: 1000})
+	few := measure(argoRepository{applications: 200})
+	report(b, "1000 Applications", many, baselines{"200": few})
+
+	many = measure(argoRepository{applications: 1000, withClaims: true})
+	few = measure(argoRepository{applications: 200, withClaims: true})
+	report(b, "1000 Applications with claims", many, baselines{"200": few})
+}
+
+// BenchmarkGrowthInFindings checks 2,000 and 200 workloads with a warning each. Linear growth gives at most 10.
+func BenchmarkGrowthInFindings(b *testing.B) {
+	measure := func(count int) cost {
+		repository := argoRepository{applications: count, misspellConfigMap: true}
+		work := workspace{dir: repository.commitAndEdit(b)}
+
+		spent := work.medianRun(b, 3, *portcullis, "validate", "--no-cache", ".")
+		expectOutput(b, spent, fmt.Sprintf(" %d warnings", count))
+		return spent
+	}
+
+	report(b, "2000 reference warnings", measure(2000), baselines{"200": measure(200)})
+}
+
+// argoRepository has a root Application, and below it Applications with one Deployment each.
+type argoRepository struct {
+	applications int
+	// misspellConfigMap makes each Deployment refer to a ConfigMap that does not exist.
+	misspellConfigMap bool
+	// withClaims gives each Application a claim, and edits the Application too. The command must then also build
+	// the states between the two revisions.
+	withClaims bool
+}
+
+// commitAndEdit commits the repository, edits every Deployment, and returns the folder.
+func (r argoRepository) commitAndEdit(tb testing.TB) string {
+	tb.Helper()
+
+	dir := tb.TempDir()
+	writeFile(tb, filepath.Join(dir, "root.yaml"), fmt.Sprintf(application, "root", "argo", 1))
+	r.writeRevision(tb, dir, 1)
+	commitAll(tb, dir)
+	runGit(tb, dir, "remote", "add", "origin", origin)
+
+	r.writeRevision(tb, dir, 2)
+	return dir
+}
+
+// writeRevision writes the Applications and their manifests, with the revision as the image tag.
+func (r argoRepository) writeRevision(tb testing.TB, dir string, revision int) {
+	tb.Helper()
+
+	configMap := "settings"
+	if r.misspellConfigMap {
+		configMap = "settinsg"
+	}
+
+	for i := range r.applications {
+		name := fmt.Sprint("app", i)
+		manifests := fmt.Sprintf(workload, name, revision, configMap)
+		retryLimit := 1
+		if r.withClaims {
+			manifests += fmt.Sprintf(claim, name)
+			retryLimit = revision
+		}
+
+		writeFile(tb, filepath.Join(dir, "argo", name+".yaml"),
+			fmt.Sprintf(application, name, "apps/"+name, retryLimit))
+		writeFile(tb, filepath.Join(dir, "apps", name, "web.yaml"), manifests)
+	}
+}
+
 const (
-	origin      = "https://git.example.com/fleet.git"
+	origin = "https://git.example.com/fleet.git"
+
+	// application takes a name, a path and a retry limit.
 	application = `apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata: {name: %s, namespace: argocd}
@@ -20,7 +118,7 @@ spec:
   destination: {server: "https://kubernetes.default.svc", namespace: default}
   syncPolicy: {automated: {prune: true}, retry: {limit: %d}}
 `
-	// workload has a name, an image tag, and the last word of the ConfigMap that it refers to.
+	// workload takes a name, an image tag, and the last word of the ConfigMap that it refers to.
 	workload = `apiVersion: apps/v1
 kind: Deployment
 metadata: {name: %[1]s, namespace: default}
@@ -36,6 +134,7 @@ kind: ConfigMap
 metadata: {name: %[1]s-settings, namespace: default}
 data: {tag: "%[2]d"}
 `
+	// claim takes a name.
 	claim = `---
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -43,81 +142,3 @@ metadata: {name: %s, namespace: default}
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 `
 )
-
-// applications commits a repository with a root Application and one for each workload. Then it changes each workload. With steps, each
-// has a claim and its Application changes too, so that the states between the revisions are built.
-func applications(tb testing.TB, count int, configMap string, withSteps bool) string {
-	tb.Helper()
-	dir := tb.TempDir()
-	writeAll := func(tag int) {
-		for i := range count {
-			name := fmt.Sprint("app", i)
-			retries, manifests := 1, fmt.Sprintf(workload, name, tag, configMap)
-			if withSteps {
-				retries, manifests = tag, manifests+fmt.Sprintf(claim, name)
-			}
-			write(tb, filepath.Join(dir, "argo", name+".yaml"), fmt.Sprintf(application, name, "apps/"+name, retries))
-			write(tb, filepath.Join(dir, "apps", name, "web.yaml"), manifests)
-		}
-	}
-	write(tb, filepath.Join(dir, "root.yaml"), fmt.Sprintf(application, "root", "argo", 1))
-	writeAll(1)
-	commit(tb, dir)
-	run(tb, dir, dir, "git", "remote", "add", "origin", origin)
-	writeAll(2)
-	return dir
-}
-
-func BenchmarkGrowthInChangedOwners(b *testing.B) {
-	measure := func(count int, withSteps bool) cost {
-		dir := applications(b, count, "settings", withSteps)
-		return median(3, func() cost { return run(b, dir, dir, *portcullis, "validate", "--no-cache", "--base", "HEAD", ".") })
-	}
-	row(b, "1000 Applications", measure(1000, false), map[string]cost{"200": measure(200, false)})
-	row(b, "1000 Applications with claims", measure(1000, true), map[string]cost{"200": measure(200, true)})
-}
-
-// BenchmarkAliases has 100 KB of YAML aliases in valuesFrom refused, and compares that with as much text in a comment.
-func BenchmarkAliases(b *testing.B) {
-	const manifests = `apiVersion: helm.toolkit.fluxcd.io/v2
-kind: HelmRelease
-metadata: {name: web, namespace: apps}
-spec:
-  interval: 1h
-  chart: {spec: {chart: web, version: 1.0.0, sourceRef: {kind: HelmRepository, name: charts}}}
-  valuesFrom: [{kind: ConfigMap, name: web}]
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: web, namespace: apps}
-data: {values.yaml: %q}
-`
-	charts, err := filepath.Abs("../../examples/charts")
-	must(b, err)
-	measure := func(values, want string) cost {
-		dir := b.TempDir()
-		write(b, filepath.Join(dir, "web.yaml"), fmt.Sprintf(manifests, values))
-		c := runAccepting(b, 1, dir, dir, *portcullis, "validate", "--no-cache", "--charts", charts, "web.yaml")
-		if !strings.Contains(c.output, want) {
-			b.Fatalf("the run does not report %q:\n%s", want, c.output)
-		}
-		return c
-	}
-	comment := median(3, func() cost { return measure("# "+strings.Repeat("x", 100_000), " 0 failed") })
-	for name, anchored := range map[string]string{"a text": strings.Repeat("x", 50_000), "a list": "[" + strings.Repeat("x,", 25_000) + "]"} {
-		refused := measure("token: &a "+anchored+"\nb: ["+strings.Repeat("*a,", 16_000)+"]", "YAML aliases")
-		row(b, name, refused, map[string]cost{"comment": comment})
-	}
-}
-
-func BenchmarkGrowthInFindings(b *testing.B) {
-	measure := func(count int) cost {
-		dir := applications(b, count, "settinsg", false)
-		c := median(3, func() cost { return run(b, dir, dir, *portcullis, "validate", "--no-cache", ".") })
-		if want := fmt.Sprint(" ", count, " warnings"); !strings.Contains(c.output, want) {
-			b.Fatalf("the run does not report%s:\n%s", want, c.output[max(0, len(c.output)-1000):])
-		}
-		return c
-	}
-	row(b, "2000 reference warnings", measure(2000), map[string]cost{"200": measure(200)})
-}
