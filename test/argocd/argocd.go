@@ -37,7 +37,8 @@ kind: ConfigMap
 metadata: {name: argocd-cm, namespace: argocd, labels: {app.kubernetes.io/part-of: argocd}}
 data:
   resource.exclusions: |
-    - {apiGroups: ["", discovery.k8s.io, coordination.k8s.io, events.k8s.io], kinds: [Endpoints, EndpointSlice, Lease, Event]}
+    - apiGroups: ["", discovery.k8s.io, coordination.k8s.io, events.k8s.io]
+      kinds: [Endpoints, EndpointSlice, Lease, Event]
 ---
 apiVersion: v1
 kind: Secret
@@ -69,9 +70,10 @@ type Installation struct {
 // Start installs and starts Argo CD. It refreshes an Application when told to, never by the clock. The function that it
 // returns stops the programs.
 func (i Installation) Start(ctx context.Context) (func(), error) {
-	if err := isolated(); err != nil {
+	if err := checkOnlyLoopback(); err != nil {
 		return nil, err
 	}
+
 	// Without it, the repo server answers every request with "permission denied".
 	if _, err := exec.LookPath("git-verify-wrapper.sh"); err != nil {
 		return nil, fmt.Errorf("start Argo CD: %w", err)
@@ -79,14 +81,17 @@ func (i Installation) Start(ctx context.Context) (func(), error) {
 	if err := i.install(ctx); err != nil {
 		return nil, err
 	}
+
 	config, err := clientcmd.BuildConfigFromFlags("", i.Kubeconfig)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", i.Kubeconfig, err)
 	}
+
 	proxy, err := Proxy(config)
 	if err != nil {
 		return nil, err
 	}
+
 	var running []*exec.Cmd
 	stop := func() {
 		defer func() { _ = proxy.Config.Close() }()
@@ -95,16 +100,18 @@ func (i Installation) Start(ctx context.Context) (func(), error) {
 			_ = cmd.Wait()
 		}
 	}
+
 	i.Kubeconfig = filepath.Join(i.Folder, "kubeconfig")
 	if err := writeKubeconfig(i.Kubeconfig, proxy); err != nil {
 		stop()
 		return nil, fmt.Errorf("start Argo CD: %w", err)
 	}
+
 	for _, s := range i.servers() {
 		cmd, err := i.launch(s)
 		if err == nil {
 			running = append(running, cmd)
-			err = listens(ctx, s.address)
+			err = awaitListener(ctx, s.address)
 		}
 		if err != nil {
 			stop()
@@ -114,7 +121,8 @@ func (i Installation) Start(ctx context.Context) (func(), error) {
 	return stop, nil
 }
 
-func isolated() error {
+// checkOnlyLoopback returns ErrNotIsolated if any other network interface is up.
+func checkOnlyLoopback() error {
 	interfaces, err := net.Interfaces()
 	if err != nil {
 		return fmt.Errorf("list the network interfaces: %w", err)
@@ -127,24 +135,28 @@ func isolated() error {
 	return nil
 }
 
+// install applies Argo CD's CRDs and settings.
 func (i Installation) install(ctx context.Context) error {
 	for _, kind := range []string{"application", "applicationset", "appproject"} {
 		if err := i.apply(ctx, filepath.Join(i.Definitions, kind+"-crd.yaml")); err != nil {
 			return err
 		}
 	}
+
 	// The AppProject is refused until its CRD, the last one, is served.
 	var err error
-	timeout := wait.PollUntilContextTimeout(ctx, time.Second, 2*time.Minute, true, func(ctx context.Context) (bool, error) {
+	applySettings := func(ctx context.Context) (bool, error) {
 		err = i.apply(ctx, "-")
 		return err == nil, nil
-	})
+	}
+	timeout := wait.PollUntilContextTimeout(ctx, time.Second, 2*time.Minute, true, applySettings)
 	return errors.Join(timeout, err)
 }
 
 // apply applies a file, or for "-" the settings.
 func (i Installation) apply(ctx context.Context, file string) error {
-	cmd := exec.CommandContext(ctx, "kubectl", "--kubeconfig", i.Kubeconfig, "apply", "--server-side", "--filename", file)
+	cmd := exec.CommandContext(ctx, "kubectl",
+		"--kubeconfig", i.Kubeconfig, "apply", "--server-side", "--filename", file)
 	cmd.Stdin = strings.NewReader(settings)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("install Argo CD: kubectl apply: %w: %s", err, out)
@@ -152,6 +164,7 @@ func (i Installation) apply(ctx context.Context, file string) error {
 	return nil
 }
 
+// server is one of the programs that make up Argo CD.
 type server struct {
 	name, program string
 	// address is where it listens once it has started.
@@ -159,25 +172,65 @@ type server struct {
 	args    []string
 }
 
+// servers returns the programs in the order in which they must start.
 func (i Installation) servers() []server {
 	return []server{
-		{"redis", "redis-server", redisAddress, []string{"--bind", "127.0.0.1", "--port", "6379", "--save", ""}},
-		{"argocd-repo-server", i.Program, repoAddress, []string{
-			"--address=127.0.0.1", "--port=8081", "--metrics-address=127.0.0.1", "--metrics-port=8084", "--redis=" + redisAddress,
-			"--loglevel=warn",
-		}},
-		{"argocd-application-controller", i.Program, "127.0.0.1:8082", []string{
-			"--namespace=" + Namespace, "--application-namespaces=*", "--redis=" + redisAddress, "--repo-server=" + repoAddress,
-			"--commit-server=127.0.0.1:8086", "--metrics-port=8082", "--app-resync=86400", "--app-resync-jitter=0", "--repo-error-grace-period-seconds=0",
-			"--enable-k8s-event=none", "--loglevel=warn",
-		}},
-		{"argocd-applicationset-controller", i.Program, "127.0.0.1:8087", []string{
-			"--namespace=" + Namespace, "--applicationset-namespaces=*", "--enable-scm-providers=false", "--argocd-repo-server=" + repoAddress,
-			"--metrics-addr=0", "--probe-addr=127.0.0.1:8087", "--webhook-addr=127.0.0.1:7000", "--loglevel=warn",
-		}},
+		{
+			name:    "redis",
+			program: "redis-server",
+			address: redisAddress,
+			args:    []string{"--bind", "127.0.0.1", "--port", "6379", "--save", ""},
+		},
+		{
+			name:    "argocd-repo-server",
+			program: i.Program,
+			address: repoAddress,
+			args: []string{
+				"--address=127.0.0.1",
+				"--port=8081",
+				"--metrics-address=127.0.0.1",
+				"--metrics-port=8084",
+				"--redis=" + redisAddress,
+				"--loglevel=warn",
+			},
+		},
+		{
+			name:    "argocd-application-controller",
+			program: i.Program,
+			address: "127.0.0.1:8082",
+			args: []string{
+				"--namespace=" + Namespace,
+				"--application-namespaces=*",
+				"--redis=" + redisAddress,
+				"--repo-server=" + repoAddress,
+				"--commit-server=127.0.0.1:8086",
+				"--metrics-port=8082",
+				"--app-resync=86400",
+				"--app-resync-jitter=0",
+				"--repo-error-grace-period-seconds=0",
+				"--enable-k8s-event=none",
+				"--loglevel=warn",
+			},
+		},
+		{
+			name:    "argocd-applicationset-controller",
+			program: i.Program,
+			address: "127.0.0.1:8087",
+			args: []string{
+				"--namespace=" + Namespace,
+				"--applicationset-namespaces=*",
+				"--enable-scm-providers=false",
+				"--argocd-repo-server=" + repoAddress,
+				"--metrics-addr=0",
+				"--probe-addr=127.0.0.1:8087",
+				"--webhook-addr=127.0.0.1:7000",
+				"--loglevel=warn",
+			},
+		},
 	}
 }
 
+// launch starts a server, with its log and all its files in the installation's folder.
 func (i Installation) launch(s server) (*exec.Cmd, error) {
 	log, err := os.Create(filepath.Join(i.Folder, s.name+".log"))
 	if err != nil {
@@ -185,19 +238,34 @@ func (i Installation) launch(s server) (*exec.Cmd, error) {
 	}
 	defer func() { _ = log.Close() }()
 	cmd := exec.Command(s.program, s.args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = i.Folder, log, log
+	cmd.Dir = i.Folder
+	cmd.Stdout = log
+	cmd.Stderr = log
 	cmd.Env = []string{
-		"PATH=" + os.Getenv("PATH"), "HOME=" + i.Folder, "TMPDIR=" + i.Folder, "KUBECONFIG=" + i.Kubeconfig, "GOGC=400",
-		"ARGOCD_BINARY_NAME=" + s.name, "ARGOCD_FAKE_IN_CLUSTER=true", "ARGOCD_GPG_ENABLED=false", "ARGOCD_GIT_MODULES_ENABLED=false", "ARGOCD_SYNC_WAVE_DELAY=1",
-		"ARGOCD_SSH_DATA_PATH=" + i.Folder, "ARGOCD_TLS_DATA_PATH=" + i.Folder, "ARGOCD_PLUGINSOCKFILEPATH=" + filepath.Join(i.Folder, "plugins"),
-		"ARGOCD_ASK_PASS_SOCK=ask-pass.sock", "ARGOCD_APPLICATIONSET_CONTROLLER_REQUEUE_AFTER=24h",
+		"PATH=" + os.Getenv("PATH"),
+		"HOME=" + i.Folder,
+		"TMPDIR=" + i.Folder,
+		"KUBECONFIG=" + i.Kubeconfig,
+		"GOGC=400",
+		"ARGOCD_BINARY_NAME=" + s.name,
+		"ARGOCD_FAKE_IN_CLUSTER=true",
+		"ARGOCD_GPG_ENABLED=false",
+		"ARGOCD_GIT_MODULES_ENABLED=false",
+		"ARGOCD_SYNC_WAVE_DELAY=1",
+		"ARGOCD_SSH_DATA_PATH=" + i.Folder,
+		"ARGOCD_TLS_DATA_PATH=" + i.Folder,
+		"ARGOCD_PLUGINSOCKFILEPATH=" + filepath.Join(i.Folder, "plugins"),
+		"ARGOCD_ASK_PASS_SOCK=ask-pass.sock",
+		"ARGOCD_APPLICATIONSET_CONTROLLER_REQUEUE_AFTER=24h",
 	}
 	return cmd, cmd.Start()
 }
 
-func listens(ctx context.Context, address string) error {
-	return wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, 2*time.Minute, true, func(context.Context) (bool, error) {
+// awaitListener waits until an address accepts connections.
+func awaitListener(ctx context.Context, address string) error {
+	accepts := func(context.Context) (bool, error) {
 		connection, err := net.Dial("tcp", address)
 		return err == nil && connection.Close() == nil, nil
-	})
+	}
+	return wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, 2*time.Minute, true, accepts)
 }

@@ -17,7 +17,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd/api"
 )
 
-// Proxy gives a cluster another address on loopback. Close its Config, since its own Close would wait for Argo CD's watches.
+// Proxy gives a cluster another address on loopback. Close its Config, since its own Close would wait for Argo CD's
+// watches.
 //
 // In every sync, Argo CD parses the OpenAPI v3 document of each group only to learn whether PATCH has the parameter
 // fieldValidation, which takes half of its processor time. The proxy serves just that part of these documents.
@@ -26,10 +27,12 @@ func Proxy(config *rest.Config) (*httptest.Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the address of the cluster: %w", err)
 	}
+
 	transport, err := rest.TransportFor(config)
 	if err != nil {
 		return nil, fmt.Errorf("connect to the cluster: %w", err)
 	}
+
 	handler := httputil.NewSingleHostReverseProxy(target)
 	handler.Transport = &patchesOnly{next: transport}
 	return httptest.NewServer(handler), nil
@@ -38,8 +41,9 @@ func Proxy(config *rest.Config) (*httptest.Server, error) {
 // writeKubeconfig writes the file with which a program connects to a proxy.
 func writeKubeconfig(file string, proxy *httptest.Server) error {
 	return clientcmd.WriteToFile(api.Config{
-		Clusters: map[string]*api.Cluster{"proxy": {Server: proxy.URL}},
-		Contexts: map[string]*api.Context{"proxy": {Cluster: "proxy"}}, CurrentContext: "proxy",
+		Clusters:       map[string]*api.Cluster{"proxy": {Server: proxy.URL}},
+		Contexts:       map[string]*api.Context{"proxy": {Cluster: "proxy"}},
+		CurrentContext: "proxy",
 	}, file)
 }
 
@@ -54,8 +58,9 @@ func (p *patchesOnly) RoundTrip(request *http.Request) (*http.Response, error) {
 	if !strings.HasPrefix(request.URL.Path, "/openapi/v3/") || !request.URL.Query().Has("hash") {
 		return p.next.RoundTrip(request)
 	}
-	kept, _ := p.documents.Load(request.URL.String())
-	text, ok := kept.([]byte)
+
+	cached, _ := p.documents.Load(request.URL.String())
+	text, ok := cached.([]byte)
 	if !ok {
 		// The transport then decompresses the answer.
 		request.Header.Del("Accept-Encoding")
@@ -69,9 +74,15 @@ func (p *patchesOnly) RoundTrip(request *http.Request) (*http.Response, error) {
 		}
 		p.documents.Store(request.URL.String(), text)
 	}
-	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(bytes.NewReader(text)), ContentLength: int64(len(text))}, nil
+	return &http.Response{
+		StatusCode:    http.StatusOK,
+		Header:        http.Header{"Content-Type": {"application/json"}},
+		Body:          io.NopCloser(bytes.NewReader(text)),
+		ContentLength: int64(len(text)),
+	}, nil
 }
 
+// patchOperations reduces an OpenAPI v3 document to the kind and the parameters of each PATCH operation.
 func patchOperations(document io.Reader) ([]byte, error) {
 	var part struct {
 		Version string `json:"openapi"`

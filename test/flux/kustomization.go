@@ -31,13 +31,19 @@ type Sync struct {
 // Sync creates the Kustomization that applies the repository. It has the name of the repository.
 func (r *Repository) Sync(ctx context.Context, s Sync) error {
 	spec := map[string]any{
-		"sourceRef": map[string]any{"kind": "GitRepository", "name": r.key.Name},
-		"path":      cmp.Or(s.Path, "."), "prune": true, "force": s.Force, "wait": s.Wait,
-		"interval": "1h", "timeout": cmp.Or(s.Timeout, 5*time.Minute).String(), "retryInterval": cmp.Or(s.Retry, 2*time.Second).String(),
+		"sourceRef":     map[string]any{"kind": "GitRepository", "name": r.key.Name},
+		"path":          cmp.Or(s.Path, "."),
+		"prune":         true,
+		"force":         s.Force,
+		"wait":          s.Wait,
+		"interval":      "1h",
+		"timeout":       cmp.Or(s.Timeout, 5*time.Minute).String(),
+		"retryInterval": cmp.Or(s.Retry, 2*time.Second).String(),
 	}
 	if s.TargetNamespace != "" {
 		spec["targetNamespace"] = s.TargetNamespace
 	}
+
 	kustomization := r.kustomization()
 	kustomization.Object["spec"] = spec
 	if err := r.cluster.Create(ctx, kustomization); err != nil {
@@ -56,8 +62,8 @@ type Result struct {
 	Reason, Message string
 }
 
-// Await returns the first verdict that it sees of the repository's Kustomization on a revision. Flux tries a failed revision
-// again, so a later call may return another one.
+// Await returns the first verdict that it sees of the repository's Kustomization on a revision. Flux tries a failed
+// revision again, so a later call may return another one.
 func (r *Repository) Await(ctx context.Context, revision string) (Result, error) {
 	return Await(ctx, r.cluster, r.key, revision)
 }
@@ -89,10 +95,12 @@ func Await(ctx context.Context, cluster client.Reader, key client.ObjectKey, rev
 		}
 		result = Result{Ready: ready.Status == metav1.ConditionTrue, Reason: ready.Reason, Message: ready.Message}
 		// Flux writes the conditions and the rest of a status in separate requests.
-		return ready.Status == metav1.ConditionFalse || result.Ready && last.LastAppliedRevision == revision, nil
+		applied := result.Ready && last.LastAppliedRevision == revision
+		return ready.Status == metav1.ConditionFalse || applied, nil
 	})
 	if err != nil {
-		return Result{}, fmt.Errorf("wait for Kustomization %s to try %s: %w; its status is %+v", key, revision, err, last)
+		return Result{}, fmt.Errorf("wait for Kustomization %s to try %s: %w; its status is %+v",
+			key, revision, err, last)
 	}
 	return result, nil
 }

@@ -40,6 +40,7 @@ func (r *Remote) Push(ctx context.Context, files Files) (string, error) {
 	if _, err := r.git(ctx, "rm", "-r", "--ignore-unmatch", "."); err != nil {
 		return "", err
 	}
+
 	for name, text := range files {
 		file := filepath.Join(r.folder, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
@@ -58,13 +59,16 @@ func (r *Remote) Push(ctx context.Context, files Files) (string, error) {
 	return r.git(ctx, "rev-parse", "HEAD")
 }
 
+// git runs Git in the repository, and returns its trimmed output.
 func (r *Remote) git(ctx context.Context, args ...string) (string, error) {
-	var problems bytes.Buffer
+	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "git", args...)
-	cmd.Dir, cmd.Env, cmd.Stderr = r.folder, gitSettings(), &problems
+	cmd.Dir = r.folder
+	cmd.Env = gitSettings()
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return "", fmt.Errorf("git %s in %s: %w: %s", args[0], r.folder, err, &problems)
+		return "", fmt.Errorf("git %s in %s: %w: %s", args[0], r.folder, err, &stderr)
 	}
 	return strings.TrimSpace(string(out)), nil
 }
@@ -72,7 +76,12 @@ func (r *Remote) git(ctx context.Context, args ...string) (string, error) {
 // gitSettings is the whole environment of Git, so that no setting or hook of the user takes part.
 func gitSettings() []string {
 	return []string{
-		"GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_CONFIG_NOSYSTEM=1", "PATH=" + os.Getenv("PATH"),
-		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.com", "GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.com",
+		"GIT_CONFIG_GLOBAL=" + os.DevNull,
+		"GIT_CONFIG_NOSYSTEM=1",
+		"PATH=" + os.Getenv("PATH"),
+		"GIT_AUTHOR_NAME=test",
+		"GIT_AUTHOR_EMAIL=test@example.com",
+		"GIT_COMMITTER_NAME=test",
+		"GIT_COMMITTER_EMAIL=test@example.com",
 	}
 }

@@ -27,6 +27,7 @@ func (s *Server) NewRepository(ctx context.Context, namespace, name string) (*Re
 	if _, err := remote.Push(ctx, nil); err != nil {
 		return nil, err
 	}
+
 	r := &Repository{Remote: remote, cluster: s.cluster, key: client.ObjectKey{Namespace: namespace, Name: name}}
 	source := r.source()
 	source.Object["spec"] = map[string]any{"url": r.URL, "interval": "1h", "ref": map[string]any{"branch": branch}}
@@ -43,7 +44,8 @@ func (r *Repository) Commit(ctx context.Context, files Files) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	request := fmt.Appendf(nil, `{"metadata":{"annotations":{"reconcile.fluxcd.io/requestedAt":%q}}}`, time.Now().Format(time.RFC3339Nano))
+	now := time.Now().Format(time.RFC3339Nano)
+	request := fmt.Appendf(nil, `{"metadata":{"annotations":{"reconcile.fluxcd.io/requestedAt":%q}}}`, now)
 	if err := r.cluster.Patch(ctx, r.source(), client.RawPatch(types.MergePatchType, request)); err != nil {
 		return "", fmt.Errorf("tell GitRepository %s of a commit: %w", r.key, err)
 	}
@@ -53,12 +55,16 @@ func (r *Repository) Commit(ctx context.Context, files Files) (string, error) {
 // Revision returns a commit of a Remote as Flux writes it.
 func Revision(hash string) string { return branch + "@sha1:" + hash }
 
+// source returns the GitRepository, without a spec.
 func (r *Repository) source() *unstructured.Unstructured {
 	return r.object("source.toolkit.fluxcd.io/v1", "GitRepository")
 }
 
+// object returns an empty object with the repository's namespace and name.
 func (r *Repository) object(apiVersion, kind string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": apiVersion, "kind": kind, "metadata": map[string]any{"namespace": r.key.Namespace, "name": r.key.Name},
+		"apiVersion": apiVersion,
+		"kind":       kind,
+		"metadata":   map[string]any{"namespace": r.key.Namespace, "name": r.key.Name},
 	}}
 }

@@ -1,5 +1,5 @@
-// Package flux drives the real Flux of test/cluster as a user does: by Git commits. It serves repositories and charts on
-// loopback, and says what Flux made of each commit.
+// Package flux drives the real Flux of test/cluster as a user does: by Git commits. It serves repositories and charts
+// on loopback, and says what Flux made of each commit.
 package flux
 
 import (
@@ -32,10 +32,13 @@ func NewServer(cluster client.Client, folder string) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("serve Git repositories: %w", err)
 	}
+
 	routes := http.NewServeMux()
 	routes.Handle("/git/", &cgi.Handler{
-		Path: git, Args: []string{"http-backend"}, Root: "/git",
-		Env: append(gitSettings(), "GIT_PROJECT_ROOT="+folder, "GIT_HTTP_EXPORT_ALL=1"),
+		Path: git,
+		Args: []string{"http-backend"},
+		Root: "/git",
+		Env:  append(gitSettings(), "GIT_PROJECT_ROOT="+folder, "GIT_HTTP_EXPORT_ALL=1"),
 	})
 	return &Server{cluster: cluster, folder: folder, routes: routes, http: httptest.NewServer(routes)}, nil
 }
@@ -43,7 +46,8 @@ func NewServer(cluster client.Client, folder string) (*Server, error) {
 // Close stops the server.
 func (s *Server) Close() { s.http.Close() }
 
-// ServeCharts serves the chart archives that a folder has now, and returns the URL for a HelmRepository. A name is used once.
+// ServeCharts serves the chart archives that a folder has now, and returns the URL for a HelmRepository. A name is used
+// once.
 func (s *Server) ServeCharts(name, folder string) (string, error) {
 	path := "/charts/" + name
 	text, err := index(folder)
@@ -61,19 +65,23 @@ type indexEntry struct {
 	URLs []string `json:"urls"`
 }
 
+// index returns the index.yaml for the chart archives of a folder.
 func index(folder string) ([]byte, error) {
 	archives, err := fs.Glob(os.DirFS(folder), "*.tgz")
 	if err != nil {
 		return nil, fmt.Errorf("list the archives: %w", err)
 	}
+
 	entries := map[string][]indexEntry{}
 	for _, archive := range archives {
 		loaded, err := loader.LoadFile(filepath.Join(folder, archive))
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", archive, err)
 		}
-		entries[loaded.Name()] = append(entries[loaded.Name()], indexEntry{Metadata: loaded.Metadata, URLs: []string{archive}})
+		entry := indexEntry{Metadata: loaded.Metadata, URLs: []string{archive}}
+		entries[loaded.Name()] = append(entries[loaded.Name()], entry)
 	}
+
 	text, err := yaml.Marshal(struct {
 		APIVersion string                  `json:"apiVersion"`
 		Entries    map[string][]indexEntry `json:"entries"`

@@ -14,22 +14,25 @@ import (
 // failOnLoss is the setting that portcullis init writes.
 const failOnLoss = "\nseverity: {DataLoss: error}\n"
 
-// New advice needs a clause that runs it. This test says so without a cluster.
+// The suite tries the command's advice on real controllers, so every phrase of the advice needs an entry in
+// clauses.go. This test finds a missing entry without a cluster. The scenarios are in seeded/written.go.
 func TestTheSuiteCanFollowEveryRemedy(t *testing.T) {
 	binary := program.Command(t)
-	for _, s := range append(seeded.WrittenFlux(), seeded.WrittenArgoCD()...) {
-		t.Run(s.Name, func(t *testing.T) {
+	for _, scenario := range append(seeded.WrittenFlux(), seeded.WrittenArgoCD()...) {
+		t.Run(scenario.Name, func(t *testing.T) {
 			t.Parallel()
 
-			report := validateChange(t, binary, s, "")
-			plans, _, err := judge.Plans(s, report.Findings)
+			report := validateChange(t, binary, scenario, "")
+			plans, _, err := judge.Plans(scenario, report.Findings)
 			if err != nil {
-				t.Fatalf("%v\n%v", err, report.Findings)
+				t.Fatalf("Plans() error = %v, want a clause for each remedy of:\n%v", err, report.Findings)
 			}
 
+			// A plan ends with a sync if it repairs an object that every sync deletes. The user must be able
+			// to merge each commit of that repair.
 			for _, plan := range plans {
 				if plan.SyncAtEnd {
-					expectCommitsToPass(t, binary, s, plan)
+					expectCommitsToPass(t, binary, scenario, plan)
 				}
 			}
 		})
@@ -37,35 +40,38 @@ func TestTheSuiteCanFollowEveryRemedy(t *testing.T) {
 }
 
 // expectCommitsToPass checks each commit of a plan, with the ignores that its advice gives.
-func expectCommitsToPass(t *testing.T, binary string, s judge.Scenario, plan judge.Plan) {
+func expectCommitsToPass(t *testing.T, binary string, scenario judge.Scenario, plan judge.Plan) {
 	t.Helper()
 
 	settings := failOnLoss + "ignores: [" + strings.Join(plan.Ignores, ", ") + "]\n"
 	for _, revision := range []flux.Files{plan.First, plan.Final} {
 		if revision == nil {
-			continue
+			continue // The plan has no commit before the change.
 		}
 
-		s.New = revision
-		if report := validateChange(t, binary, s, settings); report.ExitCode != 0 {
-			t.Errorf("a commit of the advice %q exits with %d: %v", plan.Advice, report.ExitCode, report.Findings)
+		scenario.New = revision
+		report := validateChange(t, binary, scenario, settings)
+		if report.ExitCode != 0 {
+			t.Errorf("exit code = %d, want 0 for each commit of the advice %q; findings: %v",
+				report.ExitCode, plan.Advice, report.Findings)
 		}
 
-		s.Old = revision
+		scenario.Old = revision
 	}
 }
 
-func validateChange(t *testing.T, binary string, s judge.Scenario, settings string) judge.Report {
+// validateChange runs "portcullis validate --base" on a scenario, with further lines of .portcullis.yaml.
+func validateChange(t *testing.T, binary string, scenario judge.Scenario, settings string) judge.Report {
 	t.Helper()
 
-	command, err := judge.NewCommand(binary, s, filepath.Join(t.TempDir(), "case"), settings)
+	command, err := judge.NewCommand(binary, scenario, filepath.Join(t.TempDir(), "case"), settings)
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("writing the scenario: %v", err)
 	}
 
 	report, err := command.Validate(t.Context())
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("running validate: %v", err)
 	}
 
 	return report

@@ -31,10 +31,13 @@ func argoRoots(files flux.Files) []document {
 		return d.text("apiVersion") != argoVersion || d.kind() != applicationKind && d.kind() != applicationSetKind
 	})
 	return slices.DeleteFunc(slices.Clone(all), func(d document) bool {
-		return slices.ContainsFunc(all, func(other document) bool { return other.id() != d.id() && within(d.file, argoFolders(other.object)) })
+		return slices.ContainsFunc(all, func(other document) bool {
+			return other.id() != d.id() && within(d.file, argoFolders(other.object))
+		})
 	})
 }
 
+// argoFolders returns the paths of an Application's sources.
 func argoFolders(o object) []string {
 	var folders []string
 	for _, source := range append(o.list("spec", "sources"), o.part("spec", "source")) {
@@ -45,11 +48,13 @@ func argoFolders(o object) []string {
 	return folders
 }
 
+// install pushes the old revision, applies its roots by hand, and waits for their syncs.
 func (a ArgoCD) install(ctx context.Context, t *trial) error {
 	roots := argoRoots(t.old)
 	if len(roots) == 0 {
 		return errNoRoot
 	}
+
 	err := errors.Join(t.push(ctx, t.old), t.registerClusters(ctx, t.old))
 	for _, root := range roots {
 		err = errors.Join(err, apply(ctx, t.cluster, root.object, "kubectl"))
@@ -57,6 +62,7 @@ func (a ArgoCD) install(ctx context.Context, t *trial) error {
 	if err != nil {
 		return err
 	}
+
 	run := &argoRun{trial: t, seen: map[string]string{}}
 	if err := run.finish(ctx); err != nil {
 		return err
@@ -70,11 +76,12 @@ func (a ArgoCD) change(ctx context.Context, t *trial) error {
 	if err != nil {
 		return err
 	}
+
 	run := &argoRun{trial: t, seen: map[string]string{}}
 	var appliers []applier
 	for _, o := range live {
 		run.seen[o.id()] = progress(o)
-		appliers = append(appliers, applier{o, argoParent(o), argoFolders(o)})
+		appliers = append(appliers, applier{object: o, parent: argoParent(o), folders: argoFolders(o)})
 	}
 	if err := t.push(ctx, t.new); err != nil {
 		return err
@@ -84,6 +91,7 @@ func (a ArgoCD) change(ctx context.Context, t *trial) error {
 			return err
 		}
 	}
+
 	for _, round := range t.rounds(appliers) {
 		for _, o := range round {
 			delete(run.seen, o.id())
@@ -97,6 +105,7 @@ func (a ArgoCD) change(ctx context.Context, t *trial) error {
 			return err
 		}
 	}
+
 	// The next poll lets an owner take what another one gave up.
 	clear(run.seen)
 	return run.finish(ctx)
@@ -106,18 +115,27 @@ func (ArgoCD) interval(ctx context.Context, t *trial) error {
 	return (&argoRun{trial: t, seen: map[string]string{}}).converge(ctx)
 }
 
-// applyRoots does by hand what no Application does: it changes the clusters, and the roots that do not apply themselves.
+// applyRoots does by hand what no Application does: it changes the clusters, and the roots that do not apply
+// themselves.
 func applyRoots(ctx context.Context, t *trial) error {
 	err := t.registerClusters(ctx, t.new)
-	oldRoots, before, after := argoRoots(t.old), documents(t.old), documents(t.new)
+	oldRoots := argoRoots(t.old)
+	before := documents(t.old)
+	after := documents(t.new)
 	has := func(all []document, d document) bool {
 		return slices.ContainsFunc(all, func(other document) bool { return other.id() == d.id() })
 	}
+
 	byHand := func(d document) bool {
-		return !slices.ContainsFunc(oldRoots, func(root document) bool { return within(d.file, argoFolders(root.object)) })
+		return !slices.ContainsFunc(oldRoots, func(root document) bool {
+			return within(d.file, argoFolders(root.object))
+		})
 	}
+
 	for _, root := range argoRoots(t.new) {
-		unchanged := slices.ContainsFunc(oldRoots, func(old document) bool { return fmt.Sprint(old) == fmt.Sprint(root) })
+		unchanged := slices.ContainsFunc(oldRoots, func(old document) bool {
+			return fmt.Sprint(old) == fmt.Sprint(root)
+		})
 		wasApplied := slices.ContainsFunc(before, func(d document) bool {
 			wasByHand := has(oldRoots, d) && byHand(d)
 			return d.id() == root.id() && !wasByHand
@@ -129,6 +147,7 @@ func applyRoots(ctx context.Context, t *trial) error {
 			t.refused = append(t.refused, root.id()+": "+refused.Error())
 		}
 	}
+
 	for _, root := range oldRoots {
 		if byHand(root) && !has(after, root) {
 			err = errors.Join(err, client.IgnoreNotFound(t.cluster.Delete(ctx, root.reference())))
@@ -149,11 +168,13 @@ func argoParent(o object) string {
 	return ""
 }
 
+// inspect returns the failures, or the applied objects if everything is in sync.
 func (ArgoCD) inspect(ctx context.Context, t *trial) (State, error) {
 	live, err := readArgo(ctx, t.cluster, t)
 	if err != nil {
 		return State{}, err
 	}
+
 	state := State{Applied: map[string]map[string]any{}}
 	synced := true
 	for _, o := range live {
@@ -161,21 +182,8 @@ func (ArgoCD) inspect(ctx context.Context, t *trial) (State, error) {
 			state.Failures = append(state.Failures, o.id()+": "+message)
 		}
 		synced = synced && t.follows(o, live)
-		if created := "Namespace " + o.text("spec", "destination", "namespace"); state.Applied[created] == nil && strings.Contains(fmt.Sprint(o.at("spec", "syncPolicy")), "CreateNamespace=true") {
-			state.Applied[created] = nil
-		}
-		for _, resource := range o.list("status", "resources") {
-			if resource.at("requiresPruning") == true || resource.at("hook") == true || resource.text("name") == "" {
-				continue
-			}
-			version := schema.GroupVersion{Group: resource.text("group"), Version: resource.text("version")}
-			applied, err := t.get(ctx, reference(version.String(), resource.kind(), resource.text("namespace"), resource.text("name")).Object)
-			if err == nil && applied != nil && o.kind() == applicationKind {
-				state.Applied[applied.id()], err = sent(applied, "argocd-controller")
-			}
-			if err != nil {
-				return state, fmt.Errorf("read the resources of %s: %w", o.id(), err)
-			}
+		if err := t.recordResources(ctx, o, state.Applied); err != nil {
+			return state, fmt.Errorf("read the resources of %s: %w", o.id(), err)
 		}
 	}
 	if len(state.Failures) > 0 || !synced {
@@ -184,18 +192,54 @@ func (ArgoCD) inspect(ctx context.Context, t *trial) (State, error) {
 	return state, nil
 }
 
-// follows says whether an Application or ApplicationSet has the objects of the last commit. One that was left behind does not,
-// nor one that Argo CD leaves out of sync, nor a set that does not update or delete.
+// recordResources adds what Argo CD sent for each resource of an Application.
+func (t *trial) recordResources(ctx context.Context, owner object, applied map[string]map[string]any) error {
+	// A Namespace that Argo CD creates has no fields to compare.
+	destination := "Namespace " + owner.text("spec", "destination", "namespace")
+	createsNamespace := strings.Contains(fmt.Sprint(owner.at("spec", "syncPolicy")), "CreateNamespace=true")
+	if createsNamespace && applied[destination] == nil {
+		applied[destination] = nil
+	}
+
+	for _, resource := range owner.list("status", "resources") {
+		if resource.at("requiresPruning") == true || resource.at("hook") == true || resource.text("name") == "" {
+			continue
+		}
+
+		version := schema.GroupVersion{Group: resource.text("group"), Version: resource.text("version")}
+		target := reference(version.String(), resource.kind(), resource.text("namespace"), resource.text("name"))
+		live, err := t.get(ctx, target.Object)
+		if err != nil {
+			return err
+		}
+		if live == nil || owner.kind() != applicationKind {
+			continue
+		}
+
+		applied[live.id()], err = sent(live, "argocd-controller")
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// follows says whether an Application or ApplicationSet has the objects of the last commit. One that was left behind
+// does not, nor one that Argo CD leaves out of sync, nor a set that does not update or delete.
 func (t *trial) follows(o object, live []object) bool {
 	owned := slices.ContainsFunc(live, func(parent object) bool { return parent.id() == argoParent(o) }) ||
 		slices.ContainsFunc(argoRoots(t.pushed), func(root document) bool { return root.id() == o.id() })
-	behind := o.kind() == applicationKind && slices.ContainsFunc(o.list("status", "resources"), func(resource object) bool {
-		return resource.text("status") == "OutOfSync" && (resource.at("requiresPruning") != true || resource.kind() == applicationKind)
-	})
+	isOutOfSync := func(resource object) bool {
+		onlyAwaitsPruning := resource.at("requiresPruning") == true && resource.kind() != applicationKind
+		return resource.text("status") == "OutOfSync" && !onlyAwaitsPruning
+	}
+	behind := o.kind() == applicationKind && slices.ContainsFunc(o.list("status", "resources"), isOutOfSync)
+
 	return owned && !behind && !o.deleting() && o.at("spec", "syncPolicy", "applicationsSync") == nil
 }
 
-// argoFailure returns why an Application or ApplicationSet fails. The refusal to prune everything is a guard, and no failure.
+// argoFailure returns why an Application or ApplicationSet fails. The refusal to prune everything is a guard, and no
+// failure.
 func argoFailure(o object) string {
 	if c := o.condition("ErrorOccurred"); c.text("status") == "True" {
 		return c.text("message")
@@ -203,7 +247,11 @@ func argoFailure(o object) string {
 	if syncFailed(o) {
 		return o.text("status", "operationState", "message")
 	}
-	return cmp.Or(o.condition("InvalidSpecError").text("message"), o.condition("ComparisonError").text("message"), o.condition("DeletionError").text("message"))
+	return cmp.Or(
+		o.condition("InvalidSpecError").text("message"),
+		o.condition("ComparisonError").text("message"),
+		o.condition("DeletionError").text("message"),
+	)
 }
 
 func syncFailed(o object) bool {
@@ -211,13 +259,16 @@ func syncFailed(o object) bool {
 	return phase == "Failed" || phase == "Error"
 }
 
+// retire stops Argo CD's work on a scenario, without deleting its workloads.
 func (ArgoCD) retire(ctx context.Context, t *trial) error {
 	live, err := readArgo(ctx, t.cluster, t)
 	for _, o := range live {
 		if o.kind() == applicationSetKind {
-			err = errors.Join(err, client.IgnoreNotFound(t.cluster.Delete(ctx, o.reference(), client.PropagationPolicy("Orphan"))))
+			deleteErr := t.cluster.Delete(ctx, o.reference(), client.PropagationPolicy("Orphan"))
+			err = errors.Join(err, client.IgnoreNotFound(deleteErr))
 		}
 	}
+
 	for _, o := range live {
 		err = errors.Join(err, annotate(ctx, t.cluster, o, "argocd.argoproj.io/skip-reconcile", "true"))
 	}

@@ -27,16 +27,21 @@ func (s Scenario) remoteClusters() []string {
 	return slices.Compact(found)
 }
 
-// registerClusters writes a Secret for each other cluster into Argo CD's own namespace, the only one where it looks for them.
-// Name and labels are those of the revision's Secret, if it has one. Without a revision, it removes the Secrets.
+// registerClusters writes a Secret for each other cluster into Argo CD's own namespace, the only one where it looks for
+// them. Name and labels are those of the revision's Secret, if it has one. Without a revision, it removes the Secrets.
 func (t *trial) registerClusters(ctx context.Context, revision flux.Files) (err error) {
 	for n, server := range t.proxies {
 		name := fmt.Sprintf("%s-%d", t.tag, n)
-		metadata := map[string]any{"name": name, "namespace": argocd.Namespace, "labels": map[string]any{secretType: "cluster"}}
+		metadata := map[string]any{
+			"name":      name,
+			"namespace": argocd.Namespace,
+			"labels":    map[string]any{secretType: "cluster"},
+		}
 		data := map[string]any{"name": name, "server": server.URL}
 		for _, d := range documents(revision) {
 			if d.text("stringData", "server") == server.URL {
-				metadata["labels"], data["name"] = d.at("metadata", "labels"), d.text("stringData", "name")
+				metadata["labels"] = d.at("metadata", "labels")
+				data["name"] = d.text("stringData", "name")
 			}
 		}
 		secret := object{"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": data}

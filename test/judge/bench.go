@@ -31,7 +31,8 @@ type Controller interface {
 	retire(ctx context.Context, t *trial) error
 }
 
-// Bench runs scenarios side by side in one cluster. It leaves their objects behind, so the cluster is one to throw away.
+// Bench runs scenarios side by side in one cluster. It leaves their objects behind, so the cluster is one to throw
+// away.
 type Bench struct {
 	controller Controller
 	cluster    client.Client
@@ -55,7 +56,11 @@ spec:
   group: kafka.strimzi.io
   scope: Namespaced
   names: {kind: Kafka, plural: kafkas}
-  versions: [{name: v1beta2, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+  versions:
+    - name: v1beta2
+      served: true
+      storage: true
+      schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
 `
 
 // NewBench starts the Git server in a folder, and watches the cluster until the context ends.
@@ -64,7 +69,9 @@ func NewBench(ctx context.Context, controller Controller, kubeconfig, folder str
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", kubeconfig, err)
 	}
-	config.QPS, config.WarningHandler = -1, rest.NoWarnings{}
+
+	config.QPS = -1
+	config.WarningHandler = rest.NoWarnings{}
 	cluster, err := client.New(config, client.Options{})
 	if err != nil {
 		return nil, fmt.Errorf("connect to the cluster: %w", err)
@@ -75,17 +82,30 @@ func NewBench(ctx context.Context, controller Controller, kubeconfig, folder str
 	if err := controller.prepare(ctx, cluster); err != nil {
 		return nil, err
 	}
-	watched, err := cache.New(config, cache.Options{DefaultTransform: cache.TransformStripManagedFields(), DefaultUnsafeDisableDeepCopy: new(true)})
+
+	watched, err := cache.New(config, cache.Options{
+		DefaultTransform:             cache.TransformStripManagedFields(),
+		DefaultUnsafeDisableDeepCopy: new(true),
+	})
 	if err != nil {
 		return nil, fmt.Errorf("watch the cluster: %w", err)
 	}
+
 	go func() { _ = watched.Start(ctx) }()
 	watched.WaitForCacheSync(ctx)
 	server, err := flux.NewServer(cluster, folder)
 	if err != nil {
 		return nil, err
 	}
-	return &Bench{controller: controller, cluster: cluster, cache: watched, server: server, folder: folder, kubeconfig: kubeconfig, config: config}, nil
+	return &Bench{
+		controller: controller,
+		cluster:    cluster,
+		cache:      watched,
+		server:     server,
+		folder:     folder,
+		kubeconfig: kubeconfig,
+		config:     config,
+	}, nil
 }
 
 // Close stops the Git server.
@@ -101,30 +121,38 @@ func (b *Bench) Follow(ctx context.Context, s Scenario, p Plan) (*Outcome, error
 	return b.try(ctx, s, p, ChildrenFirst)
 }
 
+// try runs a scenario under names of its own, and returns the outcome with the names as they were written.
 func (b *Bench) try(ctx context.Context, s Scenario, p Plan, order Order) (*Outcome, error) {
 	if len(s.remoteClusters()) > 0 {
 		b.remotes.Lock()
 		defer b.remotes.Unlock()
 	}
-	t := &trial{Bench: b, order: order, isolation: isolate(s, "q"+strings.ToLower(rand.Text()[:6]))}
+
+	tag := "q" + strings.ToLower(rand.Text()[:6])
+	t := &trial{Bench: b, order: order, isolation: isolate(s, tag)}
 	defer t.close()
 	if err := t.serve(ctx, s); err != nil {
 		return nil, err
 	}
+
 	outcome, err := t.run(ctx, p)
 	if ctx.Err() != nil {
-		outcome, err = &Outcome{Old: State{Failures: []string{fmt.Sprint(stuck, err)}}}, nil
+		outcome = &Outcome{Old: State{Failures: []string{fmt.Sprint(stuck, err)}}}
+		err = nil
 	}
+
 	ctx = context.WithoutCancel(ctx)
 	err = cmp.Or(err, b.controller.retire(ctx, t), t.cleanUp(ctx))
 	if err != nil {
 		return nil, fmt.Errorf("in the namespaces %v: %w", t.namespaces, err)
 	}
+
 	outcome.Digest = s.digest()
 	text, err := json.Marshal(outcome)
 	if err != nil {
 		return nil, err
 	}
+
 	var restored Outcome
 	return &restored, json.Unmarshal([]byte(t.restore.Replace(string(text))), &restored)
 }

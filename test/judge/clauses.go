@@ -17,6 +17,7 @@ type clause struct {
 	add  func(d *draft, match []string) bool
 }
 
+// phrase returns the clause for advice that starts with a pattern. OBJECT in it captures a kind and a name.
 func phrase(form string, add func(*draft, []string) bool) clause {
 	return clause{regexp.MustCompile("^" + strings.ReplaceAll(form, "OBJECT", `([A-Z]\w+) ([\w./-]+)`)), add}
 }
@@ -27,9 +28,13 @@ const (
 )
 
 var (
+	// clauses are tried in this order. New advice of the command needs an entry here.
 	clauses = []clause{
-		phrase(`merge the change, and wait until the update has failed\n\w+ the object.*?: (.*)\nretry the update: (.*)`,
-			func(d *draft, m []string) bool { return addCommands(&d.After, m[1], m[2]) }),
+		// Commands that a person runs.
+		phrase(
+			`merge the change, and wait until the update has failed\n\w+ the object.*?: (.*)\nretry the update: (.*)`,
+			func(d *draft, m []string) bool { return addCommands(&d.After, m[1], m[2]) },
+		),
 		phrase(`merge this change, and sync the new owner once OBJECT is gone: (.*)`,
 			func(d *draft, m []string) bool { return addCommands(&d.Finally, m[3]) }),
 		phrase(`(?:annotate|remove the options from) the live object before the merge: (.*)`,
@@ -38,23 +43,32 @@ var (
 		phrase(`(?:to let this check pass|for these steps only), add this .*`, addNothing),
 		phrase(`merge, and only then sync`, addNothing),
 		phrase(`expand each of its PersistentVolumeClaims .*`, addNothing),
+
+		// Edits to the manifests.
 		phrase(`(?:in a commit of its own, )?(`+deployEarly+`|add) this annotation on OBJECT: (\S+): (\S+)`,
 			func(d *draft, m []string) bool {
-				return d.set(m[1] != "add", subjectOf(m[2], m[3]), m[5], "metadata", "annotations", m[4])
+				early := m[1] != "add"
+				return d.set(early, subjectOf(m[2], m[3]), m[5], "metadata", "annotations", m[4])
 			}),
 		phrase(`annotate the Job with (\S+): (\S+) to run it in every sync`, func(d *draft, m []string) bool {
 			return d.set(false, d.finding.subject(), m[2], "metadata", "annotations", m[1])
 		}),
 		phrase(`(`+deployEarly+`|set) ([\w.]+): (\w+)(?: on OBJECT)?`+ownCommit, func(d *draft, m []string) bool {
 			value := cmp.Or(map[string]any{"true": true, "false": false}[m[3]], any(m[3]))
-			return d.set(m[1] != "set", cmp.Or(subjectOf(m[4], m[5]), d.holderOf(m[2])), value, strings.Split(m[2], ".")...)
+			early := m[1] != "set"
+			target := cmp.Or(subjectOf(m[4], m[5]), d.holderOf(m[2]))
+			return d.set(early, target, value, strings.Split(m[2], ".")...)
 		}),
 		phrase(`remove (spec\.[\w.]+)`, func(d *draft, m []string) bool {
 			return d.set(false, d.holderOf(m[1]), nil, strings.Split(m[1], ".")...)
 		}),
 		phrase(`(first )?remove its annotation ([\w./-]+)`+ownCommit, func(d *draft, m []string) bool {
 			d.SyncAtEnd = d.SyncAtEnd || d.finding.AboutEverySync()
-			return d.replace(m[1] != "", `(?m)^ *`+regexp.QuoteMeta(m[2])+`: .*\n|`+regexp.QuoteMeta(m[2])+`: ('[^']*'|"[^"]*"|[^,}\n]*),?`, "")
+			key := regexp.QuoteMeta(m[2])
+			inBlockStyle := `(?m)^ *` + key + `: .*\n`
+			inFlowStyle := key + `: ('[^']*'|"[^"]*"|[^,}\n]*),?`
+			early := m[1] != ""
+			return d.replace(early, inBlockStyle+"|"+inFlowStyle, "")
 		}),
 		phrase(`remove Force=true and Replace=true from its annotation [\w./-]+`, func(d *draft, _ []string) bool {
 			d.SyncAtEnd = true
@@ -62,10 +76,12 @@ var (
 		}),
 		phrase(`first deploy a commit that only turns off the automated sync of OBJECT while it is Synced`,
 			func(d *draft, m []string) bool { return d.turnOffSyncInGit(subjectOf(m[1], m[2])) }),
-		phrase(`first turn off the automated sync of (.*?) in the cluster and only then in Git`, (*draft).turnOffSyncByHand),
-		phrase(`first give it the name that it has in the cluster, in a commit of its own`, func(d *draft, _ []string) bool {
-			return d.replace(true, `\{\{ *\.Release\.Revision *\}\}`, "1")
-		}),
+		phrase(`first turn off the automated sync of (.*?) in the cluster and only then in Git`,
+			(*draft).turnOffSyncByHand),
+		phrase(`first give it the name that it has in the cluster, in a commit of its own`,
+			func(d *draft, _ []string) bool {
+				return d.replace(true, `\{\{ *\.Release\.Revision *\}\}`, "1")
+			}),
 		phrase(`first deploy a commit that turns the force setting off`, func(d *draft, _ []string) bool {
 			return d.replace(true, `\bforce: true\b`, "force: false")
 		}),
@@ -75,10 +91,14 @@ var (
 		phrase(`remove FailOnSharedResource=true from OBJECT`, func(d *draft, _ []string) bool {
 			return d.replace(false, `FailOnSharedResource=true`, "FailOnSharedResource=false")
 		}),
-		phrase(`commit the change to (?:OBJECT|.*) first, and the rest once that is applied`, (*draft).commitSpecFirst),
-		phrase(`remove OBJECT in a commit of its own, and change its files in a later one`, func(d *draft, m []string) bool {
-			return removeManifest(d.First, subjectOf(m[1], m[2])) || d.takeEarly(Subject{Kind: applicationSetKind})
-		}),
+
+		// Ways to split the change into two commits.
+		phrase(`commit the change to (?:OBJECT|.*) first, and the rest once that is applied`,
+			(*draft).commitSpecFirst),
+		phrase(`remove OBJECT in a commit of its own, and change its files in a later one`,
+			func(d *draft, m []string) bool {
+				return removeManifest(d.First, subjectOf(m[1], m[2])) || d.takeEarly(Subject{Kind: applicationSetKind})
+			}),
 		phrase(`commit the chart first, and the new values once it is deployed`, func(d *draft, _ []string) bool {
 			return copyCharts(d.First, d.Final)
 		}),
@@ -86,9 +106,12 @@ var (
 			d.First = maps.Clone(d.Final)
 			return copyCharts(d.First, d.Old)
 		}),
-		phrase(`commit the content of spec.valuesFrom first, and the spec once that is applied`, func(d *draft, _ []string) bool {
-			return slices.Contains([]bool{d.takeEarly(Subject{Kind: "ConfigMap"}), d.takeEarly(Subject{Kind: "Secret"})}, true)
-		}),
+		phrase(`commit the content of spec.valuesFrom first, and the spec once that is applied`,
+			func(d *draft, _ []string) bool {
+				hasConfigMap := d.takeEarly(Subject{Kind: "ConfigMap"})
+				hasSecret := d.takeEarly(Subject{Kind: "Secret"})
+				return hasConfigMap || hasSecret
+			}),
 	}
 	earlyApplier = regexp.MustCompile(`(Kustomization|ApplicationSet|Application) (\S+) applies this commit`)
 )
@@ -96,7 +119,7 @@ var (
 // subjectOf reads "namespace/name" or "name".
 func subjectOf(kind, name string) Subject {
 	if namespace, name, ok := strings.Cut(name, "/"); ok {
-		return Subject{kind, namespace, name}
+		return Subject{Kind: kind, Namespace: namespace, Name: name}
 	}
 	return Subject{Kind: kind, Name: name}
 }
@@ -109,8 +132,10 @@ func (d *draft) holderOf(field string) Subject {
 	return d.finding.subject()
 }
 
+// addNothing accepts a phrase that needs no step on the suite's cluster.
 func addNothing(*draft, []string) bool { return true }
 
+// addCommands adds commands to a step once, and reports whether the suite can run them all.
 func addCommands(to *[]string, commands ...string) bool {
 	if !slices.Contains(*to, commands[0]) {
 		*to = append(*to, commands...)
@@ -118,8 +143,8 @@ func addCommands(to *[]string, commands ...string) bool {
 	return !slices.ContainsFunc(commands, func(command string) bool { return !runnable(command) })
 }
 
-// set gives an object a field in the change, or from a commit before it on. An object of a chart gets it from a post-renderer.
-// Argo CD has none, so there an annotation goes on the live object.
+// set gives an object a field in the change, or from a commit before it on. An object of a chart gets it from a
+// post-renderer. Argo CD has none, so there an annotation goes on the live object.
 func (d *draft) set(early bool, s Subject, value any, path ...string) bool {
 	done := setField(d.Final, s, value, path)
 	if early {
@@ -128,10 +153,13 @@ func (d *draft) set(early bool, s Subject, value any, path ...string) bool {
 	if done || !early || path[0] != "metadata" {
 		return done
 	}
-	return addCommands(&d.Before, fmt.Sprintf("kubectl annotate --overwrite %s %s -n %s %s=%s", s.Kind, s.Name, s.Namespace, path[2], value))
+	command := fmt.Sprintf("kubectl annotate --overwrite %s %s -n %s %s=%s",
+		s.Kind, s.Name, s.Namespace, path[2], value)
+	return addCommands(&d.Before, command)
 }
 
-// replace edits the text of the change, or also that of a commit before it. Each chart that it edits gets a new version.
+// replace edits the text of the change, or also that of a commit before it. Each chart that it edits gets a new
+// version.
 func (d *draft) replace(early bool, pattern, with string) bool {
 	form := regexp.MustCompile(pattern)
 	if early {

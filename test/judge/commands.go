@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 )
@@ -21,8 +20,9 @@ var (
 	errUnknownCommand = errors.New("the suite cannot run this command")
 )
 
+// runnable says whether execute knows a command.
 func runnable(command string) bool {
-	return slices.ContainsFunc([]*regexp.Regexp{kubectlCommand, fluxCommand, argoCommand}, func(form *regexp.Regexp) bool { return form.MatchString(command) })
+	return kubectlCommand.MatchString(command) || fluxCommand.MatchString(command) || argoCommand.MatchString(command)
 }
 
 // byHand runs the commands of a person, and then lets an interval pass, in which the controller may undo them.
@@ -42,29 +42,53 @@ func (t *trial) byHand(ctx context.Context, commands []string) error {
 
 // execute runs kubectl itself. For flux and argocd it sends the request that they would, and waits as they do.
 func (t *trial) execute(ctx context.Context, command string) error {
-	if m := fluxCommand.FindStringSubmatch(command); m != nil {
-		target := reference("kustomize.toolkit.fluxcd.io/v1", "Kustomization", m[3], m[2])
-		if m[1] == "helmrelease" {
-			target = reference("helm.toolkit.fluxcd.io/v2", "HelmRelease", m[3], m[2])
-		}
-		request := object{requestedAt: time.Now().Format(time.RFC3339Nano)}
-		if m[4] != "" {
-			request["reconcile.fluxcd.io/forceAt"] = request[requestedAt]
-		}
-		return errors.Join(patch(ctx, t.cluster, target.Object, object{"metadata": object{"annotations": request}}), Flux{}.settle(ctx, t))
-	}
-	if m := argoCommand.FindStringSubmatch(command); m != nil {
-		application, err := t.get(ctx, reference(argoVersion, applicationKind, m[1], m[2]).Object)
-		if err != nil || application == nil {
-			t.refused = append(t.refused, command+": not found")
-			return err
-		}
-		run := &argoRun{trial: t}
-		return errors.Join(run.sync(ctx, application, m[3] != ""), t.settle(ctx, run.pending))
-	}
-	if !kubectlCommand.MatchString(command) {
+	switch {
+	case fluxCommand.MatchString(command):
+		return t.runFluxReconcile(ctx, command)
+	case argoCommand.MatchString(command):
+		return t.runArgoSync(ctx, command)
+	case kubectlCommand.MatchString(command):
+		return t.runKubectl(ctx, command)
+	default:
 		return errUnknownCommand
 	}
+}
+
+// runFluxReconcile does what "flux reconcile" does.
+func (t *trial) runFluxReconcile(ctx context.Context, command string) error {
+	match := fluxCommand.FindStringSubmatch(command)
+	kind, name, namespace, forceFlag := match[1], match[2], match[3], match[4]
+
+	target := reference("kustomize.toolkit.fluxcd.io/v1", "Kustomization", namespace, name)
+	if kind == "helmrelease" {
+		target = reference("helm.toolkit.fluxcd.io/v2", "HelmRelease", namespace, name)
+	}
+	request := object{requestedAt: time.Now().Format(time.RFC3339Nano)}
+	if forceFlag != "" {
+		request["reconcile.fluxcd.io/forceAt"] = request[requestedAt]
+	}
+
+	err := patch(ctx, t.cluster, target.Object, object{"metadata": object{"annotations": request}})
+	return errors.Join(err, Flux{}.settle(ctx, t))
+}
+
+// runArgoSync does what "argocd app sync" does.
+func (t *trial) runArgoSync(ctx context.Context, command string) error {
+	match := argoCommand.FindStringSubmatch(command)
+	namespace, name, pruneFlag := match[1], match[2], match[3]
+
+	application, err := t.get(ctx, reference(argoVersion, applicationKind, namespace, name).Object)
+	if err != nil || application == nil {
+		t.refused = append(t.refused, command+": not found")
+		return err
+	}
+
+	run := &argoRun{trial: t}
+	return errors.Join(run.sync(ctx, application, pruneFlag != ""), t.settle(ctx, run.pending))
+}
+
+// runKubectl runs kubectl. A refusal is part of the outcome, and not an error of the suite.
+func (t *trial) runKubectl(ctx context.Context, command string) error {
 	args := []string{"--kubeconfig", t.kubeconfig, "--cache-dir", filepath.Join(t.folder, "kubectl")}
 	for _, word := range shellWord.FindAllString(command, -1)[1:] {
 		args = append(args, strings.Trim(word, "'"))

@@ -18,11 +18,13 @@ func (t *trial) unboundClaim(ctx context.Context, reader client.Reader) (string,
 	if err != nil {
 		return "", err
 	}
+
 	for _, set := range sets {
 		if set.number("status", "readyReplicas") < set.number("spec", "replicas") {
 			return set.id(), nil
 		}
 	}
+
 	claims, err := list(ctx, reader, "v1", claimKind, t.namespaces)
 	for _, claim := range claims {
 		if claim.text("status", "phase") != "Bound" {
@@ -34,7 +36,8 @@ func (t *trial) unboundClaim(ctx context.Context, reader client.Reader) (string,
 
 // data returns the UIDs of the claims, StatefulSets, Namespaces and CRDs that are not on their way to deletion.
 func (t *trial) data(ctx context.Context) (map[string]string, error) {
-	uids, leaving := map[string]string{}, map[string]bool{}
+	uids := map[string]string{}
+	terminating := map[string]bool{}
 	for _, o := range t.global {
 		live, err := t.get(ctx, o)
 		if err != nil {
@@ -43,22 +46,25 @@ func (t *trial) data(ctx context.Context) (map[string]string, error) {
 		if live != nil && !live.deleting() {
 			uids[live.id()] = live.text("metadata", "uid")
 		}
-		leaving[o.id()] = live.deleting()
+		terminating[o.id()] = live.deleting()
 	}
+
 	claims, err := list(ctx, t.cluster, "v1", claimKind, t.namespaces)
 	if err != nil {
 		return nil, err
 	}
+
 	sets, err := list(ctx, t.cluster, "apps/v1", "StatefulSet", t.namespaces)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, o := range append(claims, sets...) {
 		orphaned, err := t.ownerGone(ctx, o)
 		if err != nil {
 			return nil, err
 		}
-		if !o.deleting() && !orphaned && !leaving["Namespace "+o.namespace()] {
+		if !o.deleting() && !orphaned && !terminating["Namespace "+o.namespace()] {
 			uids[o.id()] = o.text("metadata", "uid")
 		}
 	}
@@ -69,9 +75,13 @@ func (t *trial) data(ctx context.Context) (map[string]string, error) {
 func (t *trial) ownerGone(ctx context.Context, o object) (bool, error) {
 	owners := o.list("metadata", "ownerReferences")
 	for _, owner := range owners {
-		live, err := t.get(ctx, reference(owner.text("apiVersion"), owner.kind(), o.namespace(), owner.text("name")).Object)
-		if err != nil || live.text("metadata", "uid") == owner.text("uid") && !live.deleting() {
+		target := reference(owner.text("apiVersion"), owner.kind(), o.namespace(), owner.text("name"))
+		live, err := t.get(ctx, target.Object)
+		if err != nil {
 			return false, err
+		}
+		if live.text("metadata", "uid") == owner.text("uid") && !live.deleting() {
+			return false, nil
 		}
 	}
 	return len(owners) > 0, nil
@@ -118,9 +128,10 @@ func (o *Outcome) compare(before, after snapshot) {
 			o.Lost = append(o.Lost, id)
 		}
 	}
-	for _, w := range before.workloads {
-		if !after.has(w) {
-			o.Stopped = append(o.Stopped, w.id())
+
+	for _, workload := range before.workloads {
+		if !after.has(workload) {
+			o.Stopped = append(o.Stopped, workload.id())
 		}
 	}
 }

@@ -13,61 +13,80 @@ import (
 )
 
 var (
-	// serverDefault matches a field and the value that the API server fills in, where an applier owns its parent as a whole.
-	// Flux sends the empty structs of built-in kinds, and so owns more than it was given.
-	serverDefault = regexp.MustCompile(`\.volumeClaimTemplates\[\d+\]\.(apiVersion="v1"|kind=.*|status\.phase="Pending"|spec\.volumeMode="Filesystem")$|` +
-		`^\.spec\.(strategy|updateStrategy)\.(type="RollingUpdate"|rollingUpdate\.\w+=("25%"|0|1))$|^\.spec\.(serviceName=""|finalizers\[0\]="kubernetes")$|` +
-		`\.ports\[\d+\]\.(protocol="TCP"|targetPort=\d+)$|\.fieldRef\.apiVersion="v1"$|\.substituteFrom\[\d+\]\.optional=false$|` +
-		`^\.spec\.template\.metadata\.labels\.(batch\.kubernetes\.io/)?(controller-uid|job-name)=`)
-	// unowned matches the identity of an object, which no manager owns, and Argo CD's mark, which the isolation changes.
-	unowned = regexp.MustCompile(`^\.(apiVersion|kind|metadata\.(name|namespace|annotations\.argocd\.argoproj\.io/tracking-id))$`)
+	// serverDefault matches a field and the value that the API server fills in, where an applier owns its parent as a
+	// whole. Flux sends the empty structs of built-in kinds, and so owns more than it was given.
+	serverDefault = regexp.MustCompile(strings.Join([]string{
+		`\.volumeClaimTemplates\[\d+\]\.(apiVersion="v1"|kind=.*|` +
+			`status\.phase="Pending"|spec\.volumeMode="Filesystem")$`,
+		`^\.spec\.(strategy|updateStrategy)\.(type="RollingUpdate"|rollingUpdate\.\w+=("25%"|0|1))$`,
+		`^\.spec\.(serviceName=""|finalizers\[0\]="kubernetes")$`,
+		`\.ports\[\d+\]\.(protocol="TCP"|targetPort=\d+)$`,
+		`\.fieldRef\.apiVersion="v1"$`,
+		`\.substituteFrom\[\d+\]\.optional=false$`,
+		`^\.spec\.template\.metadata\.labels\.(batch\.kubernetes\.io/)?(controller-uid|job-name)=`,
+	}, "|"))
+	// unowned matches the identity of an object, which no manager owns, and Argo CD's mark, which the isolation
+	// changes.
+	unowned = regexp.MustCompile(
+		`^\.(apiVersion|kind|metadata\.(name|namespace|annotations\.argocd\.argoproj\.io/tracking-id))$`,
+	)
 	// ownVersion matches the version of a chart, and not those of its dependencies.
 	ownVersion = regexp.MustCompile(`(?m)(^|^\{.*?[ ,])version: [^\s,}]+`)
 	// history matches templates whose output depends on more than the files. A build renders them as a first install.
-	history = regexp.MustCompile(`ARGOCD_APP_REVISION|\{\{[^}]*(\.Release\.(Revision|IsInstall|IsUpgrade)|\bnow\b|\brand[A-Z]|\buuidv4\b|\blookup\b)`)
+	history = regexp.MustCompile(`ARGOCD_APP_REVISION|` +
+		`\{\{[^}]*(\.Release\.(Revision|IsInstall|IsUpgrade)|\bnow\b|\brand[A-Z]|\buuidv4\b|\blookup\b)`)
 )
 
-// Differences lists how built objects differ from those that were applied. Of an object that several owners apply, any one
-// may have come last.
+// Differences lists how built objects differ from those that were applied. Of an object that several owners apply, any
+// one may have come last.
 func Differences(built []map[string]any, applied map[string]map[string]any) []string {
 	closest := map[string][]string{}
 	for _, fields := range built {
 		o := object(fields)
 		var differences []string
-		if theirs, ok := applied[o.id()]; !ok {
+		if sentFields, ok := applied[o.id()]; !ok {
 			differences = []string{o.id() + " is built, but was not applied"}
-		} else if len(theirs) > 0 {
-			differences = fieldDifferences(o.id(), leaves(o), leaves(theirs))
+		} else if len(sentFields) > 0 {
+			differences = fieldDifferences(o.id(), leaves(o), leaves(sentFields))
 		}
 		if other, seen := closest[o.id()]; !seen || len(differences) < len(other) {
 			closest[o.id()] = differences
 		}
 	}
+
 	found := slices.Concat(slices.Collect(maps.Values(closest))...)
 	for id, fields := range applied {
 		if _, seen := closest[id]; !seen && fields != nil {
 			found = append(found, id+" was applied, but is not built")
 		}
 	}
+
 	slices.Sort(found)
 	return found
 }
 
-// AppliedByHand says whether an object is a root Application or ApplicationSet of a revision, which no controller applies.
+// AppliedByHand says whether an object is a root Application or ApplicationSet of a revision, which no controller
+// applies.
 func AppliedByHand(built map[string]any, state State, revision flux.Files) bool {
 	id := object(built).id()
 	_, applied := state.Applied[id]
 	return !applied && slices.ContainsFunc(argoRoots(revision), func(root document) bool { return root.id() == id })
 }
 
-func fieldDifferences(id string, ours, theirs map[string]string) []string {
+// fieldDifferences compares the leaves of one object, apart from those that the API server fills in.
+func fieldDifferences(id string, built, applied map[string]string) []string {
 	var found []string
-	both := maps.Clone(ours)
-	maps.Copy(both, theirs)
+	both := maps.Clone(built)
+	maps.Copy(both, applied)
 	for field := range both {
-		if ours[field] != theirs[field] && !unowned.MatchString(field) && (ours[field] != "" || !serverDefault.MatchString(field+"="+theirs[field])) {
-			found = append(found, fmt.Sprintf("%s: %s is built as [%s], and was applied as [%s]", id, field, ours[field], theirs[field]))
+		if built[field] == applied[field] || unowned.MatchString(field) {
+			continue
 		}
+		if built[field] == "" && serverDefault.MatchString(field+"="+applied[field]) {
+			continue
+		}
+		found = append(found,
+			fmt.Sprintf("%s: %s is built as [%s], and was applied as [%s]", id, field, built[field], applied[field]))
 	}
 	return found
 }
@@ -88,7 +107,8 @@ func leaves(o object) map[string]string {
 			}
 		case string:
 			if key, ok := strings.CutPrefix(at, ".stringData."); ok {
-				at, value = ".data."+key, base64.StdEncoding.EncodeToString([]byte(value))
+				at = ".data." + key
+				value = base64.StdEncoding.EncodeToString([]byte(value))
 			}
 			found[at] = fmt.Sprintf("%q", value)
 		case nil:
@@ -96,12 +116,13 @@ func leaves(o object) map[string]string {
 			found[at] = fmt.Sprint(value)
 		}
 	}
+
 	walk("", map[string]any(o))
 	return found
 }
 
-// DependsOnHistory says whether a new cluster would get other objects than one that ran the old revision: a template reads
-// the revision or the clock, or a chart in Git changes without a new version.
+// DependsOnHistory says whether a new cluster would get other objects than one that ran the old revision: a template
+// reads the revision or the clock, or a chart in Git changes without a new version.
 func (s Scenario) DependsOnHistory() bool {
 	for _, files := range []flux.Files{s.Old, s.New, s.Published} {
 		if slices.ContainsFunc(slices.Collect(maps.Values(files)), history.MatchString) {
@@ -111,14 +132,19 @@ func (s Scenario) DependsOnHistory() bool {
 	return s.KeepsChartVersion()
 }
 
-// KeepsChartVersion says whether a chart in Git changes without a new version, so that a running Flux does not package it.
+// KeepsChartVersion says whether a chart in Git changes without a new version, so that a running Flux does not package
+// it.
 func (s Scenario) KeepsChartVersion() bool {
 	for name, text := range s.New {
-		if path.Base(name) != "Chart.yaml" || s.Old[name] == "" || ownVersion.FindString(s.Old[name]) != ownVersion.FindString(text) {
+		if path.Base(name) != "Chart.yaml" || s.Old[name] == "" {
+			continue
+		}
+		if ownVersion.FindString(s.Old[name]) != ownVersion.FindString(text) {
 			continue
 		}
 		outside := func(file, _ string) bool { return !within(file, []string{path.Dir(name)}) }
-		before, after := maps.Clone(s.Old), maps.Clone(s.New)
+		before := maps.Clone(s.Old)
+		after := maps.Clone(s.New)
 		maps.DeleteFunc(before, outside)
 		maps.DeleteFunc(after, outside)
 		if !maps.Equal(before, after) {

@@ -18,6 +18,7 @@ var (
 	chartVersion = regexp.MustCompile(`\bversion: ["']?(\d+\.\d+\.\d+)[\w.-]*["']?`)
 )
 
+// chartFolders returns the folders that have a Chart.yaml.
 func chartFolders(files flux.Files) []string {
 	var folders []string
 	for name := range files {
@@ -28,13 +29,14 @@ func chartFolders(files flux.Files) []string {
 	return folders
 }
 
-// editManifests replaces the manifests of an object, or removes those for which edit returns nil. If none has its name, it takes
-// those whose name a prefix or a variable can turn into it. It reports whether there was one.
+// editManifests replaces the manifests of an object, or removes those for which edit returns nil. If none has its name,
+// it takes those whose name a prefix or a variable can turn into it. It reports whether there was one.
 func editManifests(files flux.Files, s Subject, edit func(object) object) bool {
 	exact := func(name string) bool { return s.Name == "" || name == s.Name }
 	built := func(name string) bool {
 		return regexp.MustCompile(variable.ReplaceAllString(regexp.QuoteMeta(name), ".*") + "$").MatchString(s.Name)
 	}
+
 	charts := chartFolders(files)
 	for _, named := range []func(string) bool{exact, built} {
 		found := false
@@ -42,9 +44,11 @@ func editManifests(files flux.Files, s Subject, edit func(object) object) bool {
 			if within(file, charts) {
 				continue
 			}
-			edited, has := editDocuments(text, func(o object) bool { return o.kind() == s.Kind && o.name() != "" && named(o.name()) }, edit)
+			selected := func(o object) bool { return o.kind() == s.Kind && o.name() != "" && named(o.name()) }
+			edited, has := editDocuments(text, selected, edit)
 			if has {
-				files[file], found = edited, true
+				files[file] = edited
+				found = true
 			}
 		}
 		if found {
@@ -54,11 +58,13 @@ func editManifests(files flux.Files, s Subject, edit func(object) object) bool {
 	return false
 }
 
+// editDocuments edits the selected documents of a YAML text, and leaves the others as they are written.
 func editDocuments(text string, selected func(object) bool, edit func(object) object) (edited string, found bool) {
 	var parts []string
 	for _, part := range documentSeparator.Split(text, -1) {
 		if content, err := values.Decode([]byte(part)); err == nil && selected(content) {
-			found, part = true, ""
+			found = true
+			part = ""
 			if o := edit(content); o != nil {
 				part = encode(o)
 			}
@@ -81,12 +87,16 @@ func setField(files flux.Files, s Subject, value any, field []string) bool {
 	for _, key := range slices.Backward(field) {
 		value = map[string]any{key: value}
 	}
+
 	change, _ := value.(map[string]any)
 	if editManifests(files, s, func(o object) object { return values.MergePatch(o, change) }) {
 		return true
 	}
-	patch := values.MergePatch(map[string]any{"apiVersion": "v1", "kind": s.Kind, "metadata": map[string]any{"name": s.Name}}, change)
-	renderer := object{"kustomize": object{"patches": []object{{"target": object{"kind": s.Kind, "name": s.Name}, "patch": encode(patch)}}}}
+
+	header := map[string]any{"apiVersion": "v1", "kind": s.Kind, "metadata": map[string]any{"name": s.Name}}
+	patch := values.MergePatch(header, change)
+	target := object{"kind": s.Kind, "name": s.Name}
+	renderer := object{"kustomize": object{"patches": []object{{"target": target, "patch": encode(patch)}}}}
 	return editManifests(files, Subject{Kind: "HelmRelease"}, func(o object) object {
 		if spec := o.part("spec"); spec != nil {
 			spec["postRenderers"] = append(o.list("spec", "postRenderers"), renderer)

@@ -10,7 +10,8 @@ import (
 
 // refusedObject has the forms in which Flux, Helm, Argo CD and the API server name the object that they refuse or miss.
 var refusedObject = []*regexp.Regexp{
-	regexp.MustCompile(`\b(?P<kind>[A-Z]\w+)/(?:[^\s/]+/)?(?P<name>[^\s/]+) (?:dry-run failed|namespace not specified|not found|apply failed)`),
+	regexp.MustCompile(`\b(?P<kind>[A-Z]\w+)/(?:[^\s/]+/)?(?P<name>[^\s/]+) ` +
+		`(?:dry-run failed|namespace not specified|not found|apply failed)`),
 	regexp.MustCompile(`\b(?P<kind>[A-Z]\w+)(?:\.[\w.]+)? \\?"(?P<name>[^"\\]+)\\?" is invalid`),
 	regexp.MustCompile(`/(?P<name>[^\s/;]+);? \S+, Kind=(?P<kind>\w+)`),
 	regexp.MustCompile(`\b(?P<kind>namespace)s \\?"(?P<name>[^"\\]+)\\?" not found`),
@@ -19,11 +20,12 @@ var refusedObject = []*regexp.Regexp{
 
 var (
 	objectIsGone = regexp.MustCompile(`" not found|because it is being terminated`)
-	kindIsGone   = regexp.MustCompile(`could not find the requested resource|no matches for kind|Make sure the CRD is installed|while custom resource definition is terminating`)
+	kindIsGone   = regexp.MustCompile(`could not find the requested resource|no matches for kind|` +
+		`Make sure the CRD is installed|while custom resource definition is terminating`)
 )
 
-// explainsAny says whether the finding tells of one of the failures of an outcome. A DataLoss tells only of those that follow from
-// a loss which it predicts.
+// explainsAny says whether the finding tells of one of the failures of an outcome. A DataLoss tells only of those that
+// follow from a loss which it predicts.
 func (f Finding) explainsAny(s Scenario, o *Outcome) bool {
 	isLoss := f.Code == string(finding.DataLoss)
 	if isLoss && !slices.ContainsFunc(o.Lost, f.predicts) {
@@ -39,25 +41,29 @@ func (f Finding) explainsAny(s Scenario, o *Outcome) bool {
 	})
 }
 
-// explains says whether the finding names the object that a failure refuses. If the failure names none, as when a build fails,
-// the finding has to name the failing resource, or stand in a file of that resource.
+// explains says whether the finding names the object that a failure refuses. If the failure names none, as when a build
+// fails, the finding has to name the failing resource, or stand in a file of that resource.
 func (f Finding) explains(s Scenario, failure string) bool {
 	id, message, _ := strings.Cut(failure, ": ")
 	var refused []Subject
 	for _, form := range refusedObject {
-		for _, m := range form.FindAllStringSubmatch(message, -1) {
-			refused = append(refused, Subject{Kind: m[form.SubexpIndex("kind")], Name: m[form.SubexpIndex("name")]})
+		for _, match := range form.FindAllStringSubmatch(message, -1) {
+			kind := match[form.SubexpIndex("kind")]
+			name := match[form.SubexpIndex("name")]
+			refused = append(refused, Subject{Kind: kind, Name: name})
 		}
 	}
 	if len(refused) > 0 {
 		return slices.ContainsFunc(refused, f.names)
 	}
+
 	kind, name, _ := strings.Cut(id, " ")
 	failing := subjectOf(kind, name)
 	ofRelease := kind == "HelmChart" && f.Resource.Kind == "HelmRelease" && strings.HasSuffix(name, "-"+f.Resource.Name)
 	if ofRelease || f.names(failing) || strings.Contains(message, f.File) {
 		return true
 	}
+
 	written := slices.DeleteFunc(append(documents(s.Old), documents(s.New)...), func(d document) bool {
 		return d.kind() != failing.Kind || d.name() != failing.Name
 	})

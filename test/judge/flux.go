@@ -14,8 +14,8 @@ import (
 
 const (
 	requestedAt = "reconcile.fluxcd.io/requestedAt"
-	// held refuses every update of a status, and so stops an object as a long queue of its controller would.
-	// Suspending a HelmChart would change its generation, and with it whether and as which version the chart is packaged.
+	// held refuses every update of a status, and so stops an object as a long queue of its controller would. Suspending
+	// a HelmChart would change its generation, and with it whether and as which version the chart is packaged.
 	held = "portcullis.dev/held"
 
 	holdPolicy = `
@@ -24,9 +24,17 @@ kind: ValidatingAdmissionPolicy
 metadata: {name: held}
 spec:
   matchConstraints:
-    resourceRules: [{apiGroups: [source.toolkit.fluxcd.io], apiVersions: ["*"], operations: [UPDATE], resources: [helmcharts/status]},
-      {apiGroups: [kustomize.toolkit.fluxcd.io], apiVersions: ["*"], operations: [UPDATE], resources: [kustomizations/status]}]
-  validations: [{expression: "!has(oldObject.metadata.annotations) || !('` + held + `' in oldObject.metadata.annotations)"}]
+    resourceRules:
+      - apiGroups: [source.toolkit.fluxcd.io]
+        apiVersions: ["*"]
+        operations: [UPDATE]
+        resources: [helmcharts/status]
+      - apiGroups: [kustomize.toolkit.fluxcd.io]
+        apiVersions: ["*"]
+        operations: [UPDATE]
+        resources: [kustomizations/status]
+  validations:
+    - expression: "!has(oldObject.metadata.annotations) || !('` + held + `' in oldObject.metadata.annotations)"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -49,13 +57,17 @@ func (f Flux) install(ctx context.Context, t *trial) error {
 	if err := t.push(ctx, t.old); err != nil {
 		return err
 	}
-	all := slices.DeleteFunc(documents(t.old), func(d document) bool { return !strings.Contains(d.text("apiVersion"), ".toolkit.fluxcd.io/") })
+
+	all := slices.DeleteFunc(documents(t.old), func(d document) bool {
+		return !strings.Contains(d.text("apiVersion"), ".toolkit.fluxcd.io/")
+	})
 	roots := slices.DeleteFunc(slices.Clone(all), func(d document) bool {
 		return d.kind() != "Kustomization" || !within(d.file, []string{d.text("spec", "path")})
 	})
 	if len(roots) == 0 {
 		return errNoRoot
 	}
+
 	for _, root := range roots {
 		for _, d := range all {
 			if d.id() != identity("GitRepository", root.namespace(), root.text("spec", "sourceRef", "name")) {
@@ -84,19 +96,26 @@ func (f Flux) change(ctx context.Context, t *trial) error {
 	if err != nil {
 		return err
 	}
+
 	var appliers []applier
 	for _, k := range slices.DeleteFunc(live.of("Kustomization"), suspended) {
-		parent := identity("Kustomization", k.text("metadata", "labels", "kustomize.toolkit.fluxcd.io/namespace"), k.text("metadata", "labels", "kustomize.toolkit.fluxcd.io/name"))
-		appliers = append(appliers, applier{k, parent, []string{k.text("spec", "path")}})
+		parentNamespace := k.text("metadata", "labels", "kustomize.toolkit.fluxcd.io/namespace")
+		parentName := k.text("metadata", "labels", "kustomize.toolkit.fluxcd.io/name")
+		parent := identity("Kustomization", parentNamespace, parentName)
+		appliers = append(appliers, applier{object: k, parent: parent, folders: []string{k.text("spec", "path")}})
 		err = errors.Join(err, f.hold(ctx, t, k))
 	}
-	charts := slices.DeleteFunc(live.of("HelmChart"), func(c object) bool { return c.text("spec", "sourceRef", "kind") != "GitRepository" })
+
+	charts := slices.DeleteFunc(live.of("HelmChart"), func(c object) bool {
+		return c.text("spec", "sourceRef", "kind") != "GitRepository"
+	})
 	for _, chart := range charts {
 		err = errors.Join(err, annotate(ctx, t.cluster, chart, held, "true"))
 	}
 	if err := errors.Join(err, t.push(ctx, t.new), f.reconcile(ctx, t, live.of("GitRepository"))); err != nil {
 		return err
 	}
+
 	for _, round := range t.rounds(appliers) {
 		for _, k := range round {
 			err = errors.Join(err, f.release(ctx, t, k))
@@ -105,6 +124,7 @@ func (f Flux) change(ctx context.Context, t *trial) error {
 			return err
 		}
 	}
+
 	for _, chart := range charts {
 		err = errors.Join(err, annotate(ctx, t.cluster, chart, held, nil))
 	}
@@ -134,7 +154,8 @@ func (f Flux) interval(ctx context.Context, t *trial) error {
 	return nil
 }
 
-// hold keeps a Kustomization from applying. One that its parent may delete first is not suspended, since it would then prune nothing.
+// hold keeps a Kustomization from applying. One that its parent may delete first is not suspended, since it would then
+// prune nothing.
 func (Flux) hold(ctx context.Context, t *trial, k object) error {
 	if t.order == ParentsFirst {
 		return annotate(ctx, t.cluster, k, held, "true")
@@ -142,9 +163,11 @@ func (Flux) hold(ctx context.Context, t *trial, k object) error {
 	return patch(ctx, t.cluster, k, object{"spec": object{"suspend": true}})
 }
 
+// release undoes hold.
 func (Flux) release(ctx context.Context, t *trial, k object) error {
 	if t.order == ParentsFirst {
-		return patch(ctx, t.cluster, k, object{"metadata": object{"annotations": object{held: nil, requestedAt: time.Now().Format(time.RFC3339Nano)}}})
+		annotations := object{held: nil, requestedAt: time.Now().Format(time.RFC3339Nano)}
+		return patch(ctx, t.cluster, k, object{"metadata": object{"annotations": annotations}})
 	}
 	return patch(ctx, t.cluster, k, object{"spec": object{"suspend": nil}})
 }
@@ -152,7 +175,8 @@ func (Flux) release(ctx context.Context, t *trial, k object) error {
 // retry reconciles what fails until the same objects fail twice, so that no failure counts which time would cure.
 func (f Flux) retry(ctx context.Context, t *trial) error {
 	var before []string
-	for range 5 {
+	const maxRetries = 5
+	for range maxRetries {
 		live, err := readFlux(ctx, t.cluster, t)
 		if err != nil {
 			return err
@@ -172,6 +196,7 @@ func (f Flux) retry(ctx context.Context, t *trial) error {
 	return nil
 }
 
+// reconcile asks Flux to reconcile objects now, and waits until it has settled.
 func (f Flux) reconcile(ctx context.Context, t *trial, objects []object) error {
 	if len(objects) == 0 {
 		return nil
@@ -184,6 +209,7 @@ func (f Flux) reconcile(ctx context.Context, t *trial, objects []object) error {
 	return f.settle(ctx, t)
 }
 
+// settle waits until no controller has work left on the scenario.
 func (Flux) settle(ctx context.Context, t *trial) error {
 	return t.settle(ctx, func(ctx context.Context, reader client.Reader) (string, error) {
 		live, err := readFlux(ctx, reader, t)
@@ -191,16 +217,19 @@ func (Flux) settle(ctx context.Context, t *trial) error {
 	})
 }
 
+// inspect returns the failures, or without any the objects of all inventories.
 func (Flux) inspect(ctx context.Context, t *trial) (State, error) {
 	live, err := readFlux(ctx, t.cluster, t)
 	if err != nil {
 		return State{}, err
 	}
+
 	state := State{Applied: map[string]map[string]any{}}
 	for _, o := range live.failing() {
 		message := o.condition("Ready").text("message")
 		// After a remediation, only this condition still has the cause.
-		if released := o.condition("Released"); released.text("status") == "False" && released.text("message") != message {
+		released := o.condition("Released")
+		if released.text("status") == "False" && released.text("message") != message {
 			message += "; " + released.text("message")
 		}
 		state.Failures = append(state.Failures, o.id()+": "+message)
@@ -208,6 +237,7 @@ func (Flux) inspect(ctx context.Context, t *trial) (State, error) {
 	if len(state.Failures) > 0 {
 		return state, nil
 	}
+
 	for _, owner := range append(live.of("Kustomization"), live.of("HelmRelease")...) {
 		for _, entry := range owner.list("status", "inventory", "entries") {
 			// The id is namespace_name_group_kind, with two underscores for a colon in the name.
@@ -215,9 +245,11 @@ func (Flux) inspect(ctx context.Context, t *trial) (State, error) {
 			last := len(parts) - 1
 			version := schema.GroupVersion{Group: parts[last-1], Version: entry.text("v")}
 			name := strings.ReplaceAll(strings.Join(parts[1:last-1], "_"), "__", ":")
-			id := identity(parts[last], parts[0], name)
+			kind := parts[last]
+			namespace := parts[0]
+			id := identity(kind, namespace, name)
 			state.Applied[id] = nil
-			o, err := t.get(ctx, reference(version.String(), parts[last], parts[0], name).Object)
+			o, err := t.get(ctx, reference(version.String(), kind, namespace, name).Object)
 			if err == nil && o != nil {
 				state.Applied[id], err = sent(o, "kustomize-controller", "helm-controller")
 			}
@@ -229,6 +261,7 @@ func (Flux) inspect(ctx context.Context, t *trial) (State, error) {
 	return state, nil
 }
 
+// retire suspends the scenario's objects.
 func (Flux) retire(ctx context.Context, t *trial) error {
 	live, err := readFlux(ctx, t.cluster, t)
 	for _, o := range live.objects {

@@ -18,22 +18,29 @@ type fluxObjects struct {
 	url, revision string
 }
 
+// fluxKinds are in the order in which readFlux lists them.
+var fluxKinds = []struct{ apiVersion, name string }{
+	{apiVersion: "kustomize.toolkit.fluxcd.io/v1", name: "Kustomization"},
+	{apiVersion: "source.toolkit.fluxcd.io/v1", name: "GitRepository"},
+	{apiVersion: "source.toolkit.fluxcd.io/v1", name: "HelmRepository"},
+	{apiVersion: "helm.toolkit.fluxcd.io/v2", name: "HelmRelease"},
+	{apiVersion: "source.toolkit.fluxcd.io/v1", name: "HelmChart"},
+}
+
 // readFlux reads owners before what they create, so that an owner which is done implies that its objects are seen.
 func readFlux(ctx context.Context, reader client.Reader, t *trial) (fluxObjects, error) {
 	f := fluxObjects{url: t.remote.URL, revision: flux.Revision(t.commit)}
-	for _, kind := range [][2]string{
-		{"kustomize.toolkit.fluxcd.io/v1", "Kustomization"}, {"source.toolkit.fluxcd.io/v1", "GitRepository"},
-		{"source.toolkit.fluxcd.io/v1", "HelmRepository"}, {"helm.toolkit.fluxcd.io/v2", "HelmRelease"}, {"source.toolkit.fluxcd.io/v1", "HelmChart"},
-	} {
-		if !t.namesHelm && strings.HasPrefix(kind[1], "Helm") {
+	for _, kind := range fluxKinds {
+		if !t.namesHelm && strings.HasPrefix(kind.name, "Helm") {
 			continue
 		}
-		found, err := list(ctx, reader, kind[0], kind[1], t.namespaces)
+		found, err := list(ctx, reader, kind.apiVersion, kind.name, t.namespaces)
 		if err != nil {
 			return f, err
 		}
 		f.objects = append(f.objects, found...)
 	}
+
 	slices.SortFunc(f.objects, func(a, b object) int { return strings.Compare(a.id(), b.id()) })
 	return f, nil
 }
@@ -66,6 +73,7 @@ func (f fluxObjects) pending() string {
 	return ""
 }
 
+// settled says whether an object's controller has finished with it, in success or failure.
 func (f fluxObjects) settled(o object) bool {
 	condition := o.condition("Ready")
 	switch {
@@ -75,28 +83,38 @@ func (f fluxObjects) settled(o object) bool {
 		return false
 	case suspended(o):
 		return true
-	case condition == nil, condition.text("status") == "Unknown", condition.number("observedGeneration") != o.number("metadata", "generation"),
+	case condition == nil, condition.text("status") == "Unknown",
+		condition.number("observedGeneration") != o.number("metadata", "generation"),
 		o.annotation(requestedAt) != "" && o.annotation(requestedAt) != o.text("status", "lastHandledReconcileAt"):
 		return false
 	case condition.text("reason") == "DependencyNotReady":
 		return f.blocked(o)
 	}
+	return f.hasSeenSource(o)
+}
+
+// hasSeenSource says whether the status of an object is about the current state of its source.
+func (f fluxObjects) hasSeenSource(o object) bool {
+	condition := o.condition("Ready")
 	switch o.kind() {
 	case "GitRepository":
-		return !ready(o) || o.text("spec", "url") != f.url || o.text("spec", "ref", "branch") != "main" || o.text("status", "artifact", "revision") == f.revision
+		followsPush := o.text("spec", "url") == f.url && o.text("spec", "ref", "branch") == "main"
+		return !ready(o) || !followsPush || o.text("status", "artifact", "revision") == f.revision
 	case "Kustomization":
 		source := f.source(o, "spec", "sourceRef")
 		if strings.HasPrefix(condition.text("message"), "Source artifact not found") {
 			return !ready(source)
 		}
 		// One whose source is gone notices that at its next interval.
-		return !ready(o) || source == nil || o.text("status", "lastAppliedRevision") == source.text("status", "artifact", "revision")
+		applied := o.text("status", "lastAppliedRevision")
+		return !ready(o) || source == nil || applied == source.text("status", "artifact", "revision")
 	case "HelmChart":
 		source := f.source(o, "spec", "sourceRef")
 		if condition.text("reason") == "NoSourceArtifact" {
 			return !ready(source)
 		}
-		return !ready(o) || source == nil || o.text("status", "observedSourceArtifactRevision") == source.text("status", "artifact", "revision")
+		observed := o.text("status", "observedSourceArtifactRevision")
+		return !ready(o) || source == nil || observed == source.text("status", "artifact", "revision")
 	case "HelmRelease":
 		return f.releaseSettled(o)
 	default:
@@ -104,6 +122,7 @@ func (f fluxObjects) settled(o object) bool {
 	}
 }
 
+// source returns the object that a reference field names, or nil.
 func (f fluxObjects) source(o object, field ...string) object {
 	ref := o.part(field...)
 	return f.find(identity(ref.kind(), cmp.Or(ref.text("namespace"), o.namespace()), ref.text("name")))
@@ -117,14 +136,19 @@ func (f fluxObjects) blocked(o object) bool {
 	})
 }
 
+// releaseSettled says whether a HelmRelease has reached its final result with the current chart.
 func (f fluxObjects) releaseSettled(o object) bool {
 	chart := f.find("HelmChart " + o.text("status", "helmChart"))
 	if o.at("spec", "chartRef") != nil {
 		chart = f.source(o, "spec", "chartRef")
 	}
+
 	switch o.condition("Ready").text("reason") {
 	case "SourceNotReady", "ArtifactFailed":
-		return chart != nil && (!ready(chart) || chart.annotation(held) != "") || chart == nil && o.at("spec", "chartRef") != nil
+		if chart == nil {
+			return o.at("spec", "chartRef") != nil
+		}
+		return !ready(chart) || chart.annotation(held) != ""
 	case "ValuesError", "AccessDenied":
 		return true
 	}
@@ -134,6 +158,9 @@ func (f fluxObjects) releaseSettled(o object) bool {
 	if ready(o) {
 		return o.condition("Reconciling") == nil
 	}
-	// A failure that stored a release is remediated and retried until the release stalls. Any other is retried for ever.
-	return o.condition("Stalled") != nil || o.number("status", "installFailures")+o.number("status", "upgradeFailures") == 0
+
+	// A failure that stored a release is remediated and retried until the release stalls. Any other is retried for
+	// ever.
+	storedFailures := o.number("status", "installFailures") + o.number("status", "upgradeFailures")
+	return o.condition("Stalled") != nil || storedFailures == 0
 }

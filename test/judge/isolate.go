@@ -12,12 +12,14 @@ import (
 const chartsURL = "https://charts.example.com"
 
 var (
-	namespaceField = regexp.MustCompile(`\b(?:namespace|targetNamespace|storageNamespace)"?: ["']?([a-z][a-z0-9-]*)["']?\s*(?:[,}\n]|$)`)
-	gitURL         = regexp.MustCompile(`https://git\.example\.com/[\w/.-]+`)
+	namespaceField = regexp.MustCompile(
+		`\b(?:namespace|targetNamespace|storageNamespace)"?: ["']?([a-z][a-z0-9-]*)["']?\s*(?:[,}\n]|$)`,
+	)
+	gitURL = regexp.MustCompile(`https://git\.example\.com/[\w/.-]+`)
 )
 
-// isolation lets scenarios share a cluster. It appends a tag to each name that is global in a cluster, wherever that word
-// occurs, and removes the tag from what was observed. The command sees the scenario as it was written.
+// isolation lets scenarios share a cluster. It appends a tag to each name that is global in a cluster, wherever that
+// word occurs, and removes the tag from what was observed. The command sees the scenario as it was written.
 type isolation struct {
 	tag string
 	// namespaces are all that the scenario names, and assumed those that it does not create. Both have the tag.
@@ -27,8 +29,11 @@ type isolation struct {
 	words  *regexp.Regexp
 }
 
+// isolate finds the cluster-wide names of a scenario: namespaces, API groups and cluster-scoped objects.
 func isolate(s Scenario, tag string) isolation {
-	named, created, words := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	named := map[string]bool{}
+	created := map[string]bool{}
+	words := map[string]bool{}
 	var global []object
 	for _, files := range []flux.Files{s.Old, s.New, s.Published} {
 		for _, text := range files {
@@ -39,17 +44,24 @@ func isolate(s Scenario, tag string) isolation {
 		for _, d := range documents(files) {
 			switch d.kind() {
 			case "Namespace":
-				named[d.name()], created[d.name()] = true, true
+				named[d.name()] = true
+				created[d.name()] = true
 				global = append(global, reference("v1", d.kind(), "", d.name()).Object)
 			case "CustomResourceDefinition":
 				first, _, _ := strings.Cut(d.text("spec", "group"), ".")
 				words[first] = true
 				global = append(global, reference("apiextensions.k8s.io/v1", d.kind(), "", d.name()).Object)
-			case "StorageClass", "PersistentVolume", "ClusterRole", "ClusterRoleBinding", "PriorityClass", "IngressClass":
+			case "StorageClass",
+				"PersistentVolume",
+				"ClusterRole",
+				"ClusterRoleBinding",
+				"PriorityClass",
+				"IngressClass":
 				words[d.name()] = true
 			}
 		}
 	}
+
 	delete(named, "default")
 	delete(named, "kube-system")
 	delete(words, "")
@@ -59,19 +71,23 @@ func isolate(s Scenario, tag string) isolation {
 	for n, word := range alternatives {
 		alternatives[n] = regexp.QuoteMeta(word)
 	}
-	i := isolation{tag: tag, words: regexp.MustCompile(`\b(?:` + strings.Join(alternatives, "|") + `)\b(?:\.argoproj\.io|:skip-file)?`)}
+
+	pattern := regexp.MustCompile(`\b(?:` + strings.Join(alternatives, "|") + `)\b(?:\.argoproj\.io|:skip-file)?`)
+	i := isolation{tag: tag, words: pattern}
 	for _, name := range slices.Sorted(maps.Keys(named)) {
 		i.namespaces = append(i.namespaces, i.tagged(name))
 		if !created[name] {
 			i.assumed = append(i.assumed, i.tagged(name))
 		}
 	}
+
 	for _, o := range global {
 		i.global = append(i.global, reference(o.text("apiVersion"), o.kind(), "", i.tagged(o.name())).Object)
 	}
 	return i
 }
 
+// tagged appends the tag to each cluster-wide name in a text, except in Argo CD's own keys.
 func (i isolation) tagged(text string) string {
 	return i.words.ReplaceAllStringFunc(text, func(word string) string {
 		if strings.HasSuffix(word, ".argoproj.io") || strings.HasSuffix(word, ":skip-file") {

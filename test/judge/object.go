@@ -24,6 +24,7 @@ func (o object) annotation(key string) string { return o.text("metadata", "annot
 func (o object) deleting() bool               { return o.at("metadata", "deletionTimestamp") != nil }
 func (o object) id() string                   { return identity(o.kind(), o.namespace(), o.name()) }
 
+// identity returns the id by which outcomes name an object, such as "Deployment shop/web".
 func identity(kind, namespace, name string) string {
 	if namespace == "" {
 		return kind + " " + name
@@ -31,16 +32,19 @@ func identity(kind, namespace, name string) string {
 	return kind + " " + namespace + "/" + name
 }
 
+// number returns the integer at a path, or 0.
 func (o object) number(path ...string) int64 {
 	n, _ := o.at(path...).(int64)
 	return n
 }
 
+// part returns the mapping at a path, or nil.
 func (o object) part(path ...string) object {
 	fields, _ := o.at(path...).(map[string]any)
 	return fields
 }
 
+// list returns the mappings of the list at a path.
 func (o object) list(path ...string) []object {
 	items, _ := o.at(path...).([]any)
 	var found []object
@@ -69,7 +73,9 @@ func (o object) reference() *unstructured.Unstructured {
 
 func reference(apiVersion, kind, namespace, name string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": apiVersion, "kind": kind, "metadata": map[string]any{"namespace": namespace, "name": name},
+		"apiVersion": apiVersion,
+		"kind":       kind,
+		"metadata":   map[string]any{"namespace": namespace, "name": name},
 	}}
 }
 
@@ -106,6 +112,7 @@ func annotate(ctx context.Context, cluster client.Client, o object, key string, 
 	return patch(ctx, cluster, o, object{"metadata": object{"annotations": object{key: value}}})
 }
 
+// apply sends an object by server-side apply, and takes over conflicting fields.
 func apply(ctx context.Context, cluster client.Client, o object, manager string) error {
 	configuration := client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: values.DeepCopy(o)})
 	if err := cluster.Apply(ctx, configuration, client.FieldOwner(manager), client.ForceOwnership); err != nil {

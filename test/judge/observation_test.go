@@ -5,215 +5,141 @@ package judge_test
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
-	"github.com/portcullis-operator/portcullis/test/flux"
 	"github.com/portcullis-operator/portcullis/test/judge"
 )
 
-// observation is a scenario with its outcome. Without a bench, only what is kept is compared.
+// trialLimit is how long a scenario may run on the cluster.
+const trialLimit = 10 * time.Minute
+
+var (
+	errNoOutcome    = errors.New("no outcome is kept")
+	errNotInstalled = errors.New("the old revision does not install")
+)
+
+// observation collects what the controller and the command make of one scenario of TestFlux or TestArgoCD.
+// Its methods run outside the test's goroutine, so they never call t.Fatal.
 type observation struct {
-	judge.Scenario
-	*judge.Outcome
-	folder, binary string
-	bench          *judge.Bench
-	counts         *tally
-	report         judge.Report
-	// strictExitCode is the exit code with failOnLoss. It is known only for a loss.
-	strictExitCode int
+	scenario judge.Scenario
+	folder   string       // Stores the scenario and its outcome between runs.
+	binary   string       // The path of portcullis.
+	bench    *judge.Bench // The cluster, or nil if only stored outcomes are compared.
+	counts   *tally
+
+	outcome        *judge.Outcome // What the controller did.
+	report         judge.Report   // What the command predicted.
+	strictExitCode int            // For a loss, the command's exit code if DataLoss is configured as an error.
 }
 
-func (o *observation) verdict() judge.Verdict {
-	return judge.Judge(o.Scenario, o.report.Findings, o.Outcome)
-}
-
-func (o *observation) describe(findings []judge.Finding) string {
-	var text strings.Builder
-	fmt.Fprintf(&text, "%s\n  change: %s\n  lost: %v, unmounted: %v\n  failures: %.400q\n  exit code: %d", o.folder, o.Why, o.Lost, o.Unmounted, o.Outcome.New.Failures, o.report.ExitCode)
-	for _, f := range findings {
-		fmt.Fprintf(&text, "\n  we say: %s", f)
-	}
-	return text.String()
-}
-
-func (o *observation) validate(t *testing.T) {
+// loadOrObserve sets the outcome. It runs the scenario on the cluster only if no usable outcome is stored.
+func (o *observation) loadOrObserve(t *testing.T) (err error) {
 	t.Helper()
-	run := func(settings string) judge.Report {
-		command, err := judge.NewCommand(o.binary, o.Scenario, filepath.Join(t.TempDir(), "case"), settings)
-		var report judge.Report
-		if err == nil {
-			report, err = command.Validate(t.Context())
-		}
-		if err != nil {
-			t.Errorf("%s: %v", o.folder, err)
-		}
-		return report
-	}
-	o.report = run("")
-	if o.strictExitCode = o.report.ExitCode; o.report.ExitCode == 0 && len(o.verdict().Losses) > 0 {
-		o.strictExitCode = run(failOnLoss).ExitCode
-	}
-	if o.report.ExitCode == 0 && slices.ContainsFunc(o.report.Findings, func(f judge.Finding) bool { return f.Severity == "error" }) {
-		t.Errorf("an error with exit code 0: %s", o.describe(o.report.Findings))
-	}
-}
 
-// observeAgain gives an error that was not borne out one more sync or a new cluster, if it speaks of every sync or
-// its chart was not packaged, and then the other order.
-func (o *observation) observeAgain(ctx context.Context) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, trialLimit)
-	defer cancel()
-	if o.NextSync == nil && slices.ContainsFunc(o.verdict().FalseErrors, judge.Finding.AboutEverySync) {
-		o.NextSync, err = o.bench.Follow(ctx, o.Scenario, judge.Plan{Final: o.Scenario.New, SyncAtEnd: true})
-		if err != nil {
-			return err
-		}
-	}
-	if len(o.verdict().FalseErrors) > 0 && o.Installed == nil && o.KeepsChartVersion() {
-		fresh := o.Scenario
-		fresh.Old = fresh.New
-		outcome, err := o.bench.Observe(ctx, fresh, judge.ChildrenFirst)
-		if err != nil {
-			return err
-		}
-		o.Installed = &outcome.Old
-	}
-	if v := o.verdict(); len(v.FalseErrors)+len(v.Races) > 0 && o.ParentsFirst == nil {
-		o.ParentsFirst, err = o.bench.Observe(ctx, o.Scenario, judge.ParentsFirst)
-	}
-	return cmp.Or(err, o.Keep(o.folder))
-}
-
-func (o *observation) compareVerdict(t *testing.T) {
-	t.Helper()
-	if o.bench != nil {
-		if err := o.observeAgain(t.Context()); err != nil {
-			t.Errorf("%s: %v", o.folder, err)
-		}
-	}
-	v := o.verdict()
-	count := func(holds bool, row string, tell func(string, ...any), findings []judge.Finding) {
-		if holds {
-			o.counts.add(o.Name, row)
-		}
-		if holds && tell != nil {
-			tell("%s: %s", row, o.describe(findings))
-		}
-	}
-	all, lost, passes := o.report.Findings, len(v.Losses) > 0, o.report.ExitCode == 0
-	harmless := !lost && len(o.Outcome.New.Failures) == 0
-	count(true, changes, nil, nil)
-	count(len(v.TimeOuts) > 0, undecided, t.Logf, all)
-	count(len(v.FalseErrors) > 0, falseErrors, t.Errorf, v.FalseErrors)
-	count(len(v.Hidden) > 0, hiddenErrors, t.Logf, v.Hidden)
-	count(len(v.Races) > 0, races, t.Logf, v.Races)
-	count(len(v.Deferred) > 0, deferredErrors, t.Logf, v.Deferred)
-	count(len(v.AtNextSync) > 0, nextSyncErrors, nil, nil)
-	count(lost, losses, nil, nil)
-	count(len(v.SilentLosses) > 0, silentLosses, t.Errorf, all)
-	count(lost && passes, passedLosses, t.Logf, all)
-	count(lost && o.strictExitCode == 0, passedLossesStrict, t.Errorf, all)
-	count(v.Failed, failures, nil, nil)
-	count(v.Failed && !v.Reported, missedFailures, t.Logf, all)
-	count(v.Failed && passes, passedFailures, nil, nil)
-	count(harmless, harmlessChanges, nil, nil)
-	count(harmless && o.report.ExitCode == 2, harmlessUnchecked, t.Logf, all)
-}
-
-// followRemedies leaves out a change that also needs a correction which no remedy makes.
-func (o *observation) followRemedies(t *testing.T) {
-	t.Helper()
-	plans, complete, err := judge.Plans(o.Scenario, o.report.Findings)
-	if err != nil {
-		o.counts.add(o.Name, unknownRemedies)
-		t.Errorf("%v: %s", err, o.describe(o.report.Findings))
-		return
-	}
-	v := o.verdict()
-	for _, plan := range plans {
-		if !complete || v.Failed && !v.Reported {
-			o.counts.add(o.Name, incompleteRemedies)
-			continue
-		}
-		if err := o.follow(t, plan); err != nil {
-			t.Errorf("%s: follow %q: %v", o.folder, plan.Advice, err)
-		}
-	}
-}
-
-func (o *observation) follow(t *testing.T, plan judge.Plan) (err error) {
-	t.Helper()
-	outcome := o.Followed[plan.Digest()]
-	if o.bench != nil && (outcome == nil || len(outcome.Old.Failures) > 0) {
-		ctx, cancel := context.WithTimeout(t.Context(), trialLimit)
-		defer cancel()
-		if outcome, err = o.bench.Follow(ctx, o.Scenario, plan); err != nil {
-			return err
-		}
-		if o.Followed == nil {
-			o.Followed = map[string]*judge.Outcome{}
-		}
-		o.Followed[plan.Digest()] = outcome
-		if err := o.Keep(o.folder); err != nil {
-			return err
-		}
-	}
-	if outcome == nil {
-		o.counts.add(o.Name, unrunRemedies)
-		return nil
-	}
-	timeOuts := slices.Concat(outcome.Old.Failures, outcome.New.TimeOuts())
-	if len(timeOuts) > 0 && len(outcome.Lost)+len(outcome.Unmounted) == 0 {
-		o.counts.add(o.Name, undecidedRemedies)
-		t.Logf("undecided: %s: %q: %.300q", o.folder, plan.Advice, timeOuts)
-		return nil
-	}
-	final := o.Scenario
-	final.New = plan.Final
-	built, err := o.build(t, final, "new")
+	o.outcome, err = judge.KeptOutcome(o.scenario, o.folder)
 	if err != nil {
 		return err
 	}
-	o.counts.add(o.Name, followedRemedies)
-	if faults := plan.Faults(o.Scenario, outcome, built); len(faults) > 0 {
-		t.Errorf("the advice fails: %s\n  advice: %q\n  result: %.400q", o.describe(o.report.Findings), plan.Advice, faults)
-	} else {
-		o.counts.add(o.Name, workingRemedies)
+	if o.bench != nil && !isUsable(o.outcome) {
+		if err := o.observe(t); err != nil {
+			return err
+		}
+	}
+
+	if o.outcome == nil {
+		return errNoOutcome
+	}
+	if install := o.outcome.Old; len(install.Failures) > 0 && len(install.TimeOuts()) == 0 {
+		return fmt.Errorf("%w: %q", errNotInstalled, install.Failures)
 	}
 	return nil
 }
 
-func (o *observation) build(t *testing.T, s judge.Scenario, revision string) ([]map[string]any, error) {
-	t.Helper()
-	command, err := judge.NewCommand(o.binary, s, filepath.Join(t.TempDir(), "case"), "")
-	if err != nil {
-		return nil, err
-	}
-	return command.Build(t.Context(), revision)
+// isUsable reports whether an outcome exists, and got past the installation of the old revision.
+func isUsable(outcome *judge.Outcome) bool {
+	return outcome != nil && len(outcome.Old.Failures) == 0
 }
 
-func (o *observation) compareObjects(t *testing.T) {
+// observe runs the scenario on the cluster, and stores it with its outcome.
+func (o *observation) observe(t *testing.T) (err error) {
 	t.Helper()
-	for revision, state := range map[string]judge.State{"old": o.Outcome.Old, "new": o.Outcome.New} {
-		if len(state.Applied) == 0 || len(state.Failures) > 0 || o.DependsOnHistory() {
-			continue
-		}
-		built, err := o.build(t, o.Scenario, revision)
+
+	ctx, cancel := context.WithTimeout(t.Context(), trialLimit)
+	defer cancel()
+
+	start := time.Now()
+	o.outcome, err = o.bench.Observe(ctx, o.scenario, judge.ChildrenFirst)
+	if err != nil {
+		return err
+	}
+	t.Logf("%s took %.0f s: lost %v, unmounted %v, failures %.200q",
+		o.scenario.Name, time.Since(start).Seconds(), o.outcome.Lost, o.outcome.Unmounted, o.outcome.New.Failures)
+
+	if err := o.scenario.Write(o.folder); err != nil {
+		return err
+	}
+	return o.outcome.Keep(o.folder)
+}
+
+// retryUnconfirmedErrors runs the scenario in other ways that could confirm an error which looks false.
+func (o *observation) retryUnconfirmedErrors(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, trialLimit)
+	defer cancel()
+
+	// An object that every sync deletes may be lost only in the next sync.
+	if o.outcome.NextSync == nil && slices.ContainsFunc(o.verdict().FalseErrors, judge.Finding.AboutEverySync) {
+		o.outcome.NextSync, err = o.bench.Follow(ctx, o.scenario, judge.Plan{Final: o.scenario.New, SyncAtEnd: true})
 		if err != nil {
-			t.Errorf("%s/%s: %v", o.folder, revision, err)
-			continue
-		}
-		built = slices.DeleteFunc(built, func(object map[string]any) bool {
-			return judge.AppliedByHand(object, state, map[string]flux.Files{"old": o.Scenario.Old, "new": o.Scenario.New}[revision])
-		})
-		o.counts.add(o.Name, revisions)
-		if differences := judge.Differences(built, state.Applied); len(differences) > 0 {
-			o.counts.add(o.Name, otherObjects)
-			t.Errorf("other objects: %s/%s\n  change: %s\n  %s", o.folder, revision, o.Why, strings.Join(differences, "\n  "))
+			return err
 		}
 	}
+
+	// Flux ignores an edited chart that keeps its version, so only a new installation can fail on it.
+	if o.outcome.Installed == nil && len(o.verdict().FalseErrors) > 0 && o.scenario.KeepsChartVersion() {
+		newInstallation := o.scenario
+		newInstallation.Old = o.scenario.New
+		outcome, err := o.bench.Observe(ctx, newInstallation, judge.ChildrenFirst)
+		if err != nil {
+			return err
+		}
+		o.outcome.Installed = &outcome.Old
+	}
+
+	// Some changes do harm only if parents are reconciled before their children.
+	verdict := o.verdict()
+	if o.outcome.ParentsFirst == nil && len(verdict.FalseErrors)+len(verdict.Races) > 0 {
+		o.outcome.ParentsFirst, err = o.bench.Observe(ctx, o.scenario, judge.ParentsFirst)
+	}
+
+	// Store the earlier runs even if the last one has failed.
+	return cmp.Or(err, o.outcome.Keep(o.folder))
+}
+
+// verdict compares the findings with the outcome so far.
+func (o *observation) verdict() judge.Verdict {
+	return judge.Judge(o.scenario, o.report.Findings, o.outcome)
+}
+
+// count adds the scenario to rows of the summary.
+func (o *observation) count(rows ...string) {
+	o.counts.add(o.scenario.Name, rows...)
+}
+
+// describe returns the change, its outcome and the given findings, for a failure message.
+func (o *observation) describe(findings []judge.Finding) string {
+	var text strings.Builder
+	text.WriteString(o.folder)
+	fmt.Fprintf(&text, "\n  change: %s", o.scenario.Why)
+	fmt.Fprintf(&text, "\n  lost: %v, unmounted: %v", o.outcome.Lost, o.outcome.Unmounted)
+	fmt.Fprintf(&text, "\n  failures: %.400q", o.outcome.New.Failures)
+	fmt.Fprintf(&text, "\n  exit code: %d", o.report.ExitCode)
+	for _, finding := range findings {
+		fmt.Fprintf(&text, "\n  finding: %s", finding)
+	}
+	return text.String()
 }

@@ -14,7 +14,9 @@ const (
 	stuck = "stuck: "
 )
 
-var timeOut = regexp.MustCompile(`^` + stuck + `|(?i)timeout waiting|timed out|deadline ?exceeded|i/o timeout|handler timeout`)
+var timeOut = regexp.MustCompile(
+	`^` + stuck + `|(?i)timeout waiting|timed out|deadline ?exceeded|i/o timeout|handler timeout`,
+)
 
 // Outcome is what a controller made of a scenario.
 type Outcome struct {
@@ -36,7 +38,8 @@ type Outcome struct {
 	ParentsFirst *Outcome `json:"parentsFirst,omitempty"`
 	// NextSync is the outcome with one more sync after the change, if it was needed to decide on an error.
 	NextSync *Outcome `json:"nextSync,omitempty"`
-	// Installed is the new revision on a new cluster, if it was needed to decide on an error in a chart that keeps its version.
+	// Installed is the new revision on a new cluster, if it was needed to decide on an error in a chart that keeps its
+	// version.
 	Installed *State `json:"installed,omitempty"`
 	// Old and New are the states in which the controller settled.
 	New State `json:"new"`
@@ -48,17 +51,20 @@ type State struct {
 	// Failures has a message for each Kustomization, HelmRelease, Application or ApplicationSet that fails, and for
 	// each wait that timed out.
 	Failures []string `json:"failures"`
-	// Applied has the fields that the appliers sent, by object. They are empty if it has been deleted since, or if Argo CD
-	// replaced it, which leaves no record of what was sent.
+	// Applied has the fields that the appliers sent, by object. They are empty if it has been deleted since, or if Argo
+	// CD replaced it, which leaves no record of what was sent.
 	Applied map[string]map[string]any `json:"applied,omitempty"`
 }
 
 // TimeOuts returns the failures that a faster machine might not have.
 func (s State) TimeOuts() []string {
-	return slices.DeleteFunc(slices.Clone(s.Failures), func(failure string) bool { return !timeOut.MatchString(failure) })
+	return slices.DeleteFunc(slices.Clone(s.Failures), func(failure string) bool {
+		return !timeOut.MatchString(failure)
+	})
 }
 
-// KeptOutcome reads the outcome that a folder has for a scenario. It returns nil if there is none, or one of other files.
+// KeptOutcome reads the outcome that a folder has for a scenario. It returns nil if there is none, or one of other
+// files.
 func KeptOutcome(s Scenario, folder string) (*Outcome, error) {
 	var o Outcome
 	err := readJSON(filepath.Join(folder, outcomeFile), &o)

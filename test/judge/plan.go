@@ -19,7 +19,8 @@ type Plan struct {
 	Advice []string
 	// First is a commit before the change, or nil. Final is the change.
 	First, Final flux.Files
-	// Before and After are the commands around the merge of the change. After waits for a failure, and Finally does not.
+	// Before and After are the commands around the merge of the change. After waits for a failure, and Finally does
+	// not.
 	Before, After, Finally []string
 	// AtStart are the commands that turn off automated sync before the first commit. That commit gets no manual sync.
 	AtStart []string
@@ -53,13 +54,16 @@ var (
 	stepNumber = regexp.MustCompile(`(^|[:;] )\(\d+\) `)
 	// trimmings are the purpose before a remedy, and the explanation after it.
 	trimmings = regexp.MustCompile(`^(to \w+ (it|them)|\w+ it by hand)?(, |\n)|(; |, because | \(a sync wave ).*`)
-	// needsNoRun matches the advice to take the edit back, which leads to the old revision, to tell the command more, and to restore or move data.
+	// needsNoRun matches the advice to take the edit back, which leads to the old revision, to tell the command more,
+	// and to restore or move data.
 	needsNoRun = regexp.MustCompile(`^(keep|revert|mount|correct|list the clusters|(restore|move) the data) `)
 )
 
-// Advises says whether a finding is about what a change does to a running cluster. Other remedies correct a mistake in a file.
+// Advises says whether a finding is about what a change does to a running cluster. Other remedies correct a mistake in
+// a file.
 func (f Finding) Advises() bool {
-	return f.Remedy != "" && slices.Contains([]finding.Code{finding.DataLoss, finding.UpdateRefused, finding.RecreatedOnSync}, finding.Code(f.Code))
+	codes := []finding.Code{finding.DataLoss, finding.UpdateRefused, finding.RecreatedOnSync}
+	return f.Remedy != "" && slices.Contains(codes, finding.Code(f.Code))
 }
 
 // remedies returns the alternatives of a finding that make the change, with a line for each step.
@@ -67,21 +71,23 @@ func (f Finding) remedies() []string {
 	var found []string
 	for _, text := range alternative.Split(acceptance.ReplaceAllString(f.Remedy, ""), -1) {
 		text = stepNumber.ReplaceAllString(text, "\n")
-		if text = trimmings.ReplaceAllString(text, ""); f.Advises() && !needsNoRun.MatchString(text) {
+		text = trimmings.ReplaceAllString(text, "")
+		if f.Advises() && !needsNoRun.MatchString(text) {
 			found = append(found, text)
 		}
 	}
 	return found
 }
 
-// Plans returns the ways to follow the findings on a change: the first remedy of each, then the second, and so on. Complete is
-// false if a finding offers no way to make the change, so that no plan can succeed.
+// Plans returns the ways to follow the findings on a change: the first remedy of each, then the second, and so on.
+// Complete is false if a finding offers no way to make the change, so that no plan can succeed.
 func Plans(s Scenario, findings []Finding) (plans []Plan, complete bool, err error) {
-	most := 0
+	planCount := 0
 	for _, f := range findings {
-		most = max(most, len(f.remedies()))
+		planCount = max(planCount, len(f.remedies()))
 	}
-	for n := range most {
+
+	for n := range planCount {
 		d := &draft{Scenario: s, Plan: Plan{First: maps.Clone(s.Old), Final: maps.Clone(s.New)}}
 		for _, f := range findings {
 			if f.Code == string(finding.SpecNotApplied) {
@@ -96,6 +102,7 @@ func Plans(s Scenario, findings []Finding) (plans []Plan, complete bool, err err
 		}
 		plans = append(plans, d.Plan)
 	}
+
 	complete = !slices.ContainsFunc(findings, func(f Finding) bool {
 		return (f.Severity == "error" || f.Advises()) && len(f.remedies()) == 0
 	})
@@ -119,6 +126,7 @@ func (d *draft) follow(f Finding, remedy string) error {
 	if !slices.Contains(d.Advice, remedy) {
 		d.Advice = append(d.Advice, remedy)
 	}
+
 	for rest := remedy; rest != ""; {
 		at := slices.IndexFunc(clauses, func(c clause) bool { return c.form.MatchString(rest) })
 		if at < 0 {
@@ -133,25 +141,32 @@ func (d *draft) follow(f Finding, remedy string) error {
 	return nil
 }
 
-// Faults returns why the outcome of a plan is not the change applied, with its workloads running on their data. Built are the
-// objects of the final revision.
+// Faults returns why the outcome of a plan is not the change applied, with its workloads running on their data. Built
+// are the objects of the final revision.
 func (p Plan) Faults(s Scenario, o *Outcome, built []map[string]any) []string {
 	faults := slices.DeleteFunc(slices.Clone(o.New.Failures), func(failure string) bool {
 		return slices.ContainsFunc(p.warnings, func(f Finding) bool { return f.explains(s, failure) })
 	})
+
 	for _, id := range o.Lost {
 		faults = append(faults, id+" is lost")
 	}
+
 	for _, id := range o.Unmounted {
 		faults = append(faults, id+" is no longer mounted")
 	}
+
 	for _, fields := range built {
 		if id := object(fields).id(); slices.Contains(o.Stopped, id) {
 			faults = append(faults, id+" stays deleted")
 		}
 	}
-	if s.New = p.Final; len(o.New.Applied) > 0 && !s.DependsOnHistory() {
-		built = slices.DeleteFunc(slices.Clone(built), func(fields map[string]any) bool { return AppliedByHand(fields, o.New, p.Final) })
+
+	s.New = p.Final
+	if len(o.New.Applied) > 0 && !s.DependsOnHistory() {
+		built = slices.DeleteFunc(slices.Clone(built), func(fields map[string]any) bool {
+			return AppliedByHand(fields, o.New, p.Final)
+		})
 		faults = append(faults, Differences(built, o.New.Applied)...)
 	}
 	return faults

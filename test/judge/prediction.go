@@ -36,7 +36,8 @@ type Report struct {
 }
 
 func (f Finding) String() string {
-	return fmt.Sprintf("%s:%d: %s: %s %s: %s [%s]", f.File, f.Line, f.Severity, f.Resource.Kind, f.Resource.Name, f.Message, f.Code)
+	return fmt.Sprintf("%s:%d: %s: %s %s: %s [%s]",
+		f.File, f.Line, f.Severity, f.Resource.Kind, f.Resource.Name, f.Message, f.Code)
 }
 
 const configurationFile = ".portcullis.yaml"
@@ -50,18 +51,21 @@ type Command struct {
 	flags                   []string
 }
 
-// NewCommand writes a scenario into a folder, for either Validate or Build. Settings are further lines of .portcullis.yaml.
+// NewCommand writes a scenario into a folder, for either Validate or Build. Settings are further lines of
+// .portcullis.yaml.
 func NewCommand(program string, s Scenario, folder, settings string) (Command, error) {
 	c := Command{program: program, folder: folder, origin: s.origin()}
 	if len(s.Published) > 0 {
 		c.flags = []string{"--charts", filepath.Join(folder, "published")}
 	}
+
 	err := errors.Join(s.Write(folder), os.Remove(filepath.Join(folder, "case.json")))
 	if s.Old[configurationFile]+s.New[configurationFile] == "" {
 		// The controller does not get this file, so it stays out of the repository.
 		c.flags = append(c.flags, "--config", filepath.Join(folder, configurationFile))
 		return c, errors.Join(err, writeFiles(folder, flux.Files{configurationFile: configuration + settings}))
 	}
+
 	for revision, files := range map[string]flux.Files{"old": s.Old, "new": s.New} {
 		text := cmp.Or(files[configurationFile], s.New[configurationFile], configuration) + settings
 		err = errors.Join(err, writeFiles(filepath.Join(folder, revision), flux.Files{configurationFile: text}))
@@ -72,8 +76,10 @@ func NewCommand(program string, s Scenario, folder, settings string) (Command, e
 // git runs commands in the folder of a revision, without the settings of the user.
 func (c Command) git(ctx context.Context, revision string, commands ...string) error {
 	for _, command := range commands {
-		cmd := exec.CommandContext(ctx, "git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, strings.Fields(command)...)...)
-		cmd.Dir, cmd.Env = filepath.Join(c.folder, revision), []string{"GIT_CONFIG_NOSYSTEM=1"}
+		author := []string{"-c", "user.name=test", "-c", "user.email=test@example.com"}
+		cmd := exec.CommandContext(ctx, "git", append(author, strings.Fields(command)...)...)
+		cmd.Dir = filepath.Join(c.folder, revision)
+		cmd.Env = []string{"GIT_CONFIG_NOSYSTEM=1"}
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return fmt.Errorf("git %s: %w: %s", command, err, out)
 		}
@@ -81,24 +87,35 @@ func (c Command) git(ctx context.Context, revision string, commands ...string) e
 	return nil
 }
 
-// run makes a revision a checkout of the scenario's repository, prepares it with Git commands, and returns the standard output
-// of portcullis there. Findings and unchecked parts are no error here.
-func (c Command) run(ctx context.Context, revision string, prepare []string, args ...string) (out []byte, exitCode int, err error) {
-	if err := c.git(ctx, revision, append([]string{"init --template= --initial-branch main", "remote add origin " + c.origin}, prepare...)...); err != nil {
+// run makes a revision a checkout of the scenario's repository, prepares it with Git commands, and returns the standard
+// output of portcullis there. Findings and unchecked parts are no error here.
+func (c Command) run(ctx context.Context, revision string, prepare []string, args ...string) ([]byte, int, error) {
+	commands := append([]string{"init --template= --initial-branch main", "remote add origin " + c.origin}, prepare...)
+	if err := c.git(ctx, revision, commands...); err != nil {
 		return nil, 0, err
 	}
-	var problems bytes.Buffer
+
+	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.program, append(args, c.flags...)...)
-	cmd.Dir, cmd.Stderr, cmd.Env = filepath.Join(c.folder, revision), &problems, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(c.folder, ".home"), "GOMAXPROCS=1"}
-	if out, err = cmd.Output(); err != nil && len(out) == 0 {
-		return nil, 0, fmt.Errorf("portcullis %s: %w: %s", args[0], err, &problems)
+	cmd.Dir = filepath.Join(c.folder, revision)
+	cmd.Stderr = &stderr
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(c.folder, ".home"), "GOMAXPROCS=1"}
+	out, err := cmd.Output()
+	if err != nil && len(out) == 0 {
+		return nil, 0, fmt.Errorf("portcullis %s: %w: %s", args[0], err, &stderr)
 	}
 	return out, cmd.ProcessState.ExitCode(), nil
 }
 
 // Validate returns the report on the change.
 func (c Command) Validate(ctx context.Context) (Report, error) {
-	commits := []string{"--work-tree ../old add --all", "commit --message old", "read-tree --empty", "add --all", "commit --allow-empty --message new"}
+	commits := []string{
+		"--work-tree ../old add --all",
+		"commit --message old",
+		"read-tree --empty",
+		"add --all",
+		"commit --allow-empty --message new",
+	}
 	out, exitCode, err := c.run(ctx, "new", commits, "validate", "-o", "json", "--base", "HEAD~1", ".")
 	if err != nil {
 		return Report{}, err
@@ -110,7 +127,8 @@ func (c Command) Validate(ctx context.Context) (Report, error) {
 	return report, nil
 }
 
-func hook(o object) bool {
+// isHook says whether an object is a hook of Argo CD or of Helm.
+func isHook(o object) bool {
 	return o.annotation("argocd.argoproj.io/hook") != "" || o.annotation("helm.sh/hook") != ""
 }
 
@@ -120,13 +138,15 @@ func (c Command) Build(ctx context.Context, revision string) ([]map[string]any, 
 	if err != nil {
 		return nil, err
 	}
+
 	var built struct{ Objects []object }
 	if err := json.Unmarshal(out, &built); err != nil {
 		return nil, fmt.Errorf("read the built objects: %w", err)
 	}
+
 	var objects []map[string]any
 	for _, entry := range built.Objects {
-		if fields, ok := entry["object"].(map[string]any); ok && entry["hook"] == nil && !hook(fields) {
+		if fields, ok := entry["object"].(map[string]any); ok && entry["hook"] == nil && !isHook(fields) {
 			objects = append(objects, fields)
 		}
 	}

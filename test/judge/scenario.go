@@ -1,5 +1,5 @@
-// Package judge is the differential suite: it pushes two revisions of a repository to real Flux or real Argo CD, records what
-// happens, and compares that with what the command predicts. README.md describes the method.
+// Package judge is the differential suite: it pushes two revisions of a repository to real Flux or real Argo CD,
+// records what happens, and compares that with what the command predicts. README.md describes the method.
 package judge
 
 import (
@@ -38,6 +38,7 @@ func ReadCases(folder string) ([]Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var scenarios []Scenario
 	for _, name := range paths {
 		stored, err := casefile.Open(name)
@@ -65,6 +66,7 @@ func readCase(name string, stored fs.FS) (Scenario, error) {
 	if err := json.Unmarshal(description, &s); err != nil {
 		return s, err
 	}
+
 	for folder, files := range s.folders() {
 		*files = flux.Files{}
 		err := fs.WalkDir(stored, folder, func(file string, entry fs.DirEntry, err error) error {

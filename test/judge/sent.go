@@ -13,8 +13,10 @@ func sent(live object, managers ...string) (map[string]any, error) {
 	if text := live.annotation("kubectl.kubernetes.io/last-applied-configuration"); text != "" {
 		return fields, json.Unmarshal([]byte(text), &fields)
 	}
+
 	for _, entry := range live.list("metadata", "managedFields") {
-		if entry.text("operation") == "Apply" && entry.text("subresource") == "" && slices.Contains(managers, entry.text("manager")) {
+		isApply := entry.text("operation") == "Apply" && entry.text("subresource") == ""
+		if isApply && slices.Contains(managers, entry.text("manager")) {
 			owned, _ := entry.at("fieldsV1").(map[string]any)
 			fields, _ = managed(map[string]any(live), owned).(map[string]any)
 		}
@@ -27,6 +29,7 @@ func managed(value any, owned map[string]any) any {
 	if len(owned) == 0 {
 		return value
 	}
+
 	switch value := value.(type) {
 	case map[string]any:
 		part := map[string]any{}
@@ -61,6 +64,7 @@ func selects(selector string, item any) bool {
 	if form == "v" {
 		return fmt.Sprint(want) == fmt.Sprint(item)
 	}
+
 	keys, _ := want.(map[string]any)
 	fields, _ := item.(map[string]any)
 	for key, value := range keys {

@@ -4,9 +4,7 @@ package judge_test
 
 import (
 	"cmp"
-	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -14,7 +12,6 @@ import (
 	"strconv"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/go-logr/logr"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -25,131 +22,150 @@ import (
 	"github.com/portcullis-operator/portcullis/test/judge/seeded"
 )
 
+// Real Flux must do with each change what "portcullis validate --base" and "portcullis build" predict.
+// README.md describes the method and the JUDGE_ variables. To add a scenario, put a case into test/cases/flux.
 func TestFlux(t *testing.T) {
-	suite{"flux", judge.Flux{}, seeded.WrittenFlux(), seeded.Flux, 200}.run(t)
+	suite{
+		name:         "flux",
+		controller:   judge.Flux{},
+		written:      seeded.WrittenFlux(),
+		generate:     seeded.Flux,
+		defaultSeeds: 200,
+	}.run(t)
 }
 
+// The same must hold for real Argo CD, whose cases are in test/cases/argocd.
 func TestArgoCD(t *testing.T) {
 	if kubeconfig := os.Getenv("JUDGE_KUBECONFIG"); kubeconfig != "" {
 		if os.Getenv("ARGOCD") == "" {
-			t.Skip("ARGOCD names that program (bash scripts/judge.sh argocd)")
+			t.Skip("set ARGOCD to the program of Argo CD (bash scripts/judge.sh argocd)")
 		}
-		stop, err := argocd.Installation{Program: os.Getenv("ARGOCD"), Definitions: os.Getenv("ARGOCD_CRDS"), Kubeconfig: kubeconfig, Folder: t.ArtifactDir()}.Start(t.Context())
+
+		installation := argocd.Installation{
+			Program:     os.Getenv("ARGOCD"),
+			Definitions: os.Getenv("ARGOCD_CRDS"),
+			Kubeconfig:  kubeconfig,
+			Folder:      t.ArtifactDir(),
+		}
+		stop, err := installation.Start(t.Context())
 		must(t, err)
 		defer stop()
 	}
-	suite{"argocd", judge.ArgoCD{}, seeded.WrittenArgoCD(), seeded.ArgoCD, 100}.run(t)
+
+	suite{
+		name:         "argocd",
+		controller:   judge.ArgoCD{},
+		written:      seeded.WrittenArgoCD(),
+		generate:     seeded.ArgoCD,
+		defaultSeeds: 100,
+	}.run(t)
 }
 
-// suite is the scenarios of one controller. README.md lists its settings.
+// suite is a controller with its scenarios.
 type suite struct {
-	name       string
-	controller judge.Controller
-	written    []judge.Scenario
-	seeded     func(seed int) judge.Scenario
-	seeds      int
+	name         string // The subfolder of its cases and of its stored outcomes.
+	controller   judge.Controller
+	written      []judge.Scenario
+	generate     func(seed int) judge.Scenario
+	defaultSeeds int
 }
 
+// run checks every selected scenario, on a cluster or against stored outcomes, and logs a summary.
 func (s suite) run(t *testing.T) {
 	t.Helper()
-	kubeconfig, outcomes := os.Getenv("JUDGE_KUBECONFIG"), os.Getenv("JUDGE_OUTCOMES")
-	if kubeconfig == "" && outcomes == "" {
+
+	kubeconfig := os.Getenv("JUDGE_KUBECONFIG")
+	outcomesDir := os.Getenv("JUDGE_OUTCOMES")
+	if kubeconfig == "" && outcomesDir == "" {
 		t.Skip("needs a cluster or kept outcomes (bash scripts/judge.sh)")
 	}
-	outcomes = filepath.Join(cmp.Or(outcomes, t.TempDir()), s.name)
-	scenarios := s.scenarios(t)
+	outcomesDir = cmp.Or(outcomesDir, t.TempDir())
+	scenarios := s.selectScenarios(t)
+
 	var bench *judge.Bench
 	if kubeconfig != "" {
 		log.SetLogger(logr.Discard())
+
 		var err error
 		bench, err = judge.NewBench(t.Context(), s.controller, kubeconfig, t.TempDir())
 		must(t, err)
 		defer bench.Close()
 	}
-	binary, counts := program.Command(t), &tally{}
-	each(scenarios, number(t, "JUDGE_PARALLEL", 8), func(scenario judge.Scenario) {
-		o := &observation{Scenario: scenario, folder: filepath.Join(outcomes, scenario.Name), binary: binary, bench: bench, counts: counts}
-		switch err := o.observe(t); {
-		case errors.Is(err, judge.ErrOtherSources):
-			counts.add(o.Name, otherSources)
-		case err != nil:
-			t.Errorf("%s: %v", o.folder, err)
-			counts.add(o.Name, noOutcome)
-		case len(o.Outcome.Old.Failures) > 0:
-			t.Logf("undecided: %s: the old revision: %.300q", o.folder, o.Outcome.Old.TimeOuts())
-			counts.add(o.Name, changes, undecided)
-		default:
-			o.validate(t)
-			o.compareVerdict(t)
-			o.followRemedies(t)
-			o.compareObjects(t)
-		}
+
+	binary := program.Command(t)
+	counts := &tally{}
+	forEachInParallel(scenarios, intFromEnv(t, "JUDGE_PARALLEL", 8), func(scenario judge.Scenario) {
+		checkScenario(t, &observation{
+			scenario: scenario,
+			folder:   filepath.Join(outcomesDir, s.name, scenario.Name),
+			binary:   binary,
+			bench:    bench,
+			counts:   counts,
+		})
 	})
-	counts.conclude(t)
+
+	t.Log(counts.table())
+	counts.expectWithinLimits(t)
 }
 
-func (s suite) scenarios(t *testing.T) []judge.Scenario {
+// checkScenario compares the command's findings, advice and objects with what the controller did.
+func checkScenario(t *testing.T, o *observation) {
 	t.Helper()
+
+	err := o.loadOrObserve(t)
+	switch {
+	case errors.Is(err, judge.ErrOtherSources):
+		o.count(otherSources)
+	case err != nil:
+		t.Errorf("%s: observing the controller: %v", o.folder, err)
+		o.count(noOutcome)
+	case len(o.outcome.Old.Failures) > 0:
+		t.Logf("undecided: %s: the old revision: %.300q", o.folder, o.outcome.Old.TimeOuts())
+		o.count(changes, undecided)
+	default:
+		o.predict(t)
+		o.expectFindingsToMatch(t)
+		o.expectRemediesToWork(t)
+		o.expectBuildToMatch(t, "old", o.scenario.Old, o.outcome.Old)
+		o.expectBuildToMatch(t, "new", o.scenario.New, o.outcome.New)
+	}
+}
+
+// selectScenarios returns the written scenarios, the cases and the generated scenarios that match JUDGE_ONLY.
+func (s suite) selectScenarios(t *testing.T) []judge.Scenario {
+	t.Helper()
+
 	all := s.written
 	for _, folder := range filepath.SplitList(cmp.Or(os.Getenv("JUDGE_CASES"), "../cases")) {
 		cases, err := judge.ReadCases(filepath.Join(folder, s.name))
 		must(t, err)
-		for _, c := range cases {
-			if !slices.ContainsFunc(all, func(other judge.Scenario) bool { return other.Name == c.Name }) {
-				all = append(all, c)
+
+		for _, scenario := range cases {
+			hasSameName := func(other judge.Scenario) bool { return other.Name == scenario.Name }
+			if !slices.ContainsFunc(all, hasSameName) {
+				all = append(all, scenario)
 			}
 		}
 	}
-	for seed := range number(t, "JUDGE_SEEDS", s.seeds) {
-		all = append(all, s.seeded(number(t, "JUDGE_FIRST_SEED", 0)+seed))
+
+	firstSeed := intFromEnv(t, "JUDGE_FIRST_SEED", 0)
+	for offset := range intFromEnv(t, "JUDGE_SEEDS", s.defaultSeeds) {
+		all = append(all, s.generate(firstSeed+offset))
 	}
+
 	only, err := regexp.Compile(os.Getenv("JUDGE_ONLY"))
 	must(t, err)
-	all = slices.DeleteFunc(all, func(scenario judge.Scenario) bool { return !only.MatchString(scenario.Name) })
-	if len(all) == 0 {
-		t.Fatal("no scenario is selected")
+	selected := slices.DeleteFunc(all, func(scenario judge.Scenario) bool { return !only.MatchString(scenario.Name) })
+	if len(selected) == 0 {
+		t.Fatalf("no scenario matches JUDGE_ONLY=%q", only)
 	}
-	return all
+	return selected
 }
 
-const trialLimit = 10 * time.Minute
-
-var (
-	errNoOutcome    = errors.New("no outcome is kept")
-	errNotInstalled = errors.New("the old revision does not install")
-)
-
-// observe runs the scenario, unless its outcome is kept.
-func (o *observation) observe(t *testing.T) (err error) {
-	t.Helper()
-	if o.Outcome, err = judge.KeptOutcome(o.Scenario, o.folder); err != nil {
-		return err
-	}
-	if due := o.Outcome == nil || len(o.Outcome.Old.Failures) > 0; due && o.bench != nil {
-		ctx, cancel := context.WithTimeout(t.Context(), trialLimit)
-		defer cancel()
-		start := time.Now()
-		if o.Outcome, err = o.bench.Observe(ctx, o.Scenario, judge.ChildrenFirst); err != nil {
-			return err
-		}
-		if err := cmp.Or(o.Write(o.folder), o.Keep(o.folder)); err != nil {
-			return err
-		}
-		t.Logf("%s took %.0f s: lost %v, unmounted %v, failures %.200q", o.Name, time.Since(start).Seconds(), o.Lost, o.Unmounted, o.Outcome.New.Failures)
-	}
-	if o.Outcome == nil {
-		return errNoOutcome
-	}
-	if old := o.Outcome.Old; len(old.Failures) > 0 && len(old.TimeOuts()) == 0 {
-		return fmt.Errorf("%w: %q", errNotInstalled, old.Failures)
-	}
-	return nil
-}
-
-// each calls a function for all items, for some at a time.
-func each[T any](items []T, parallel int, do func(T)) {
+// forEachInParallel calls do for every item, with at most limit calls at once.
+func forEachInParallel[T any](items []T, limit int, do func(T)) {
 	var group sync.WaitGroup
-	slots := make(chan struct{}, parallel)
+	slots := make(chan struct{}, limit)
 	for _, item := range items {
 		slots <- struct{}{}
 		group.Go(func() {
@@ -160,13 +176,15 @@ func each[T any](items []T, parallel int, do func(T)) {
 	group.Wait()
 }
 
-func number(t *testing.T, setting string, otherwise int) int {
+// intFromEnv returns the number in an environment variable, or the fallback if it is not set.
+func intFromEnv(t *testing.T, variable string, fallback int) int {
 	t.Helper()
-	n, err := strconv.Atoi(cmp.Or(os.Getenv(setting), strconv.Itoa(otherwise)))
+	n, err := strconv.Atoi(cmp.Or(os.Getenv(variable), strconv.Itoa(fallback)))
 	must(t, err)
 	return n
 }
 
+// must stops the test on an error.
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

@@ -10,8 +10,9 @@ import (
 	"testing"
 )
 
-// The rows of the table. Those about remedies count plans, those about objects revisions, and all others scenarios.
+// The rows of the summary that TestFlux and TestArgoCD print. A new row also needs a place in rowOrder.
 const (
+	// These rows count scenarios.
 	noOutcome          = "Without an outcome"
 	otherSources       = "Not run, since a source is not served"
 	changes            = "Changes"
@@ -30,15 +31,35 @@ const (
 	passedFailures     = "Failures with exit code 0"
 	harmlessChanges    = "Harmless changes"
 	harmlessUnchecked  = "Harmless changes with exit code 2"
+
+	// These rows count the ways to follow the advice on a scenario.
 	followedRemedies   = "Remedies followed"
 	workingRemedies    = "Remedies that worked"
 	undecidedRemedies  = "Remedies undecided after a time-out"
 	incompleteRemedies = "Remedies of changes that need another correction too"
 	unknownRemedies    = "Remedies that the suite cannot follow"
 	unrunRemedies      = "Remedies without an outcome"
-	revisions          = "Revisions compared with build"
-	otherObjects       = "Revisions with other objects"
+
+	// These rows count revisions, of which a scenario has two.
+	revisions    = "Revisions compared with build"
+	otherObjects = "Revisions with other objects"
 )
+
+// rowOrder is the order of the summary.
+var rowOrder = []string{
+	noOutcome, otherSources, changes, undecided,
+	falseErrors, hiddenErrors, races, deferredErrors, nextSyncErrors,
+	losses, silentLosses, passedLosses, passedLossesStrict,
+	failures, missedFailures, passedFailures,
+	harmlessChanges, harmlessUnchecked,
+	followedRemedies, workingRemedies, undecidedRemedies, incompleteRemedies, unknownRemedies, unrunRemedies,
+	revisions, otherObjects,
+}
+
+// countOnlyRows have too many scenarios to name them.
+var countOnlyRows = []string{
+	noOutcome, changes, losses, failures, harmlessChanges, followedRemedies, workingRemedies, revisions,
+}
 
 // tally has the names of the scenarios in each row.
 type tally struct {
@@ -46,6 +67,7 @@ type tally struct {
 	rows map[string][]string
 }
 
+// add counts a scenario in each of the rows. It is safe for concurrent use.
 func (c *tally) add(scenario string, rows ...string) {
 	c.lock.Lock()
 	defer c.lock.Unlock()
@@ -57,28 +79,35 @@ func (c *tally) add(scenario string, rows ...string) {
 	}
 }
 
-// conclude prints the table, and fails on what only the sum shows.
-func (c *tally) conclude(t *testing.T) {
+// expectWithinLimits fails the test if too many scenarios are undecided, or too many failures were not predicted.
+func (c *tally) expectWithinLimits(t *testing.T) {
 	t.Helper()
-	sums := []string{noOutcome, changes, losses, failures, harmlessChanges, followedRemedies, workingRemedies, revisions}
-	var table strings.Builder
-	for _, row := range []string{
-		noOutcome, otherSources, changes, undecided, falseErrors, hiddenErrors, races, deferredErrors, nextSyncErrors,
-		losses, silentLosses, passedLosses, passedLossesStrict,
-		failures, missedFailures, passedFailures, harmlessChanges, harmlessUnchecked, followedRemedies, workingRemedies, undecidedRemedies,
-		incompleteRemedies, unknownRemedies, unrunRemedies, revisions, otherObjects,
-	} {
-		names := ""
-		if !slices.Contains(sums, row) {
-			names = strings.Join(slices.Sorted(slices.Values(c.rows[row])), " ")
+
+	limits := []struct {
+		row        string
+		totalRow   string
+		maxPercent int
+	}{
+		{row: undecided, totalRow: changes, maxPercent: 50},
+		{row: missedFailures, totalRow: failures, maxPercent: 5},
+	}
+	for _, limit := range limits {
+		count, total := len(c.rows[limit.row]), len(c.rows[limit.totalRow])
+		if 100*count > limit.maxPercent*total {
+			t.Errorf("%s: %d of %d, want at most %d%%", limit.row, count, total, limit.maxPercent)
 		}
-		fmt.Fprintf(&table, "\n| %s | %d | %s |", row, len(c.rows[row]), names)
 	}
-	t.Log(table.String())
-	if 2*len(c.rows[undecided]) > len(c.rows[changes]) {
-		t.Error("most scenarios are undecided")
+}
+
+// table returns the summary as Markdown rows with a title, a count and the names of the scenarios.
+func (c *tally) table() string {
+	var table strings.Builder
+	for _, row := range rowOrder {
+		var names []string
+		if !slices.Contains(countOnlyRows, row) {
+			names = slices.Sorted(slices.Values(c.rows[row]))
+		}
+		fmt.Fprintf(&table, "\n| %s | %d | %s |", row, len(c.rows[row]), strings.Join(names, " "))
 	}
-	if 20*len(c.rows[missedFailures]) > len(c.rows[failures]) {
-		t.Error("under 95 % of the failures are reported")
-	}
+	return table.String()
 }

@@ -56,35 +56,42 @@ func (t *trial) serve(ctx context.Context, s Scenario) (err error) {
 	if t.remote, err = t.server.NewRemote(ctx, t.tag); err != nil {
 		return err
 	}
+
 	charts, err := t.publish(t.files(s.Published, strings.NewReplacer()))
 	if err != nil {
 		return fmt.Errorf("publish the charts: %w", err)
 	}
-	var there, back []string
-	stands := func(written, served string) {
-		there, back = append(there, t.tagged(written), served), append(back, served, written)
+
+	var toServed, toWritten []string
+	redirect := func(written, served string) {
+		toServed = append(toServed, t.tagged(written), served)
+		toWritten = append(toWritten, served, written)
 	}
-	stands(s.origin(), t.remote.URL)
-	stands(chartsURL, charts)
+
+	redirect(s.origin(), t.remote.URL)
+	redirect(chartsURL, charts)
 	for _, address := range s.remoteClusters() {
 		server, err := argocd.Proxy(t.config)
 		if err != nil {
 			return fmt.Errorf("serve %s: %w", address, err)
 		}
 		t.proxies = append(t.proxies, server)
-		stands(address, server.URL)
+		redirect(address, server.URL)
 	}
+
 	// The branch keeps its name if a namespace has that name too.
-	there = append(there, "branch: main"+t.tag, "branch: main", "evision: main"+t.tag, "evision: main")
-	t.servers = strings.NewReplacer(there...)
-	t.old, t.new = t.files(s.Old, t.servers), t.files(s.New, t.servers)
+	toServed = append(toServed, "branch: main"+t.tag, "branch: main", "evision: main"+t.tag, "evision: main")
+	t.servers = strings.NewReplacer(toServed...)
+	t.old = t.files(s.Old, t.servers)
+	t.new = t.files(s.New, t.servers)
 	t.namesHelm = strings.Contains(fmt.Sprint(s.Old, s.New, s.Published), "kind: Helm")
-	t.restore = strings.NewReplacer(append(back, t.tag, "")...)
+	t.restore = strings.NewReplacer(append(toWritten, t.tag, "")...)
 	for _, match := range sourceURL.FindAllStringSubmatch(fmt.Sprint(t.old, t.new), -1) {
 		if !strings.HasPrefix(match[1], "http://127.0.0.1:") {
 			return fmt.Errorf("%s: %w", match[1], ErrOtherSources)
 		}
 	}
+
 	for _, name := range t.assumed {
 		if err := t.cluster.Create(ctx, reference("v1", "Namespace", "", name)); err != nil {
 			return fmt.Errorf("create namespace %s: %w", name, err)
@@ -105,11 +112,13 @@ func (t *trial) publish(published flux.Files) (string, error) {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return "", err
 	}
+
 	charts := map[string][]*loader.BufferedFile{}
 	for name, text := range published {
 		chart, file, _ := strings.Cut(name, "/")
 		charts[chart] = append(charts[chart], &loader.BufferedFile{Name: file, Data: []byte(text)})
 	}
+
 	for _, files := range charts {
 		chart, err := loader.LoadFiles(files)
 		if err != nil {
@@ -135,6 +144,7 @@ func (t *trial) run(ctx context.Context, p Plan) (*Outcome, error) {
 	if err != nil || len(o.Old.Failures) > 0 {
 		return &o, err
 	}
+
 	before, err := t.snapshot(ctx)
 	if err != nil {
 		return nil, err
@@ -142,12 +152,14 @@ func (t *trial) run(ctx context.Context, p Plan) (*Outcome, error) {
 	if o.New, err = t.follow(ctx, p); err != nil {
 		return nil, err
 	}
+
 	after, err := t.snapshot(ctx)
 	o.compare(before, after)
 	return &o, err
 }
 
-// follow makes the commits of a plan and runs its commands. Those after the merge wait for a failure, as the advice says.
+// follow makes the commits of a plan and runs its commands. Those after the merge wait for a failure, as the advice
+// says.
 func (t *trial) follow(ctx context.Context, p Plan) (State, error) {
 	if err := t.byHand(ctx, p.AtStart); err != nil {
 		return State{}, err
@@ -173,6 +185,7 @@ func (t *trial) follow(ctx context.Context, p Plan) (State, error) {
 			return State{}, err
 		}
 	}
+
 	state, err := t.state(ctx)
 	if err != nil || len(p.Advice) == 0 {
 		return state, err
@@ -194,11 +207,14 @@ func (t *trial) follow(ctx context.Context, p Plan) (State, error) {
 	return t.state(ctx)
 }
 
+// commitRevision pushes a revision, and waits until the controller has settled.
 func (t *trial) commitRevision(ctx context.Context, revision flux.Files) error {
-	t.old, t.new = t.pushed, t.files(revision, t.servers)
+	t.old = t.pushed
+	t.new = t.files(revision, t.servers)
 	return t.controller.change(ctx, t)
 }
 
+// state returns the controller's state, with refused commands and timed-out waits as further failures.
 func (t *trial) state(ctx context.Context) (State, error) {
 	state, err := t.controller.inspect(ctx, t)
 	state.Failures = append(state.Failures, t.refused...)
@@ -228,9 +244,11 @@ func (t *trial) push(ctx context.Context, files flux.Files) (err error) {
 // patience is how long a controller may wait for one thing before the scenario is undecided.
 const patience = 3 * time.Minute
 
-// settle waits until pending names nothing. It polls the watches, which costs no request, and confirms with the API server.
+// settle waits until pending names nothing. It polls the watches, which costs no request, and confirms with the API
+// server.
 func (t *trial) settle(ctx context.Context, pending func(context.Context, client.Reader) (string, error)) error {
-	last, since := "", time.Now()
+	last := ""
+	since := time.Now()
 	for {
 		// Pausing first lets the watches see the caller's last write.
 		select {
@@ -243,7 +261,8 @@ func (t *trial) settle(ctx context.Context, pending func(context.Context, client
 			waiting, err = pending(ctx, t.cluster)
 		}
 		if waiting != last {
-			last, since = waiting, time.Now()
+			last = waiting
+			since = time.Now()
 		}
 		if err != nil || waiting == "" || slices.Contains(t.awaited, waiting) {
 			return err

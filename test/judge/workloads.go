@@ -35,15 +35,15 @@ func (s snapshot) has(workload object) bool {
 	return slices.ContainsFunc(s.workloads, func(w object) bool { return w.id() == workload.id() })
 }
 
-// abandoned says whether no workload mounts a claim any more, while one that did goes on: under its name, or as a new workload
-// of its kind with its image. A claim that is kept when its workload is removed is no loss.
+// abandoned says whether no workload mounts a claim any more, while one that did goes on: under its name, or as a new
+// workload of its kind with its image. A claim that is kept when its workload is removed is no loss.
 func abandoned(claim string, before, after snapshot) bool {
 	if slices.ContainsFunc(after.workloads, func(w object) bool { return mounts(w, claim) }) {
 		return false
 	}
 	return slices.ContainsFunc(before.workloads, func(old object) bool {
-		succeeds := func(w object) bool { return !before.has(w) && w.kind() == old.kind() && image(w) == image(old) }
-		return mounts(old, claim) && (after.has(old) || slices.ContainsFunc(after.workloads, succeeds))
+		isSuccessor := func(w object) bool { return !before.has(w) && w.kind() == old.kind() && image(w) == image(old) }
+		return mounts(old, claim) && (after.has(old) || slices.ContainsFunc(after.workloads, isSuccessor))
 	})
 }
 
@@ -56,16 +56,22 @@ func image(workload object) string {
 	return ""
 }
 
-// mounts says whether a container of a workload mounts a claim. A StatefulSet counts for all ordinals, since it may scale up again.
+// mounts says whether a container of a workload mounts a claim. A StatefulSet counts for all ordinals, since it may
+// scale up again.
 func mounts(workload object, claim string) bool {
 	pod := workload.part("spec", "template", "spec")
 	mounted := func(volume string) bool {
-		return slices.ContainsFunc(append(pod.list("containers"), pod.list("initContainers")...), func(container object) bool {
-			return slices.ContainsFunc(container.list("volumeMounts"), func(mount object) bool { return mount.text("name") == volume })
+		containers := append(pod.list("containers"), pod.list("initContainers")...)
+		return slices.ContainsFunc(containers, func(container object) bool {
+			return slices.ContainsFunc(container.list("volumeMounts"), func(mount object) bool {
+				return mount.text("name") == volume
+			})
 		})
 	}
+
 	for _, volume := range pod.list("volumes") {
-		if claim == identity(claimKind, workload.namespace(), volume.text("persistentVolumeClaim", "claimName")) && mounted(volume.text("name")) {
+		claimName := volume.text("persistentVolumeClaim", "claimName")
+		if claim == identity(claimKind, workload.namespace(), claimName) && mounted(volume.text("name")) {
 			return true
 		}
 	}

@@ -1,5 +1,5 @@
-// Package polling turns off the periodic reconcile of the controllers in a test. Only a watch can then have an effect, so a spec
-// that proves a watch may wait as long as a busy machine needs.
+// Package polling turns off the periodic reconcile of the controllers in a test. Only a watch can then have an effect,
+// so a spec that proves a watch may wait as long as a busy machine needs.
 package polling
 
 import (
@@ -14,30 +14,38 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// Disable returns a manager whose controllers ignore a RequeueAfter of reconciler.Interval or more. Retries and shorter waits stay.
+// Disable returns a manager whose controllers ignore a RequeueAfter of reconciler.Interval or more. Retries and shorter
+// waits stay.
 func Disable(mgr manager.Manager) manager.Manager { return withoutPolling{mgr} }
 
 type withoutPolling struct{ manager.Manager }
 
-// Add wraps the reconciler of a controller. That takes reflection, because the controller's type is internal to controller-runtime.
+// Add wraps the reconciler of a controller. That takes reflection, because the controller's type is internal to
+// controller-runtime.
 func (m withoutPolling) Add(runnable manager.Runnable) error {
 	if _, isController := runnable.(controller.Controller); !isController {
 		return m.Manager.Add(runnable)
 	}
+
 	field := reflect.ValueOf(runnable).Elem().FieldByName("Do")
 	if !field.CanSet() {
 		return fmt.Errorf("%T has no field Do for its reconciler", runnable)
 	}
+
 	inner, ok := reflect.TypeAssert[reconcile.Reconciler](field)
 	if !ok {
 		return fmt.Errorf("the field Do of %T is not a reconciler", runnable)
 	}
-	field.Set(reflect.ValueOf(reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+
+	wrapped := reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 		result, err := inner.Reconcile(ctx, request)
 		if result.RequeueAfter >= reconciler.Interval {
 			result.RequeueAfter = 0
 		}
 		return result, err
-	})))
+	})
+
+	field.Set(reflect.ValueOf(wrapped))
+
 	return m.Manager.Add(runnable)
 }

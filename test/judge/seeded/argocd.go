@@ -25,13 +25,16 @@ type applicationSet struct {
 
 // ArgoCD returns the scenario of a seed for Argo CD.
 func ArgoCD(seed int) judge.Scenario {
-	edits := append(commonEdits(), addSyncOption, annotateItem, annotateItem, toggleFinalizer, editSet, editSet, editSet, leaveSet, makeManual)
+	edits := append(commonEdits(),
+		addSyncOption, annotateItem, annotateItem, toggleFinalizer, editSet, editSet, editSet, leaveSet, makeManual)
 	return compose(seed, startArgoCD, edits, argoFiles)
 }
 
+// startArgoCD draws the old revision: two Applications, which an ApplicationSet sometimes generates.
 func startArgoCD(f *fleet) {
 	f.argo = true
-	store, blog := f.newUnit("store"), f.newUnit("blog")
+	store := f.newUnit("store")
+	blog := f.newUnit("blog")
 	f.fill(store)
 	for _, u := range f.units {
 		u.finalizer = f.oneIn(2)
@@ -46,11 +49,20 @@ func startArgoCD(f *fleet) {
 		}
 		return
 	}
-	set := &applicationSet{name: "fleet", folder: "services", fromFolders: f.oneIn(2), prune: true, preserve: f.oneIn(5)}
+
+	set := &applicationSet{
+		name:        "fleet",
+		folder:      "services",
+		fromFolders: f.oneIn(2),
+		prune:       true,
+		preserve:    f.oneIn(5),
+	}
 	f.sets = append(f.sets, set)
 	for _, u := range f.units {
 		if u.release == nil {
-			u.set, u.folder, u.path = set, "services/"+u.name, "services/"+u.name
+			u.set = set
+			u.folder = "services/" + u.name
+			u.path = "services/" + u.name
 		}
 	}
 }
@@ -61,7 +73,9 @@ func gitSource(path string) fields {
 
 func applicationSpec(source fields, destination string, prune bool) fields {
 	return fields{
-		"project": "default", "source": source, "syncPolicy": fields{"automated": fields{"prune": prune}},
+		"project":     "default",
+		"source":      source,
+		"syncPolicy":  fields{"automated": fields{"prune": prune}},
 		"destination": fields{"server": "https://kubernetes.default.svc", "namespace": destination},
 	}
 }
@@ -70,31 +84,44 @@ func application(name string, spec fields) fields {
 	return manifest("argoproj.io/v1alpha1", "Application", argoNamespace, name, fields{"spec": spec})
 }
 
+// argoFiles writes a fleet as a repository for Argo CD.
 func argoFiles(f *fleet) flux.Files {
-	files, root, base := flux.Files{}, application("root", applicationSpec(gitSource("clusters"), argoNamespace, true)), "clusters"
+	files := flux.Files{}
+	root := application("root", applicationSpec(gitSource("clusters"), argoNamespace, true))
+	base := "clusters"
 	setIf(f.layout.finalizer, root["metadata"].(fields), "finalizers", []string{argoFinalizer})
-	files[map[bool]string{false: rootByHand, true: "clusters/root.yaml"}[f.layout.bootstrapped]] = encode(root)
+	rootFile := rootByHand
+	if f.layout.bootstrapped {
+		rootFile = "clusters/root.yaml"
+	}
+	files[rootFile] = encode(root)
+
 	if f.layout.infrastructure {
 		base = infrastructure
-		files["clusters/infrastructure.yaml"] = encode(application(infrastructure, applicationSpec(gitSource(base), namespace, true)))
+		spec := applicationSpec(gitSource(base), namespace, true)
+		files["clusters/infrastructure.yaml"] = encode(application(infrastructure, spec))
 	}
+
 	f.layout.writeShared(files, base)
 	if len(f.releases(inGit)) > 0 {
 		f.chart.write(files, "charts/web")
 	}
+
 	for _, set := range f.sets {
 		files["clusters/"+set.name+".yaml"] = encode(set.manifest(f))
 	}
+
 	for _, u := range f.units {
 		if u.release == nil {
-			u.writeFolder(files, dialect{syncOptions, "Prune=false,Delete=false"})
+			u.writeFolder(files, dialect{keepKey: syncOptions, keepValue: "Prune=false,Delete=false"})
 		} else if u.release.valuesIn == inFile {
 			files["values/"+u.release.valuesName+".yaml"] = encode(u.release.values)
 		}
 		switch {
-		case u.set != nil:
+		case u.set != nil: // Its ApplicationSet generates it.
 		case u.nested:
-			files["clusters/tenants.yaml"] = encode(application("tenants", applicationSpec(gitSource("tenants"), argoNamespace, true)))
+			spec := applicationSpec(gitSource("tenants"), argoNamespace, true)
+			files["clusters/tenants.yaml"] = encode(application("tenants", spec))
 			files["tenants/"+u.name+".yaml"] = encode(u.application())
 		default:
 			files["clusters/"+u.name+".yaml"] = encode(u.application())
@@ -107,7 +134,8 @@ func argoFiles(f *fleet) flux.Files {
 }
 
 func (u *unit) application() fields {
-	source, kustomize := gitSource(u.path), fields{}
+	source := gitSource(u.path)
+	kustomize := fields{}
 	setIf(u.kustomize && u.patchesIn == inSpec && len(u.patches) > 0, kustomize, "patches", u.patchList())
 	setIf(u.team != "", kustomize, "commonLabels", fields{"team": u.team})
 	setIf(len(kustomize) > 0, source, "kustomize", kustomize)
@@ -115,22 +143,29 @@ func (u *unit) application() fields {
 	if u.release != nil {
 		u.release.setSources(spec)
 	}
+
 	policy := spec["syncPolicy"].(fields)
 	setIf(len(u.options) > 0, policy, "syncOptions", u.options)
 	if u.manual {
 		delete(policy, "automated")
 	}
+
 	app := application(u.name, spec)
 	setIf(u.finalizer, app["metadata"].(fields), "finalizers", []string{argoFinalizer})
 	return app
 }
 
+// setSources points an Application's spec at the release's chart and values.
 func (r *release) setSources(spec fields) {
-	source, helm, file := gitSource("charts/web"), fields{}, "values/"+r.valuesName+".yaml"
+	source := gitSource("charts/web")
+	helm := fields{}
+	file := "values/" + r.valuesName + ".yaml"
 	if isPublished(r) {
 		source = fields{"repoURL": chartsURL, "chart": "web", "targetRevision": r.version}
 	}
-	source["helm"], spec["source"] = helm, source
+
+	source["helm"] = helm
+	spec["source"] = source
 	setIf(r.releaseName != "", helm, "releaseName", r.releaseName)
 	switch {
 	case r.valuesIn == inSpec:
@@ -151,25 +186,45 @@ func (s *applicationSet) manifest(f *fleet) fields {
 			elements = append(elements, fields{"name": u.name, "folder": u.path})
 		}
 	}
-	generator, name, path := fields{"list": fields{"elements": elements}}, "{{ .name }}", "{{ .folder }}"
+
+	generator := fields{"list": fields{"elements": elements}}
+	name := "{{ .name }}"
+	path := "{{ .folder }}"
 	if s.fromFolders {
-		generator = fields{"git": fields{"repoURL": gitURL, "revision": "main", "directories": []fields{{"path": s.folder + "/*"}}}}
-		name, path = "{{ .path.basename }}", "{{ .path.path }}"
+		directories := []fields{{"path": s.folder + "/*"}}
+		generator = fields{"git": fields{"repoURL": gitURL, "revision": "main", "directories": directories}}
+		name = "{{ .path.basename }}"
+		path = "{{ .path.path }}"
 	}
-	spec, policy := fields{
-		"goTemplate": true, "generators": []fields{generator},
-		"template": fields{"metadata": fields{"name": name}, "spec": applicationSpec(gitSource(path), namespace, s.prune)},
-	}, fields{}
+
+	spec := fields{
+		"goTemplate": true,
+		"generators": []fields{generator},
+		"template": fields{
+			"metadata": fields{"name": name},
+			"spec":     applicationSpec(gitSource(path), namespace, s.prune),
+		},
+	}
+	policy := fields{}
 	setIf(s.preserve, policy, "preserveResourcesOnDeletion", true)
 	setIf(s.policy != "", policy, "applicationsSync", s.policy)
 	setIf(len(policy) > 0, spec, "syncPolicy", policy)
 	return manifest("argoproj.io/v1alpha1", "ApplicationSet", argoNamespace, s.name, fields{"spec": spec})
 }
 
+// standsAlone says that no ApplicationSet generates the unit.
 func standsAlone(u *unit) bool { return u.set == nil }
 
 func addSyncOption(f *fleet) string {
-	u, option := f.unit(standsAlone), pick(f, []string{"ServerSideApply=true", "Replace=true", "PruneLast=true", "Prune=false", "ApplyOutOfSyncOnly=true"})
+	options := []string{
+		"ServerSideApply=true",
+		"Replace=true",
+		"PruneLast=true",
+		"Prune=false",
+		"ApplyOutOfSyncOnly=true",
+	}
+	u := f.unit(standsAlone)
+	option := pick(f, options)
 	if u == nil || slices.Contains(u.options, option) {
 		return ""
 	}
@@ -182,8 +237,12 @@ func annotateItem(f *fleet) string {
 	if i == nil {
 		return ""
 	}
+
 	annotation := pick(f, [][2]string{
-		{syncOptions, "Force=true,Replace=true"}, {syncOptions, "Replace=true"}, {"argocd.argoproj.io/sync-wave", "1"}, {"argocd.argoproj.io/sync-wave", "-1"},
+		{syncOptions, "Force=true,Replace=true"},
+		{syncOptions, "Replace=true"},
+		{"argocd.argoproj.io/sync-wave", "1"},
+		{"argocd.argoproj.io/sync-wave", "-1"},
 	})
 	i.annotations[annotation[0]] = annotation[1]
 	return fmt.Sprintf("annotate %s with %s", i, annotation)
@@ -212,6 +271,7 @@ func editSet(f *fleet) string {
 	if s == nil {
 		return ""
 	}
+
 	switch f.IntN(5) {
 	case 0:
 		s.name += "-v2"
@@ -226,10 +286,12 @@ func editSet(f *fleet) string {
 		s.fromFolders = !s.fromFolders
 		return "change the generator between list and git"
 	}
+
 	s.folder = "workloads"
 	for _, u := range f.units {
 		if u.set == s {
-			u.folder, u.path = s.folder+"/"+u.name, s.folder+"/"+u.name
+			u.folder = s.folder + "/" + u.name
+			u.path = s.folder + "/" + u.name
 		}
 	}
 	return "move the folders of the ApplicationSet"
@@ -240,6 +302,8 @@ func leaveSet(f *fleet) string {
 	if u == nil {
 		return ""
 	}
-	u.set, u.folder, u.path = nil, "apps/"+u.name, "apps/"+u.name
+	u.set = nil
+	u.folder = "apps/" + u.name
+	u.path = "apps/" + u.name
 	return "replace the generated " + u.name + " with an Application"
 }

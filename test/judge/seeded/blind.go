@@ -14,8 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/test/flux"
 )
 
-// editBlindly deletes, renames, moves or changes any file, folder, list entry or field, and says how. It may do nothing.
-// It spares a root that only a person applies, since the files do not say what that person does.
+// editBlindly deletes, renames, moves or changes any file, folder, list entry or field, and says how. It may do
+// nothing. It spares a root that only a person applies, since the files do not say what that person does.
 func (f *fleet) editBlindly(files flux.Files) string {
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(files)), func(name string) bool { return name == rootByHand })
 	file := pick(f, names)
@@ -25,7 +25,9 @@ func (f *fleet) editBlindly(files flux.Files) string {
 		delete(files, file)
 		return "delete the file " + file
 	case 2:
-		return move(files, file, path.Join(folder, pick(f, []string{"new-" + path.Base(file), path.Base(file) + ".bak", strings.TrimSuffix(path.Base(file), ".yaml") + ".yml"})))
+		base := path.Base(file)
+		newName := pick(f, []string{"new-" + base, base + ".bak", strings.TrimSuffix(base, ".yaml") + ".yml"})
+		return move(files, file, path.Join(folder, newName))
 	case 3, 4:
 		return move(files, file, path.Join(path.Dir(pick(f, names)), path.Base(file)))
 	case 5:
@@ -38,6 +40,7 @@ func (f *fleet) editBlindly(files flux.Files) string {
 	if documents := decode(files[file]); len(documents) > 0 {
 		return f.editDocument(files, file, documents)
 	}
+
 	lines := strings.SplitAfter(files[file], "\n")
 	at := f.IntN(len(lines))
 	files[file] = strings.Join(slices.Delete(lines, at, at+1), "")
@@ -81,56 +84,78 @@ type slot struct {
 	in fields
 }
 
+// slots returns every field and list entry below a value, in a fixed order. replace overwrites the value itself.
 func slots(at, key string, value any, replace func(any)) []slot {
 	var found []slot
 	switch value := value.(type) {
 	case fields:
 		for _, key := range slices.Sorted(maps.Keys(value)) {
-			s := slot{strings.TrimPrefix(at+"."+key, "."), key, value[key], func(v any) { value[key] = v }, func() { delete(value, key) }, value}
+			s := slot{
+				path:   strings.TrimPrefix(at+"."+key, "."),
+				key:    key,
+				value:  value[key],
+				set:    func(v any) { value[key] = v },
+				remove: func() { delete(value, key) },
+				in:     value,
+			}
 			found = append(append(found, s), slots(s.path, key, s.value, s.set)...)
 		}
 	case []any:
 		for i := range value {
-			s := slot{fmt.Sprintf("%s[%d]", at, i), key, value[i], func(v any) { value[i] = v }, func() { replace(slices.Delete(value, i, i+1)) }, nil}
+			s := slot{
+				path:   fmt.Sprintf("%s[%d]", at, i),
+				key:    key,
+				value:  value[i],
+				set:    func(v any) { value[i] = v },
+				remove: func() { replace(slices.Delete(value, i, i+1)) },
+			}
 			found = append(append(found, s), slots(s.path, key, s.value, s.set)...)
 		}
 	}
 	return found
 }
 
+// editDocument deletes a document of a file, or deletes, renames or changes one of its fields.
 func (f *fleet) editDocument(files flux.Files, file string, documents []fields) string {
 	at := f.IntN(len(documents))
 	document := documents[at]
-	title := strings.Join(strings.Fields(values.StringAt(document, "kind")+" "+values.StringAt(document, "metadata", "name")+" in "+file), " ")
+	kind := values.StringAt(document, "kind")
+	name := values.StringAt(document, "metadata", "name")
+	title := strings.Join(strings.Fields(kind+" "+name+" in "+file), " ")
 	all := slots("", "", document, nil)
 	if len(all) == 0 {
 		return ""
 	}
-	var what string
+
+	var description string
 	s := pick(f, all)
 	// A document without its type or its metadata fails in one way, which needs few seeds.
 	if !strings.ContainsAny(s.path, ".[") && !f.oneIn(4) {
 		s = pick(f, all)
 	}
+
 	switch n := f.IntN(10); {
 	case n == 0 && len(documents) > 1:
-		documents, what = slices.Delete(documents, at, at+1), "delete the document"
+		documents = slices.Delete(documents, at, at+1)
+		description = "delete the document"
 	case n < 3:
 		s.remove()
-		what = "delete the field " + s.path
+		description = "delete the field " + s.path
 	case n == 3 && s.in != nil:
 		s.remove()
-		s.in[s.key+"s"], what = s.value, "rename the field "+s.path
+		s.in[s.key+"s"] = s.value
+		description = "rename the field " + s.path
 	default:
 		value := f.otherValue(files, s)
 		if value == nil || value == s.value {
 			return ""
 		}
 		s.set(value)
-		what = fmt.Sprintf("change %s to %#v", s.path, value)
+		description = fmt.Sprintf("change %s to %#v", s.path, value)
 	}
+
 	files[file] = encode(documents...)
-	return what + " of " + title
+	return description + " of " + title
 }
 
 var firstNumber = regexp.MustCompile(`\d+`)
@@ -151,14 +176,19 @@ func (f *fleet) otherValue(files flux.Files, s slot) any {
 		choices := []any{value + "-b"}
 		if number := firstNumber.FindString(value); number != "" {
 			n, _ := strconv.Atoi(number)
-			choices = append(choices, strings.Replace(value, number, strconv.Itoa(n+1), 1), strings.Replace(value, number, strconv.Itoa(max(n-1, 1)), 1))
+			choices = append(
+				choices,
+				strings.Replace(value, number, strconv.Itoa(n+1), 1),
+				strings.Replace(value, number, strconv.Itoa(max(n-1, 1)), 1),
+			)
 		}
 		return pick(f, append(choices, pick(f, valuesOfKey(files, s.key))))
 	}
 	return nil
 }
 
-// valuesOfKey returns the strings that a key has anywhere in a repository, as a line copied from there would bring them.
+// valuesOfKey returns the strings that a key has anywhere in a repository, as a line copied from there would bring
+// them.
 func valuesOfKey(files flux.Files, key string) []any {
 	var found []any
 	for _, file := range slices.Sorted(maps.Keys(files)) {
@@ -178,8 +208,8 @@ func EditBlindly(seed int, files flux.Files) (flux.Files, string) {
 	f := &fleet{Rand: rand.New(rand.NewPCG(uint64(seed), 3))}
 	for {
 		edited := maps.Clone(files)
-		if what := f.editBlindly(edited); what != "" && !maps.Equal(edited, files) {
-			return edited, what
+		if description := f.editBlindly(edited); description != "" && !maps.Equal(edited, files) {
+			return edited, description
 		}
 	}
 }

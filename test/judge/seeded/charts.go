@@ -9,10 +9,13 @@ import (
 
 // chart has a Deployment, a ConfigMap, and a claim that a value turns on and mounts.
 type chart struct {
-	version string
-	// key is the value that turns the claim on.
-	key, claim, selector, banner string
-	strict, keep                 bool
+	version  string
+	key      string // The value that turns the claim on.
+	claim    string // The end of the claim's name.
+	selector string // The label that the Deployment selects by.
+	banner   string // A text in the ConfigMap.
+	strict   bool   // The chart has strictSchema.
+	keep     bool   // The claim has Helm's resource policy "keep".
 }
 
 func firstChart() chart {
@@ -38,6 +41,7 @@ func publishedCharts() flux.Files {
 	return files
 }
 
+// templates has a word in capitals for each field of chart that it depends on.
 const templates = `apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -86,17 +90,29 @@ spec:
 {{- end }}
 `
 
+// strictSchema refuses unknown values. It takes the key that turns the claim on.
+const strictSchema = `{"type": "object", "additionalProperties": false, "properties": {
+  %q: {"type": "boolean"}, "tag": {"type": "string"}, "size": {"type": "string"}, "replicas": {"type": "integer"}}}
+`
+
 func (c chart) write(files flux.Files, folder string) {
 	keep := ""
 	if c.keep {
 		keep = "helm.sh/resource-policy: keep"
 	}
+
 	files[folder+"/Chart.yaml"] = encode(fields{"apiVersion": "v2", "name": "web", "version": c.version})
 	files[folder+"/values.yaml"] = encode(fields{c.key: false, "tag": "1", "size": "2Gi", "replicas": 1})
-	files[folder+"/templates/all.yaml"] = strings.NewReplacer("SELECTOR", c.selector, "BANNER", c.banner, "KEY", c.key, "CLAIM", c.claim, "KEEP", keep).Replace(templates)
+	placeholders := strings.NewReplacer(
+		"SELECTOR", c.selector,
+		"BANNER", c.banner,
+		"KEY", c.key,
+		"CLAIM", c.claim,
+		"KEEP", keep,
+	)
+	files[folder+"/templates/all.yaml"] = placeholders.Replace(templates)
 	if c.strict {
-		files[folder+"/values.schema.json"] = fmt.Sprintf(`{"type": "object", "additionalProperties": false, "properties": {
-  %q: {"type": "boolean"}, "tag": {"type": "string"}, "size": {"type": "string"}, "replicas": {"type": "integer"}}}`+"\n", c.key)
+		files[folder+"/values.schema.json"] = fmt.Sprintf(strictSchema, c.key)
 	}
 }
 
@@ -113,12 +129,19 @@ type release struct {
 	uninstalls bool
 }
 
+// newRelease draws a release with a claim, of a published chart or of the chart in Git.
 func (f *fleet) newRelease(name string) *release {
-	r := &release{values: fields{"persistence": true}, valuesIn: pick(f, []place{inSpec, inSpec, inFile}), valuesName: name + "-values"}
+	r := &release{
+		values:     fields{"persistence": true},
+		valuesIn:   pick(f, []place{inSpec, inSpec, inFile}),
+		valuesName: name + "-values",
+	}
 	if f.oneIn(2) {
-		r.version, f.published = "1.0.0", true
+		r.version = "1.0.0"
+		f.published = true
 	} else {
-		r.byRevision, f.chart.keep = f.oneIn(3), f.oneIn(8)
+		r.byRevision = f.oneIn(3)
+		f.chart.keep = f.oneIn(8)
 	}
 	return r
 }

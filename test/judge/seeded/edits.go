@@ -6,10 +6,12 @@ import (
 )
 
 // commonEdits are those that Flux and Argo CD share. One that is listed twice is drawn twice as often.
+// Each returns a description of what it did, or nothing if the fleet has no suitable target.
 func commonEdits() []edit {
 	return []edit{
 		renameItem, renameFile, renameUnit, renameRelease, addPrefix,
-		moveItem, moveItem, moveToNewUnit, moveFolder, moveFolder, moveIntoOverlay, moveNamespace, movePatches, moveUnit, moveValues,
+		moveItem, moveItem, moveToNewUnit, moveFolder, moveFolder, moveIntoOverlay,
+		moveNamespace, movePatches, moveUnit, moveValues,
 		pruneItem, pruneItem, pruneUnit, togglePrune, pruneWithProtection, toggleKeep,
 		bumpImage, bumpImage, bumpPublished, bumpPublished, editGitChart, editGitChart, editValues, editValues,
 		addPatch, addPatch, resize, changeSelector, changeStrategy, addLabel,
@@ -17,36 +19,44 @@ func commonEdits() []edit {
 }
 
 func renameItem(f *fleet) string {
-	_, i := f.item(claim, configMap, deployment, statefulSet, job, helmRelease)
-	if i == nil {
+	_, target := f.item(claim, configMap, deployment, statefulSet, job, helmRelease)
+	if target == nil {
 		return ""
 	}
-	what := "rename " + i.String()
-	if i.kind == helmRelease && i.release.releaseName == "" && f.oneIn(2) {
-		i.release.releaseName, what = i.name, what+" but not its release"
+
+	description := "rename " + target.String()
+	if target.kind == helmRelease && target.release.releaseName == "" && f.oneIn(2) {
+		target.release.releaseName = target.name
+		description += " but not its release"
 	}
-	i.name += "-v2"
-	return what
+
+	target.name += "-v2"
+	return description
 }
 
 func renameFile(f *fleet) string {
-	u, i := f.item(claim, configMap, deployment, helmRelease)
-	if i == nil {
+	u, target := f.item(claim, configMap, deployment, helmRelease)
+	if target == nil {
 		return ""
 	}
-	what := "rename the file of " + i.String()
+
+	description := "rename the file of " + target.String()
 	if u.kustomize && f.oneIn(3) {
-		u.missing, what = i.file, what+" and leave the old one listed"
+		u.missing = target.file
+		description += " and leave the old one listed"
 	}
-	i.file = "new-" + i.file
-	return what
+
+	target.file = "new-" + target.file
+	return description
 }
 
+// renameUnit sometimes forgets to update the units that depend on the renamed one.
 func renameUnit(f *fleet) string {
 	u := f.unit(func(u *unit) bool { return u.set == nil || !u.set.fromFolders })
 	if u == nil {
 		return ""
 	}
+
 	old := u.name
 	u.name += "-app"
 	if !f.oneIn(3) {
@@ -78,32 +88,34 @@ func addPrefix(f *fleet) string {
 }
 
 func moveItem(f *fleet) string {
-	from, i := f.item(claim, configMap, deployment, statefulSet, helmRelease)
+	from, target := f.item(claim, configMap, deployment, statefulSet, helmRelease)
 	to := f.unit(func(u *unit) bool { return u != from && u.release == nil })
-	if i == nil || to == nil {
+	if target == nil || to == nil {
 		return ""
 	}
-	from.remove(i)
-	to.items = append(to.items, i)
-	return fmt.Sprintf("move %s from %s to %s", i, from.name, to.name)
+	from.remove(target)
+	to.items = append(to.items, target)
+	return fmt.Sprintf("move %s from %s to %s", target, from.name, to.name)
 }
 
 func moveToNewUnit(f *fleet) string {
-	from, i := f.item(claim, deployment, helmRelease)
-	if i == nil {
+	from, target := f.item(claim, deployment, helmRelease)
+	if target == nil {
 		return ""
 	}
 	to := f.newUnit("storage")
-	from.remove(i)
-	to.items = append(to.items, i)
-	return fmt.Sprintf("move %s from %s to the new %s", i, from.name, to.name)
+	from.remove(target)
+	to.items = append(to.items, target)
+	return fmt.Sprintf("move %s from %s to the new %s", target, from.name, to.name)
 }
 
+// moveFolder sometimes forgets the path in the spec, or leaves a README in the old folder.
 func moveFolder(f *fleet) string {
 	u := f.unit(func(u *unit) bool { return hasItems(u) && u.set == nil && u.folder == u.path })
 	if u == nil {
 		return ""
 	}
+
 	old := u.folder
 	u.folder = "moved/" + u.name
 	switch {
@@ -112,6 +124,7 @@ func moveFolder(f *fleet) string {
 	case f.oneIn(2):
 		u.leftBehind = old
 	}
+
 	u.path = u.folder
 	return "move the folder of " + u.name
 }
@@ -121,12 +134,14 @@ func moveIntoOverlay(f *fleet) string {
 	if u == nil {
 		return ""
 	}
-	u.kustomize, u.overlay = true, true
+	u.kustomize = true
+	u.overlay = true
 	return "split " + u.name + " into a base and an overlay"
 }
 
 func moveNamespace(f *fleet) string {
-	u, to := f.unit(hasItems), pick(f, []place{inManifests, inKustomization, inSpec})
+	u := f.unit(hasItems)
+	to := pick(f, []place{inManifests, inKustomization, inSpec})
 	if u == nil || to == u.namespaceIn || to == inKustomization && !u.kustomize {
 		return ""
 	}
@@ -163,18 +178,20 @@ func moveValues(f *fleet) string {
 }
 
 func pruneItem(f *fleet) string {
-	u, i := f.item(claim, configMap, deployment, statefulSet, job, helmRelease)
-	if i == nil {
+	u, target := f.item(claim, configMap, deployment, statefulSet, job, helmRelease)
+	if target == nil {
 		return ""
 	}
-	u.remove(i)
-	return "remove " + i.String()
+	u.remove(target)
+	return "remove " + target.String()
 }
 
+// pruneUnit removes a unit, and sometimes forgets the dependencies on it.
 func pruneUnit(f *fleet) string {
 	if len(f.units) < 2 {
 		return ""
 	}
+
 	gone := f.unit(anyUnit)
 	f.units = slices.DeleteFunc(f.units, func(u *unit) bool { return u == gone })
 	if !f.oneIn(3) {
@@ -194,23 +211,25 @@ func togglePrune(f *fleet) string {
 	return fmt.Sprintf("set prune of %s to %t", u.name, u.prune)
 }
 
+// pruneWithProtection removes an item, and turns pruning off in the same commit.
 func pruneWithProtection(f *fleet) string {
-	u, i := f.item(claim, helmRelease)
-	if i == nil {
+	u, target := f.item(claim, helmRelease)
+	if target == nil {
 		return ""
 	}
-	u.remove(i)
-	if u.prune = false; u.set != nil {
+	u.remove(target)
+	u.prune = false
+	if u.set != nil {
 		u.set.prune = false
 	}
-	return fmt.Sprintf("turn prune of %s off and remove %s", u.name, i)
+	return fmt.Sprintf("turn prune of %s off and remove %s", u.name, target)
 }
 
 func toggleKeep(f *fleet) string {
-	_, i := f.item(claim, statefulSet)
-	if i == nil {
+	_, target := f.item(claim, statefulSet)
+	if target == nil {
 		return ""
 	}
-	i.kept = !i.kept
-	return fmt.Sprintf("set the protection of %s to %t", i, i.kept)
+	target.kept = !target.kept
+	return fmt.Sprintf("set the protection of %s to %t", target, target.kept)
 }

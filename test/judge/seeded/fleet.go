@@ -1,5 +1,6 @@
-// Package seeded composes scenarios for the differential suite. A seed chooses a small repository and edits it: with ordinary
-// changes and their usual mistakes, or blindly at any file, list entry or field. The edits know nothing of their effect.
+// Package seeded composes scenarios for the differential suite. A seed chooses a small repository and edits it: with
+// ordinary changes and their usual mistakes, or blindly at any file, list entry or field. The edits know nothing of
+// their effect.
 package seeded
 
 import (
@@ -24,7 +25,7 @@ const (
 // fields is a manifest or a part of one.
 type fields = map[string]any
 
-// fleet is the model of a repository.
+// fleet is the model of a repository. Another order of its random draws gives every seed another scenario.
 type fleet struct {
 	*rand.Rand
 	units []*unit
@@ -87,24 +88,31 @@ func compose(seed int, start func(*fleet), edits []edit, files func(*fleet) flux
 	f.layout = f.newLayout()
 	start(f)
 	s := judge.Scenario{Name: fmt.Sprintf("seed-%03d", seed), Origin: gitURL, Old: files(f), New: files(f)}
-	ordinary, blind := 1+f.IntN(3), 0
+	ordinary := 1 + f.IntN(3)
+	blind := 0
 	switch share := f.IntN(10); {
 	case share < 5:
-		ordinary, blind = 0, 1+f.IntN(2)
+		ordinary = 0
+		blind = 1 + f.IntN(2)
 	case share < 7:
-		ordinary, blind = 1, 1
+		ordinary = 1
+		blind = 1
 	}
+
 	var done []string
 	for len(done) < ordinary || blind == 0 && maps.Equal(s.Old, s.New) {
-		if what := pick(f, edits)(f); what != "" {
-			done, s.New = append(done, what), files(f)
+		if description := pick(f, edits)(f); description != "" {
+			done = append(done, description)
+			s.New = files(f)
 		}
 	}
+
 	for len(done) < ordinary+blind || maps.Equal(s.Old, s.New) {
-		if what := f.editBlindly(s.New); what != "" {
-			done = append(done, what)
+		if description := f.editBlindly(s.New); description != "" {
+			done = append(done, description)
 		}
 	}
+
 	s.Why = strings.Join(done, "; ")
 	if f.published {
 		s.Published = publishedCharts()
@@ -112,6 +120,7 @@ func compose(seed int, start func(*fleet), edits []edit, files func(*fleet) flux
 	return s
 }
 
+// oneIn is true with a probability of 1/n.
 func (f *fleet) oneIn(n int) bool { return f.IntN(n) == 0 }
 
 // pick returns any of the choices, or the zero value if there is none.
@@ -148,11 +157,22 @@ func (f *fleet) newUnit(name string) *unit {
 	for slices.ContainsFunc(f.units, func(u *unit) bool { return u.name == name }) {
 		name += "-b"
 	}
-	u := &unit{name: name, folder: "apps/" + name, path: "apps/" + name, prune: !f.oneIn(8), readme: f.oneIn(3), kustomize: f.oneIn(2), patchesIn: inSpec}
+
+	u := &unit{
+		name:      name,
+		folder:    "apps/" + name,
+		path:      "apps/" + name,
+		prune:     !f.oneIn(8),
+		readme:    f.oneIn(3),
+		kustomize: f.oneIn(2),
+		patchesIn: inSpec,
+	}
 	u.namespaceIn = pick(f, []place{inManifests, inSpec})
 	if u.kustomize {
-		u.namespaceIn, u.patchesIn = pick(f, []place{inManifests, inKustomization, inSpec}), pick(f, []place{inKustomization, inSpec})
+		u.namespaceIn = pick(f, []place{inManifests, inKustomization, inSpec})
+		u.patchesIn = pick(f, []place{inKustomization, inSpec})
 	}
+
 	u.items = []*item{newItem(configMap, name+"-settings")}
 	f.units = append(f.units, u)
 	return u
@@ -165,6 +185,7 @@ func (f *fleet) fill(u *unit) {
 		data = newItem(statefulSet, u.name+"-db")
 		data.deletesClaims = f.oneIn(2)
 	}
+
 	data.kept = f.oneIn(8)
 	u.items = append(u.items, data)
 	if !f.oneIn(3) {
@@ -174,10 +195,13 @@ func (f *fleet) fill(u *unit) {
 		}
 		u.items = append(u.items, web)
 		if f.oneIn(2) {
-			u.items = append(u.items, &item{kind: service, name: web.name, file: "service.yaml", app: web.app, annotations: fields{}})
+			exposed := &item{kind: service, name: web.name, file: "service.yaml", app: web.app, annotations: fields{}}
+			u.items = append(u.items, exposed)
 		}
 	}
-	if f.layout.definition && !slices.ContainsFunc(f.units, func(other *unit) bool { return len(other.itemsOf(widget)) > 0 }) {
+
+	hasWidget := func(other *unit) bool { return len(other.itemsOf(widget)) > 0 }
+	if f.layout.definition && !slices.ContainsFunc(f.units, hasWidget) {
 		u.items = append(u.items, newItem(widget, u.name+"-widget"))
 	}
 	if f.oneIn(4) {
@@ -185,15 +209,19 @@ func (f *fleet) fill(u *unit) {
 	}
 }
 
+// manifest adds the type and the metadata to the body of an object.
 func manifest(apiVersion, kind, namespace, name string, body fields) fields {
 	metadata := fields{"name": name}
 	if namespace != "" {
 		metadata["namespace"] = namespace
 	}
-	body["apiVersion"], body["kind"], body["metadata"] = apiVersion, kind, metadata
+	body["apiVersion"] = apiVersion
+	body["kind"] = kind
+	body["metadata"] = metadata
 	return body
 }
 
+// encode returns documents as one YAML text.
 func encode(documents ...fields) string {
 	texts := make([]string, 0, len(documents))
 	for _, document := range documents {

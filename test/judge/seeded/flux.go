@@ -16,14 +16,18 @@ const (
 
 // Flux returns the scenario of a seed for Flux.
 func Flux(seed int) judge.Scenario {
-	edits := append(commonEdits(), addVariable, addVariable, addVariable, editVariable, editVariable, editVariable, addDependency, turnForceOn)
+	edits := append(commonEdits(),
+		addVariable, addVariable, addVariable, editVariable, editVariable, editVariable, addDependency, turnForceOn)
 	return compose(seed, startFlux, edits, fluxFiles)
 }
 
+// startFlux draws the old revision: two Kustomizations, often with a HelmRelease, a dependency or variables.
 func startFlux(f *fleet) {
-	store, blog := f.newUnit("store"), f.newUnit("blog")
+	store := f.newUnit("store")
+	blog := f.newUnit("blog")
 	f.fill(store)
-	store.force, store.nested = f.oneIn(6), f.oneIn(4)
+	store.force = f.oneIn(6)
+	store.nested = f.oneIn(4)
 	if f.oneIn(3) {
 		f.fill(blog)
 	}
@@ -35,9 +39,10 @@ func startFlux(f *fleet) {
 		u.items = append(u.items, site)
 		if site.release.valuesIn == inSpec && f.oneIn(4) {
 			site.release.values = fields{"tag": "1"}
-			u.patches = []patch{{site, "add", "/spec/values/persistence", true}}
+			u.patches = []patch{{target: site, op: "add", at: "/spec/values/persistence", value: true}}
 		}
 	}
+
 	switch f.IntN(8) {
 	case 0:
 		blog.dependsOn = []string{store.name}
@@ -46,28 +51,36 @@ func startFlux(f *fleet) {
 	case 2:
 		store.dependsOn = []string{fluxNamespace}
 	}
+
 	store.wait = len(store.itemsOf(helmRelease)) == 0 && f.oneIn(6)
 	if f.oneIn(2) {
-		store.variables, store.variablesIn = map[string]string{"env": "prod", "level": "info"}, pick(f, []place{inSpec, inFile})
+		store.variables = map[string]string{"env": "prod", "level": "info"}
+		store.variablesIn = pick(f, []place{inSpec, inFile})
 		store.items[0].setting = "${level}"
 		store.items[1].suffix = pick(f, []string{"", "-${env}", "-${env:=dev}"})
 	}
 }
 
 func fluxKustomization(name, path string, spec fields) fields {
-	spec["interval"], spec["path"], spec["sourceRef"] = "1h", "./"+path, fields{"kind": "GitRepository", "name": fluxNamespace}
+	spec["interval"] = "1h"
+	spec["path"] = "./" + path
+	spec["sourceRef"] = fields{"kind": "GitRepository", "name": fluxNamespace}
 	return manifest("kustomize.toolkit.fluxcd.io/v1", "Kustomization", fluxNamespace, name, fields{"spec": spec})
 }
 
+// fluxFiles writes a fleet as a repository for Flux.
 func fluxFiles(f *fleet) flux.Files {
 	files := flux.Files{}
 	base := f.writeFluxBase(files)
 	if f.published {
-		files[base+"/charts.yaml"] = encode(manifest("source.toolkit.fluxcd.io/v1", "HelmRepository", fluxNamespace, "charts", fields{"spec": fields{"interval": "1h", "url": chartsURL}}))
+		body := fields{"spec": fields{"interval": "1h", "url": chartsURL}}
+		repository := manifest("source.toolkit.fluxcd.io/v1", "HelmRepository", fluxNamespace, "charts", body)
+		files[base+"/charts.yaml"] = encode(repository)
 	}
 	if len(f.releases(inGit)) > 0 {
 		f.chart.write(files, "charts/web")
 	}
+
 	for _, u := range f.units {
 		parent := fluxRoot
 		if u.nested {
@@ -82,17 +95,19 @@ func fluxFiles(f *fleet) flux.Files {
 		setIf(f.layout.secondSource, spec, "sourceRef", fields{"kind": "GitRepository", "name": "apps"})
 		files[parent+"/"+u.name+".yaml"] = encode(k)
 		if u.variablesIn == inFile {
-			files[parent+"/"+u.name+"-variables.yaml"] = encode(manifest("v1", configMap, fluxNamespace, u.name+"-variables", fields{"data": u.variables}))
+			variables := manifest("v1", configMap, fluxNamespace, u.name+"-variables", fields{"data": u.variables})
+			files[parent+"/"+u.name+"-variables.yaml"] = encode(variables)
 		}
 		withValues := *u
 		for _, i := range u.itemsOf(helmRelease) {
 			if i.release.valuesIn == inFile {
 				values := newItem(configMap, i.release.valuesName)
-				values.key, values.setting = "values.yaml", encode(i.release.values)
+				values.key = "values.yaml"
+				values.setting = encode(i.release.values)
 				withValues.items = append(slices.Clone(withValues.items), values)
 			}
 		}
-		withValues.writeFolder(files, dialect{"kustomize.toolkit.fluxcd.io/prune", "disabled"})
+		withValues.writeFolder(files, dialect{keepKey: "kustomize.toolkit.fluxcd.io/prune", keepValue: "disabled"})
 	}
 	if f.layout.listed {
 		listFolder(files, fluxRoot)
@@ -101,7 +116,8 @@ func fluxFiles(f *fleet) flux.Files {
 }
 
 func gitRepository(name string) fields {
-	return manifest("source.toolkit.fluxcd.io/v1", "GitRepository", fluxNamespace, name, fields{"spec": fields{"interval": "1h", "url": gitURL, "ref": fields{"branch": "main"}}})
+	spec := fields{"interval": "1h", "url": gitURL, "ref": fields{"branch": "main"}}
+	return manifest("source.toolkit.fluxcd.io/v1", "GitRepository", fluxNamespace, name, fields{"spec": spec})
 }
 
 // writeFluxBase writes the root, the sources in Git and what the units share. It returns the folder of the latter.
@@ -116,11 +132,13 @@ func (f *fleet) writeFluxBase(files flux.Files) string {
 	if f.layout.secondSource {
 		files[fluxRoot+"/source.yaml"] = encode(gitRepository("apps"))
 	}
+
 	base := fluxRoot
 	if f.layout.infrastructure {
 		base = infrastructure
 		files[fluxRoot+"/infrastructure.yaml"] = encode(fluxKustomization(infrastructure, base, fields{"prune": true}))
 	}
+
 	f.layout.writeShared(files, base)
 	return base
 }
@@ -134,20 +152,30 @@ func (u *unit) kustomizationSpec() fields {
 	setIf(u.patchesIn == inSpec && len(u.patches) > 0, spec, "patches", u.patchList())
 	setIf(u.team != "", spec, "commonMetadata", fields{"labels": fields{"team": u.team}})
 	setIf(u.variablesIn == inSpec, spec, "postBuild", fields{"substitute": u.variables})
-	setIf(u.variablesIn == inFile, spec, "postBuild", fields{"substituteFrom": []fields{{"kind": configMap, "name": u.name + "-variables"}}})
+	variableSources := []fields{{"kind": configMap, "name": u.name + "-variables"}}
+	setIf(u.variablesIn == inFile, spec, "postBuild", fields{"substituteFrom": variableSources})
 	var dependencies []fields
 	for _, name := range u.dependsOn {
 		dependencies = append(dependencies, fields{"name": name})
 	}
+
 	setIf(len(dependencies) > 0, spec, "dependsOn", dependencies)
 	return spec
 }
 
 func (r *release) helmReleaseSpec() fields {
-	chart := fields{"chart": "./charts/web", "sourceRef": fields{"kind": "GitRepository", "name": fluxNamespace, "namespace": fluxNamespace}}
-	if isPublished(r) {
-		chart = fields{"chart": "web", "version": r.version, "sourceRef": fields{"kind": "HelmRepository", "name": "charts", "namespace": fluxNamespace}}
+	chart := fields{
+		"chart":     "./charts/web",
+		"sourceRef": fields{"kind": "GitRepository", "name": fluxNamespace, "namespace": fluxNamespace},
 	}
+	if isPublished(r) {
+		chart = fields{
+			"chart":     "web",
+			"version":   r.version,
+			"sourceRef": fields{"kind": "HelmRepository", "name": "charts", "namespace": fluxNamespace},
+		}
+	}
+
 	setIf(r.byRevision, chart, "reconcileStrategy", "Revision")
 	spec := fields{"interval": "1h", "timeout": "1m", "chart": fields{"spec": chart}}
 	setIf(r.releaseName != "", spec, "releaseName", r.releaseName)
@@ -163,26 +191,36 @@ func addVariable(f *fleet) string {
 	if i == nil {
 		return ""
 	}
-	name, field := "level", &i.setting
+
+	name := "level"
+	field := &i.setting
 	switch {
 	case i.kind == deployment:
-		name, field = "tag", &i.tag
+		name = "tag"
+		field = &i.tag
 	case i.kind == claim && f.oneIn(2):
-		name, field = "size", &i.size
+		name = "size"
+		field = &i.size
 	case i.kind == claim:
-		name, field = "volume", &i.name
+		name = "volume"
+		field = &i.name
 	}
+
 	value := *field
 	if strings.Contains(value, "$") || slices.ContainsFunc(u.patches, func(p patch) bool { return p.target == i }) {
 		return ""
 	}
-	*field = pick(f, []string{"${" + name + "}", "${" + name + "}", "${" + name + ":=" + map[string]string{"level": "warn", "tag": "9", "size": "2Gi", "volume": "data"}[name] + "}"})
+
+	defaults := map[string]string{"level": "warn", "tag": "9", "size": "2Gi", "volume": "data"}
+	*field = pick(f, []string{"${" + name + "}", "${" + name + "}", "${" + name + ":=" + defaults[name] + "}"})
 	if u.variables == nil {
-		u.variables, u.variablesIn = map[string]string{"cluster": "prod"}, pick(f, []place{inSpec, inFile})
+		u.variables = map[string]string{"cluster": "prod"}
+		u.variablesIn = pick(f, []place{inSpec, inFile})
 	}
 	if f.oneIn(5) {
 		return fmt.Sprintf("use %s in %s without defining it", *field, u.name)
 	}
+
 	u.variables[name] = value
 	return fmt.Sprintf("use %s in %s, defined in %s", *field, u.name, u.variablesIn)
 }
@@ -192,6 +230,7 @@ func editVariable(f *fleet) string {
 	if u == nil {
 		return ""
 	}
+
 	switch name := pick(f, []string{"env", "level"}); f.IntN(4) {
 	case 0:
 		delete(u.variables, name)

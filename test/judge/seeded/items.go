@@ -33,7 +33,17 @@ type item struct {
 }
 
 func newItem(kind, name string) *item {
-	return &item{kind: kind, name: name, file: name + ".yaml", tag: "1", size: "2Gi", app: name, key: "level", setting: "info", annotations: fields{}}
+	return &item{
+		kind:        kind,
+		name:        name,
+		file:        name + ".yaml",
+		tag:         "1",
+		size:        "2Gi",
+		app:         name,
+		key:         "level",
+		setting:     "info",
+		annotations: fields{},
+	}
 }
 
 func claimSpec(size string) fields {
@@ -43,16 +53,21 @@ func claimSpec(size string) fields {
 // workload returns the spec of a Deployment, StatefulSet or Job.
 func (i *item) workload() fields {
 	container := fields{"name": "main", "image": "registry.example.com/web:" + i.tag}
-	pod, labels := fields{"containers": []fields{container}}, fields{"app": i.app}
+	pod := fields{"containers": []fields{container}}
+	labels := fields{"app": i.app}
 	spec := fields{"template": fields{"metadata": fields{"labels": labels}, "spec": pod}}
 	setIf(i.kind == job, pod, "restartPolicy", "Never")
 	setIf(i.kind != job, spec, "selector", fields{"matchLabels": labels})
 	setIf(i.recreate, spec, "strategy", fields{"type": "Recreate"})
-	setIf(i.mounts != nil || i.kind == statefulSet, container, "volumeMounts", []fields{{"name": "data", "mountPath": "/data"}})
+	mounts := []fields{{"name": "data", "mountPath": "/data"}}
+	setIf(i.mounts != nil || i.kind == statefulSet, container, "volumeMounts", mounts)
 	if i.mounts != nil {
-		pod["volumes"] = []fields{{"name": "data", "persistentVolumeClaim": fields{"claimName": i.mounts.name + i.mounts.suffix}}}
+		claimName := i.mounts.name + i.mounts.suffix
+		pod["volumes"] = []fields{{"name": "data", "persistentVolumeClaim": fields{"claimName": claimName}}}
 	}
-	setIf(i.kind == statefulSet, spec, "volumeClaimTemplates", []fields{{"metadata": fields{"name": "data"}, "spec": claimSpec(i.size)}})
+
+	claimTemplates := []fields{{"metadata": fields{"name": "data"}, "spec": claimSpec(i.size)}}
+	setIf(i.kind == statefulSet, spec, "volumeClaimTemplates", claimTemplates)
 	setIf(i.deletesClaims, spec, "persistentVolumeClaimRetentionPolicy", fields{"whenDeleted": "Delete"})
 	return spec
 }
@@ -60,24 +75,27 @@ func (i *item) workload() fields {
 // dialect is what Flux and Argo CD write differently in a folder.
 type dialect struct{ keepKey, keepValue string }
 
-func (i *item) manifest(in string, d dialect) fields {
+func (i *item) manifest(ownNamespace string, d dialect) fields {
 	var m fields
 	switch name := i.name + i.suffix; i.kind {
 	case claim:
-		m = manifest("v1", i.kind, in, name, fields{"spec": claimSpec(i.size)})
+		m = manifest("v1", i.kind, ownNamespace, name, fields{"spec": claimSpec(i.size)})
 	case configMap:
-		m = manifest("v1", i.kind, in, name, fields{"data": fields{i.key: i.setting}})
+		m = manifest("v1", i.kind, ownNamespace, name, fields{"data": fields{i.key: i.setting}})
 	case service:
-		m = manifest("v1", i.kind, in, name, fields{"spec": fields{"selector": fields{"app": i.app}, "ports": []fields{{"name": "http", "port": 80}}}})
+		spec := fields{"selector": fields{"app": i.app}, "ports": []fields{{"name": "http", "port": 80}}}
+		m = manifest("v1", i.kind, ownNamespace, name, fields{"spec": spec})
 	case widget:
-		m = manifest(widgetGroup+"/v1", i.kind, in, name, fields{"spec": fields{"zone": "a", "count": 1}})
+		m = manifest(widgetGroup+"/v1", i.kind, ownNamespace, name, fields{"spec": fields{"zone": "a", "count": 1}})
 	case job:
-		m = manifest("batch/v1", i.kind, in, name, fields{"spec": i.workload()})
+		m = manifest("batch/v1", i.kind, ownNamespace, name, fields{"spec": i.workload()})
 	case helmRelease:
-		m = manifest("helm.toolkit.fluxcd.io/v2", i.kind, in, name, fields{"spec": i.release.helmReleaseSpec()})
+		spec := i.release.helmReleaseSpec()
+		m = manifest("helm.toolkit.fluxcd.io/v2", i.kind, ownNamespace, name, fields{"spec": spec})
 	default:
-		m = manifest("apps/v1", i.kind, in, name, fields{"spec": i.workload()})
+		m = manifest("apps/v1", i.kind, ownNamespace, name, fields{"spec": i.workload()})
 	}
+
 	annotations := fields{}
 	setIf(i.kept, annotations, d.keepKey, d.keepValue)
 	maps.Copy(annotations, i.annotations)
@@ -96,23 +114,26 @@ func (u *unit) patchList() []fields {
 	var list []fields
 	for _, p := range u.patches {
 		operation := fields{"op": p.op, "path": p.at, "value": p.value}
-		list = append(list, fields{"target": fields{"kind": p.target.kind, "name": p.target.name + ".*"}, "patch": "- " + indent(encode(operation))})
+		target := fields{"kind": p.target.kind, "name": p.target.name + ".*"}
+		list = append(list, fields{"target": target, "patch": "- " + indent(encode(operation))})
 	}
 	return list
 }
 
 // writeFolder writes the items of a unit. An overlay takes them from a base outside its folder.
 func (u *unit) writeFolder(files flux.Files, d dialect) {
-	folder, in := u.folder, ""
+	folder := u.folder
+	ownNamespace := ""
 	if u.overlay {
 		folder = "base/" + path.Base(u.folder)
 	}
 	if u.namespaceIn == inManifests {
-		in = namespace
+		ownNamespace = namespace
 	}
+
 	resources := []string{}
 	for _, i := range u.items {
-		files[folder+"/"+i.file] = encode(i.manifest(in, d))
+		files[folder+"/"+i.file] = encode(i.manifest(ownNamespace, d))
 		resources = append(resources, i.file)
 	}
 	if u.readme {
@@ -127,15 +148,21 @@ func (u *unit) writeFolder(files flux.Files, d dialect) {
 	if u.missing != "" && !slices.Contains(resources, u.missing) {
 		resources = append(resources, u.missing)
 	}
-	k := fields{"apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization", "resources": resources}
-	if u.overlay {
-		files[folder+"/kustomization.yaml"] = encode(k)
-		k["resources"] = []string{"../../" + folder}
+
+	kustomization := fields{
+		"apiVersion": "kustomize.config.k8s.io/v1beta1",
+		"kind":       "Kustomization",
+		"resources":  resources,
 	}
-	setIf(u.namespaceIn == inKustomization, k, "namespace", namespace)
-	setIf(u.patchesIn == inKustomization && len(u.patches) > 0, k, "patches", u.patchList())
-	setIf(u.prefix != "", k, "namePrefix", u.prefix)
-	files[u.folder+"/kustomization.yaml"] = encode(k)
+	if u.overlay {
+		files[folder+"/kustomization.yaml"] = encode(kustomization)
+		kustomization["resources"] = []string{"../../" + folder}
+	}
+
+	setIf(u.namespaceIn == inKustomization, kustomization, "namespace", namespace)
+	setIf(u.patchesIn == inKustomization && len(u.patches) > 0, kustomization, "patches", u.patchList())
+	setIf(u.prefix != "", kustomization, "namePrefix", u.prefix)
+	files[u.folder+"/kustomization.yaml"] = encode(kustomization)
 }
 
 // remove takes an item out of a unit, with what refers to it.

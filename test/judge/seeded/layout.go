@@ -29,22 +29,44 @@ type layout struct {
 	finalizer bool
 }
 
+// newLayout draws a layout.
 func (f *fleet) newLayout() layout {
 	return layout{
-		bootstrapped: !f.oneIn(3), listed: f.oneIn(2), infrastructure: f.oneIn(3), definition: f.oneIn(3), secondSource: f.oneIn(4), finalizer: f.oneIn(2),
+		bootstrapped:   !f.oneIn(3),
+		listed:         f.oneIn(2),
+		infrastructure: f.oneIn(3),
+		definition:     f.oneIn(3),
+		secondSource:   f.oneIn(4),
+		finalizer:      f.oneIn(2),
 	}
 }
 
+// writeShared writes the Namespace, and the CRD if the layout has one.
 func (l layout) writeShared(files flux.Files, folder string) {
 	files[folder+"/namespace.yaml"] = encode(manifest("v1", "Namespace", "", namespace, fields{}))
 	if !l.definition {
 		return
 	}
-	spec := fields{"type": "object", "required": []string{"zone"}, "properties": fields{"zone": fields{"type": "string"}, "count": fields{"type": "integer", "maximum": 1}}}
-	version := fields{"name": "v1", "served": true, "storage": true, "schema": fields{"openAPIV3Schema": fields{"type": "object", "properties": fields{"spec": spec}}}}
-	files[folder+"/widgets.yaml"] = encode(manifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "", "widgets."+widgetGroup, fields{"spec": fields{
-		"group": widgetGroup, "scope": "Namespaced", "names": fields{"kind": widget, "plural": "widgets"}, "versions": []fields{version},
-	}}))
+
+	spec := fields{
+		"type":       "object",
+		"required":   []string{"zone"},
+		"properties": fields{"zone": fields{"type": "string"}, "count": fields{"type": "integer", "maximum": 1}},
+	}
+	version := fields{
+		"name":    "v1",
+		"served":  true,
+		"storage": true,
+		"schema":  fields{"openAPIV3Schema": fields{"type": "object", "properties": fields{"spec": spec}}},
+	}
+	body := fields{"spec": fields{
+		"group":    widgetGroup,
+		"scope":    "Namespaced",
+		"names":    fields{"kind": widget, "plural": "widgets"},
+		"versions": []fields{version},
+	}}
+	definition := manifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "", "widgets."+widgetGroup, body)
+	files[folder+"/widgets.yaml"] = encode(definition)
 }
 
 // listFolder writes a kustomization.yaml with the files and folders of a folder.
@@ -56,5 +78,10 @@ func listFolder(files flux.Files, folder string) {
 			resources = append(resources, entry)
 		}
 	}
-	files[folder+"/kustomization.yaml"] = encode(fields{"apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization", "resources": slices.Compact(resources)})
+
+	files[folder+"/kustomization.yaml"] = encode(fields{
+		"apiVersion": "kustomize.config.k8s.io/v1beta1",
+		"kind":       "Kustomization",
+		"resources":  slices.Compact(resources),
+	})
 }

@@ -10,32 +10,63 @@ import (
 	"github.com/portcullis-operator/portcullis/test/judge/seeded"
 )
 
-// Kept outcomes are found by the digest of a scenario, so a seed has to give the same files every time.
-func TestASeedGivesOneChange(t *testing.T) {
-	for name, scenario := range map[string]func(int) judge.Scenario{"Flux": seeded.Flux, "Argo CD": seeded.ArgoCD} {
-		var edits, touched strings.Builder
-		for seed := range 150 {
-			s := scenario(seed)
-			if maps.Equal(s.Old, s.New) || !reflect.DeepEqual(s, scenario(seed)) {
-				t.Errorf("%s: seed %d changes nothing, or differs between two calls: %s", name, seed, s.Why)
+const seedCount = 150
+
+func TestSeedsGiveRepeatableAndVariedChanges(t *testing.T) {
+	wantEdits := []string{"rename", "move", "remove", "bump", "patch", "delete the file", "delete the field", "change"}
+	wantChangedKinds := []string{"Namespace", "Service", "CustomResourceDefinition"}
+
+	tests := []struct {
+		name     string
+		generate func(seed int) judge.Scenario
+		rootText string // Identifies the file of the root Kustomization or Application.
+	}{
+		{name: "Flux", generate: seeded.Flux, rootText: "path: ./clusters"},
+		{name: "Argo CD", generate: seeded.ArgoCD, rootText: "name: root\n"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var descriptions, changedFiles strings.Builder
+			for seed := range seedCount {
+				scenario := tt.generate(seed)
+
+				if maps.Equal(scenario.Old, scenario.New) {
+					t.Errorf("seed %d (%s) gives two equal revisions, want a change", seed, scenario.Why)
+				}
+				// A stored outcome is found by the digest of its scenario's files.
+				if again := tt.generate(seed); !reflect.DeepEqual(again, scenario) {
+					t.Errorf("seed %d (%s) gives another scenario on a second call, want the same", seed, scenario.Why)
+				}
+
+				descriptions.WriteString(scenario.Why)
+				changedFiles.WriteString(textOfChangedFiles(scenario))
 			}
-			edits.WriteString(s.Why)
-			for file, text := range s.Old {
-				if s.New[file] != text {
-					touched.WriteString(text)
+
+			// Together, the seeds make each sort of edit and reach each sort of file.
+			for _, edit := range wantEdits {
+				if !strings.Contains(descriptions.String(), edit) {
+					t.Errorf("none of %d seeds makes the edit %q", seedCount, edit)
 				}
 			}
-		}
-		for _, edit := range []string{"rename", "move", "remove", "bump", "patch", "delete the file", "delete the field", "change"} {
-			if !strings.Contains(edits.String(), edit) {
-				t.Errorf("%s: no seed has the edit %q", name, edit)
+			for _, kind := range wantChangedKinds {
+				if !strings.Contains(changedFiles.String(), "kind: "+kind+"\n") {
+					t.Errorf("none of %d seeds changes the file of a %s", seedCount, kind)
+				}
 			}
-		}
-		root := map[string]string{"Flux": "path: ./clusters", "Argo CD": "name: root\n"}[name]
-		for _, text := range []string{root, "kind: Namespace\n", "kind: Service\n", "kind: CustomResourceDefinition\n"} {
-			if !strings.Contains(touched.String(), text) {
-				t.Errorf("%s: no seed changes a file that has %q", name, text)
+			if !strings.Contains(changedFiles.String(), tt.rootText) {
+				t.Errorf("none of %d seeds changes the root's file, which has %q", seedCount, tt.rootText)
 			}
+		})
+	}
+}
+
+// textOfChangedFiles joins the old content of the files that a scenario edits or deletes.
+func textOfChangedFiles(scenario judge.Scenario) string {
+	var text strings.Builder
+	for file, content := range scenario.Old {
+		if scenario.New[file] != content {
+			text.WriteString(content)
 		}
 	}
+	return text.String()
 }
