@@ -50,7 +50,7 @@ func TestBuildLeavesOutWhatNothingApplies(t *testing.T) {
 		t.Run(tt.Name, func(t *testing.T) {
 			output, exitCode := runWithoutBase(t, tt.Files, append([]string{"build", "."}, tt.Flags...)...)
 
-			expectResult(t, tt, output, exitCode)
+			tt.CheckResult(t, output, exitCode)
 		})
 	}
 }

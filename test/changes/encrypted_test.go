@@ -24,7 +24,7 @@ func TestAReleaseWithAnEncryptedValueIsComparedWithoutFalseFindings(t *testing.T
 
 				for _, files := range []Files{plain, encrypted} {
 					output, exitCode := runDiff(t, files, withNewTag(files))
-					expectResult(t, Case{WantOutput: "web:tag-1 -> web:tag-2"}, output, exitCode)
+					Case{WantOutput: "web:tag-1 -> web:tag-2"}.CheckResult(t, output, exitCode)
 				}
 
 				// If the release is new, no finding can be hidden as an old one.

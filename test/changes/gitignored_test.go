@@ -100,7 +100,7 @@ helmCharts: [{name: web, valuesFile: local.yaml}]
 			expectFileIsMissedOnlyIfGitShouldHaveIt(t, ignored)
 
 			output, exitCode := runDiff(t, ignored, replaceInFile(ignored, "README.md", "one", "two"))
-			expectResult(t, Case{WantExitCode: cli.ExitOK}, output, exitCode)
+			Case{WantExitCode: cli.ExitOK}.CheckResult(t, output, exitCode)
 
 			output, exitCode = runDiff(t, ignored, replaceInFile(ignored, "setup/all.yaml", "tag-1", "tag-2"))
 			if isExcused := tt.mayBeUnchecked && exitCode == cli.ExitFailure; !isExcused {

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/onsi/gomega"
-
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
@@ -71,22 +69,8 @@ func runCasesWithoutBase(t *testing.T, cases []Case) {
 
 			output, exitCode := runWithoutBase(t, tt.Files, append([]string{"validate", "."}, tt.Flags...)...)
 
-			expectResult(t, tt, output, exitCode)
+			tt.CheckResult(t, output, exitCode)
 		})
-	}
-}
-
-// expectResult compares the result of any command with what a case wants.
-func expectResult(t *testing.T, want Case, output string, exitCode int) {
-	t.Helper()
-	g := NewWithT(t)
-
-	g.Expect(Findings(output)).To(Equal(want.WantFindings), "the findings of:\n%s", output)
-	g.Expect(exitCode).To(Equal(want.WantExitCode), "the exit code of:\n%s", output)
-	g.Expect(output).To(ContainSubstring(want.WantOutput))
-	g.Expect(output).To(MatchRegexp(want.WantMatch))
-	if want.WantNoMatch != "" {
-		g.Expect(output).NotTo(MatchRegexp(want.WantNoMatch))
 	}
 }
 

@@ -69,7 +69,7 @@ func TestAMinorWarningIsNotLeftOutIfTheUserAsksAboutIt(t *testing.T) {
 			output, exitCode := runWithoutBase(t, files, args...)
 
 			want := Case{WantExitCode: tt.wantExitCode, WantFindings: tt.wantFindings, WantNoMatch: "left out"}
-			expectResult(t, want, output, exitCode)
+			want.CheckResult(t, output, exitCode)
 		})
 	}
 }

@@ -40,7 +40,7 @@ func TestOrder(t *testing.T) {
 
 			output, exitCode := runIn(t, filepath.Join(tt.Files.Write(t), "new"), "validate", ".")
 
-			expectResult(t, tt, output, exitCode)
+			tt.CheckResult(t, output, exitCode)
 		})
 	}
 }

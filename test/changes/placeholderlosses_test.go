@@ -126,7 +126,7 @@ func TestRenamingGeneratedApplicationsIsALoss(t *testing.T) {
 
 			output, exitCode := runDiff(t, before, after)
 
-			expectResult(t, Case{WantFindings: tt.wantFindings}, output, exitCode)
+			Case{WantFindings: tt.wantFindings}.CheckResult(t, output, exitCode)
 		})
 	}
 }
@@ -157,7 +157,7 @@ func TestRemovingAConfigMapThatAnotherSetUsesIsReported(t *testing.T) {
 
 	output, exitCode := runDiff(t, before, after)
 
-	expectResult(t, Case{WantFindings: []string{"warning ReferenceMissing"}}, output, exitCode)
+	Case{WantFindings: []string{"warning ReferenceMissing"}}.CheckResult(t, output, exitCode)
 }
 
 // setWithPath returns an ApplicationSet that deploys a path to each cluster, and a claim in apps/north.

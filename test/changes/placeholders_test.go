@@ -42,7 +42,7 @@ func TestAPlaceholderInAPathMatchesTheFilesOfEveryCluster(t *testing.T) {
 			}
 
 			output, exitCode := runDiff(t, files, replaceInFile(files, "README.md", "one", "two"))
-			expectResult(t, Case{WantOutput: noChangesSummary}, output, exitCode)
+			Case{WantOutput: noChangesSummary}.CheckResult(t, output, exitCode)
 
 			firstSeed := i * *hiddenSeeds
 			for seed := range *hiddenSeeds / 4 {

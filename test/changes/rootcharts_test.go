@@ -77,5 +77,5 @@ spec:
 
 	output, exitCode := runWithoutBase(t, files, "validate", ".")
 
-	expectResult(t, Case{WantExitCode: 2, WantFindings: []string{"warning RenderSkipped"}}, output, exitCode)
+	Case{WantExitCode: 2, WantFindings: []string{"warning RenderSkipped"}}.CheckResult(t, output, exitCode)
 }

@@ -114,14 +114,14 @@ func TestAReferenceForASecretsPluginIsValidOnlyUnderArgoCD(t *testing.T) {
 
 			output, exitCode := runWithoutBase(t, files, "validate", ".")
 
-			expectResult(t, tt.wantUnderArgoCD, output, exitCode)
+			tt.wantUnderArgoCD.CheckResult(t, output, exitCode)
 		})
 		t.Run(tt.host+" under Flux", func(t *testing.T) {
 			files := FluxRelease{Template: ingress, Spec: "values: {host: '" + tt.host + "'}"}.Files()
 
 			output, exitCode := runWithoutBase(t, files, "validate", ".")
 
-			expectResult(t, invalid, output, exitCode)
+			invalid.CheckResult(t, output, exitCode)
 		})
 	}
 }
