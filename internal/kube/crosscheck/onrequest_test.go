@@ -1,23 +1,62 @@
 package crosscheck_test
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
-func TestSecretsThatAnOperatorMakesOnRequest(t *testing.T) {
-	for _, c := range []struct{ spec, needed, want string }{
-		{"", "db-app", ""},
-		{"bootstrap: {initdb: {secret: {name: own}}}", "db-app", "only with spec.bootstrap.initdb.secret.name unset"},
-		{"bootstrap: {recovery: {secret: {name: own}}}", "db-app", "only with spec.bootstrap.recovery.secret.name unset"},
-		{"bootstrap: {initdb: {secret: {name: db-app}}}", "db-app", ""},
-		{"", "db-superuser", "only with spec.enableSuperuserAccess: true"},
-		{"enableSuperuserAccess: true", "db-superuser", ""},
-		{"enableSuperuserAccess: true, superuserSecret: {name: own}", "db-superuser", "only with spec.superuserSecret.name unset"},
-	} {
-		got := problems(input(t, []string{needing(c.needed), object("postgresql.cnpg.io/v1/Cluster", "db", "spec: {"+c.spec+"}"), secret("own")}))
-		if len(got) != min(1, len(c.want)) || !strings.Contains(strings.Join(got, ""), c.want) {
-			t.Errorf("%s with {%s}: got %q, want %q", c.needed, c.spec, got, c.want)
-		}
+// CloudNativePG creates the Secrets db-app and db-superuser for the Cluster "db" only with certain settings.
+func TestMissingOperatorSecretNamesTheSettingThatWouldCreateIt(t *testing.T) {
+	tests := []struct {
+		name        string
+		clusterSpec string
+		usedSecret  string
+		wantProblem string // A substring of the only problem, or empty for none.
+	}{
+		{
+			name:       "accepts the app Secret by default",
+			usedSecret: "db-app",
+		},
+		{
+			name:        "reports the app Secret if initdb names another",
+			clusterSpec: "bootstrap: {initdb: {secret: {name: own}}}",
+			usedSecret:  "db-app",
+			wantProblem: "only with spec.bootstrap.initdb.secret.name unset",
+		},
+		{
+			name:        "reports the app Secret if recovery names another",
+			clusterSpec: "bootstrap: {recovery: {secret: {name: own}}}",
+			usedSecret:  "db-app",
+			wantProblem: "only with spec.bootstrap.recovery.secret.name unset",
+		},
+		{
+			name:        "accepts the app Secret if initdb names it",
+			clusterSpec: "bootstrap: {initdb: {secret: {name: db-app}}}",
+			usedSecret:  "db-app",
+		},
+		{
+			name:        "reports the superuser Secret by default",
+			usedSecret:  "db-superuser",
+			wantProblem: "only with spec.enableSuperuserAccess: true",
+		},
+		{
+			name:        "accepts the superuser Secret with superuser access",
+			clusterSpec: "enableSuperuserAccess: true",
+			usedSecret:  "db-superuser",
+		},
+		{
+			name:        "reports the superuser Secret if the Cluster names another",
+			clusterSpec: "enableSuperuserAccess: true, superuserSecret: {name: own}",
+			usedSecret:  "db-superuser",
+			wantProblem: "only with spec.superuserSecret.name unset",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster := wholeCluster(t, []string{
+				deploymentUsingSecret(tt.usedSecret),
+				object("postgresql.cnpg.io/v1/Cluster", "db", "spec: {"+tt.clusterSpec+"}"),
+				secret("own"),
+			})
+
+			expectProblem(t, findProblems(cluster), tt.wantProblem)
+		})
 	}
 }

@@ -36,37 +36,57 @@ spec:
                 defaulted: {type: object, properties: {child: {<<: *small, default: 9}}}
 `
 
-// A CRD of a catalog compiles its rules as objects need them. In any order of objects, it must answer as one that has all rules.
-func TestRulesOfAbsentFieldsChangeNothing(t *testing.T) {
-	decode := func(text string) *unstructured.Unstructured {
-		u := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(text), u); err != nil {
-			t.Fatal(err)
-		}
-		return u
-	}
-	whole, err := definition.New([]byte(crdWithRules))
+// A CRD of a catalog compiles its CEL rules only as objects need them, so the order of the objects must not matter.
+func TestLazilyCompiledRulesGiveTheSameFindingsAsEagerlyCompiledRules(t *testing.T) {
+	eager, err := definition.New([]byte(crdWithRules))
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("compiling all rules: %v", err)
 	}
+
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		partial, err := definition.ReadCRD(decode(crdWithRules)).Versions[0].Compiled()
+		lazy, err := definition.ReadCRD(decodeManifest(t, crdWithRules)).Versions[0].Compiled()
 		if err != nil {
-			t.Fatal(err)
+			t.Fatalf("compiling the CRD lazily: %v", err)
 		}
+
 		for range 5 {
-			var wrong []string
-			for _, field := range []string{"single: 9", "list: [1, 9]", "table: {a: 9}", "parent: {}", "defaulted: {}"} {
-				if random.IntN(4) == 0 {
-					wrong = append(wrong, field)
-				}
+			invalidFields := randomInvalidFields(random)
+			spec := "{" + strings.Join(invalidFields, ", ") + "}"
+			thing := decodeManifest(t, "{apiVersion: example.com/v1, kind: Thing, metadata: {name: a}, spec: "+spec+"}")
+
+			got := lazy.Check(t.Context(), thing, nil)
+
+			if len(got) != len(invalidFields) {
+				t.Fatalf("seed %d: findings of %s = %v, want one for each field", seed, spec, got)
 			}
-			u := decode("{apiVersion: example.com/v1, kind: Thing, metadata: {name: a}, spec: {" + strings.Join(wrong, ", ") + "}}")
-			got, want := partial.Check(t.Context(), u, nil), whole.Check(t.Context(), u, nil)
-			if len(got) != len(wrong) || !reflect.DeepEqual(got, want) {
-				t.Fatalf("seed %d: %q: got %v, want %v", seed, wrong, got, want)
+			if want := eager.Check(t.Context(), thing, nil); !reflect.DeepEqual(got, want) {
+				t.Fatalf("seed %d: findings of %s = %v, want %v", seed, spec, got, want)
 			}
 		}
 	}
+}
+
+// randomInvalidFields returns some fields of a spec, each of which breaks one rule of crdWithRules.
+func randomInvalidFields(random *rand.Rand) []string {
+	var fields []string
+	for _, field := range []string{"single: 9", "list: [1, 9]", "table: {a: 9}", "parent: {}", "defaulted: {}"} {
+		if random.IntN(4) == 0 {
+			fields = append(fields, field)
+		}
+	}
+
+	return fields
+}
+
+// decodeManifest parses a YAML manifest.
+func decodeManifest(t *testing.T, text string) *unstructured.Unstructured {
+	t.Helper()
+
+	decoded := &unstructured.Unstructured{}
+	if err := yaml.Unmarshal([]byte(text), decoded); err != nil {
+		t.Fatalf("parsing the manifest: %v", err)
+	}
+
+	return decoded
 }

@@ -11,8 +11,185 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+func TestFieldsNamesAndPrintsEachChangedField(t *testing.T) {
+	tests := []struct {
+		name          string
+		before, after string
+		want          []string // The name of the field, then its diff lines. Empty if nothing is shown.
+	}{
+		{
+			name:   "matches list items by name",
+			before: `env: [{name: B}]`,
+			after:  `env: [{name: A}, {name: B}]`,
+			want:   []string{`env[name=A]`, `+ name: A`},
+		},
+		{
+			name:   "matches volume mounts by path",
+			before: `volumeMounts: [{name: a, mountPath: /x}]`,
+			after:  `volumeMounts: [{name: b, mountPath: /x}]`,
+			want:   []string{`volumeMounts[mountPath=/x].name`, `- a`, `+ b`},
+		},
+		{
+			name:   "matches ports by name if their numbers repeat",
+			before: `ports: [{name: a, port: 53}, {name: b, port: 53}]`,
+			after:  `ports: [{name: b, port: 53}]`,
+			want:   []string{`ports[name=a]`, `- name: a`, `- port: 53`},
+		},
+		{
+			name:   "shows a change of order",
+			before: `l: [{name: a}, {name: b}]`,
+			after:  `l: [{name: b}, {name: a}]`,
+			want:   []string{`l`, `+ - name=b`, `  - name=a`, `- - name=b`},
+		},
+		{
+			name:   "matches items without a key by index",
+			before: `l: [{a: 1}]`,
+			after:  `l: [{a: 2}]`,
+			want:   []string{`l[0].a`, `- 1`, `+ 2`},
+		},
+		{
+			name:   "shows a change of type",
+			before: `a: 1`,
+			after:  `a: "1"`,
+			want:   []string{`a`, `- 1`, `+ "1"`},
+		},
+		{
+			name:   "treats an empty list or map as absent",
+			before: `{}`,
+			after:  `{env: [], metadata: {labels: {}}}`,
+		},
+		{
+			name:   "shows an empty map that has a meaning",
+			before: `{}`,
+			after:  `emptyDir: {}`,
+			want:   []string{`emptyDir`, `+ {}`},
+		},
+		{
+			name:   "shows two lines of context in a text",
+			before: `a: "1\n2\n3\n4\n"`,
+			after:  `a: "1\n2\n3\n5\n"`,
+			want:   []string{`a`, `  2`, `  3`, `- 4`, `+ 5`},
+		},
+		{
+			name:   "hides chart labels and checksum annotations",
+			before: `{}`,
+			after:  `metadata: {labels: {helm.sh/chart: a}, annotations: {checksum/x: b}}`,
+		},
+		{
+			name:   "shows a chart label in a selector",
+			before: `matchLabels: {chart: a}`,
+			after:  `matchLabels: {chart: b}`,
+			want:   []string{`matchLabels.chart`, `- a`, `+ b`},
+		},
+		{
+			name:   "shows a setting that only has hash in its name",
+			before: `{}`,
+			after:  `metadata: {annotations: {hash-by: uri}}`,
+			want:   []string{`metadata.annotations.hash-by`, `+ uri`},
+		},
+		{
+			name:   "does not mask the name of a Secret",
+			before: `secretName: a`,
+			after:  `secretName: b`,
+			want:   []string{`secretName`, `- a`, `+ b`},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			fields := diff.Fields(decode(t, tt.before), decode(t, tt.after))
+
+			if got := printedLines("", fields); !slices.Equal(got, tt.want) {
+				t.Errorf("lines = %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestSecretsAreMaskedInChangedAndAddedObjects(t *testing.T) {
+	tests := []struct {
+		name     string
+		template string // Has %s in place of the secret.
+	}{
+		{name: "data of a Secret", template: `{kind: Secret, data: {a: %s}}`},
+		{name: "multi-line stringData", template: `{kind: Secret, stringData: {a: "x\n%s"}}`},
+		{name: "environment variable", template: `env: [{name: DB_PASSWORD, value: %s}]`},
+		{name: "flag with an equals sign", template: `args: [--token=%s]`},
+		{name: "flag with a separate value", template: `args: [--api-key, %s]`},
+		{name: "password in a URL", template: `url: postgres://app:%s@db/app`},
+		{name: "embedded INI", template: `conf: "a = 1\npassword = %s\n"`},
+		{name: "embedded JSON", template: `conf: '{"clientSecret":"%s"}'`},
+		{name: "embedded YAML", template: `conf: "- name: TOKEN\n  value: %s"`},
+		{name: "private key", template: `pem: "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----"`},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			const secret = "zq"
+			before := decode(t, fmt.Sprintf(tt.template, secret+"1"))
+			after := decode(t, fmt.Sprintf(tt.template, secret+"2"))
+			kind, _ := after["kind"].(string)
+
+			changes := map[string][]diff.Field{"changed": diff.Fields(before, after), "added": {{After: after}}}
+			for change, fields := range changes {
+				got := strings.Join(printedLines(kind, fields), "\n")
+				if strings.Contains(got, secret) {
+					t.Errorf("%s object = %q, want it not to reveal %q", change, got, secret)
+				}
+				if !strings.Contains(got, diff.Masked) {
+					t.Errorf("%s object = %q, want it to contain %q", change, got, diff.Masked)
+				}
+			}
+		})
+	}
+}
+
+func TestMaskRandomValuesKeepsARealChangeBesideRandomOutput(t *testing.T) {
+	render := func(port, randomID int) map[string]any {
+		return decode(t, fmt.Sprintf(`{a: "port %d\nid %d", b: [%[2]d]}`, port, randomID))
+	}
+	before := diff.MaskRandomValues(render(80, 1), render(80, 2))
+	after := diff.MaskRandomValues(render(81, 3), render(81, 4))
+
+	got := printedLines("", diff.Fields(before, after))
+
+	if want := []string{"a", "- port 80", "+ port 81", "  [random]"}; !slices.Equal(got, want) {
+		t.Errorf("lines = %q, want %q", got, want)
+	}
+}
+
+func TestFieldsAreFoundExactlyIfRandomListsDiffer(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	randomList := func() map[string]any {
+		items := make([]any, random.IntN(4))
+		for i := range items {
+			items[i] = map[string]any{"name": random.Int64N(3), "v": random.Int64N(2)}
+		}
+		return map[string]any{"l": items}
+	}
+
+	for range 2000 {
+		before, after := randomList(), randomList()
+
+		fields := diff.Fields(before, after)
+
+		differ := fmt.Sprint(before) != fmt.Sprint(after)
+		if found := len(fields) > 0; found != differ {
+			t.Fatalf("Fields(%v, %v) = %v, want fields exactly if the lists differ", before, after, fields)
+		}
+		for _, field := range fields {
+			if fmt.Sprint(field.Before) == fmt.Sprint(field.After) {
+				t.Fatalf("Fields(%v, %v) includes the unchanged field %v", before, after, field)
+			}
+		}
+		if reverse := diff.Fields(after, before); len(reverse) != len(fields) {
+			t.Fatalf("Fields(%v, %v) = %v, want as many as in reverse: %v", before, after, fields, reverse)
+		}
+	}
+}
+
+// decode parses a YAML mapping.
 func decode(t *testing.T, text string) map[string]any {
 	t.Helper()
+
 	tree, err := values.Decode([]byte(text))
 	if err != nil {
 		t.Fatal(err)
@@ -20,87 +197,17 @@ func decode(t *testing.T, text string) map[string]any {
 	return tree
 }
 
-func printed(kind string, fields []diff.Field) string {
+// printedLines returns the name and the masked diff lines of each field that is not noise.
+func printedLines(kind string, fields []diff.Field) []string {
 	masker := diff.NewMasker(values.Redactor{})
-	var out []string
-	for _, f := range fields {
-		if !f.IsNoise() {
-			out = append(append(out, f.Name), masker.Lines(kind, f)...)
-		}
-	}
-	return strings.Join(out, "|")
-}
 
-func TestFields(t *testing.T) {
-	for _, c := range []struct{ name, before, after, want string }{
-		{"inserted item", `env: [{name: B}]`, `env: [{name: A}, {name: B}]`, `env[name=A]|+ name: A`},
-		{"mount by path", `volumeMounts: [{name: a, mountPath: /x}]`, `volumeMounts: [{name: b, mountPath: /x}]`, `volumeMounts[mountPath=/x].name|- a|+ b`},
-		{"one port for two protocols", `ports: [{name: a, port: 53}, {name: b, port: 53}]`, `ports: [{name: b, port: 53}]`, `ports[name=a]|- name: a|- port: 53`},
-		{"order", `l: [{name: a}, {name: b}]`, `l: [{name: b}, {name: a}]`, `l|+ - name=b|  - name=a|- - name=b`},
-		{"items without keys", `l: [{a: 1}]`, `l: [{a: 2}]`, `l[0].a|- 1|+ 2`},
-		{"type", `a: 1`, `a: "1"`, `a|- 1|+ "1"`},
-		{"empty is absent", `{}`, `{env: [], metadata: {labels: {}}}`, ``},
-		{"empty has a meaning", `{}`, `emptyDir: {}`, `emptyDir|+ {}`},
-		{"text", `a: "1\n2\n3\n4\n"`, `a: "1\n2\n3\n5\n"`, `a|  2|  3|- 4|+ 5`},
-		{"noise", `{}`, `metadata: {labels: {helm.sh/chart: a}, annotations: {checksum/x: b}}`, ``},
-		{"selector", `matchLabels: {chart: a}`, `matchLabels: {chart: b}`, `matchLabels.chart|- a|+ b`},
-		{"setting named hash", `{}`, `metadata: {annotations: {hash-by: uri}}`, `metadata.annotations.hash-by|+ uri`},
-		{"reference to a Secret", `secretName: a`, `secretName: b`, `secretName|- a|+ b`},
-	} {
-		if got := printed("", diff.Fields(decode(t, c.before), decode(t, c.after))); got != c.want {
-			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+	var lines []string
+	for _, field := range fields {
+		if !field.IsNoise() {
+			lines = append(lines, field.Name)
+			lines = append(lines, masker.Lines(kind, field)...)
 		}
 	}
-}
 
-func TestSecretsAreMasked(t *testing.T) {
-	for _, text := range []string{
-		`{kind: Secret, data: {a: %s}}`,
-		`{kind: Secret, stringData: {a: "x\n%s"}}`,
-		`env: [{name: DB_PASSWORD, value: %s}]`,
-		`args: [--token=%s]`,
-		`args: [--api-key, %s]`,
-		`url: postgres://app:%s@db/app`,
-		`conf: "a = 1\npassword = %s\n"`,
-		`conf: '{"clientSecret":"%s"}'`,
-		`conf: "- name: TOKEN\n  value: %s"`,
-		`pem: "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----"`,
-	} {
-		before, after := decode(t, fmt.Sprintf(text, "zq1")), decode(t, fmt.Sprintf(text, "zq2"))
-		kind, _ := after["kind"].(string)
-		for _, fields := range [][]diff.Field{diff.Fields(before, after), {{After: after}}} {
-			if got := printed(kind, fields); strings.Contains(got, "zq") || !strings.Contains(got, diff.Masked) {
-				t.Errorf("%s is printed as %s", text, got)
-			}
-		}
-	}
-}
-
-func TestStableKeepsAChangeBesideRandomOutput(t *testing.T) {
-	render := func(port, id int) map[string]any {
-		return decode(t, fmt.Sprintf(`{a: "port %d\nid %d", b: [%[2]d]}`, port, id))
-	}
-	got := printed("", diff.Fields(diff.MaskRandomValues(render(80, 1), render(80, 2)), diff.MaskRandomValues(render(81, 3), render(81, 4))))
-	if want := "a|- port 80|+ port 81|  [random]"; got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
-}
-
-func TestListsDifferExactlyWhenFieldsAreFound(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
-	list := func() map[string]any {
-		items := make([]any, random.IntN(4))
-		for i := range items {
-			items[i] = map[string]any{"name": random.Int64N(3), "v": random.Int64N(2)}
-		}
-		return map[string]any{"l": items}
-	}
-	for range 2000 {
-		a, b := list(), list()
-		fields := diff.Fields(a, b)
-		same := func(f diff.Field) bool { return fmt.Sprint(f.Before) == fmt.Sprint(f.After) }
-		if (len(fields) == 0) != (fmt.Sprint(a) == fmt.Sprint(b)) || slices.ContainsFunc(fields, same) || len(fields) != len(diff.Fields(b, a)) {
-			t.Fatalf("%v and %v: %v", a, b, fields)
-		}
-	}
+	return lines
 }

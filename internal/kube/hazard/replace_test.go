@@ -10,48 +10,134 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 )
 
-func TestAStatefulSetIsReplacedOnlyIfThatAchievesTheChange(t *testing.T) {
-	const (
-		manifest = `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {
-  serviceName: headless, selector: {matchLabels: {app: a}}, persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain},
-  volumeClaimTemplates: [{metadata: {name: data}, spec: {
-    storageClassName: slow, accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}}]}}`
-		stop   = "kubectl delete statefulset db"
-		orphan = stop + " --cascade=orphan"
-	)
-	edited := func(edits []string) *unstructured.Unstructured {
-		obj := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(strings.NewReplacer(edits...).Replace(manifest)), obj); err != nil {
-			t.Fatal(err)
-		}
-		return obj
-	}
-	deletesClaims := []string{"Retain", "Delete"}
+const statefulSet = `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {
+  serviceName: headless,
+  selector: {matchLabels: {app: a}},
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain},
+  volumeClaimTemplates: [{
+    metadata: {name: data},
+    spec: {storageClassName: slow, accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}
+  }]
+}}`
 
-	for name, c := range map[string]struct {
-		before, after  []string
-		command        string
-		expands, moves bool
+// edits maps texts in statefulSet to their replacements.
+type edits map[string]string
+
+func TestReplacingAStatefulSetIsAdvisedOnlyIfThatAchievesTheChange(t *testing.T) {
+	const (
+		deleteWithPods    = "kubectl delete statefulset db"
+		deleteKeepingPods = "kubectl delete statefulset db --cascade=orphan"
+	)
+
+	tests := []struct {
+		name          string
+		before, after edits
+		wantCommand   string
+		wantExpansion bool
+		wantDataMove  bool
 	}{
-		"larger":                     {after: []string{"2Gi", "10Gi"}, command: orphan, expands: true},
-		"larger, with a default":     {after: []string{"2Gi", "10Gi", "slow", "slow, volumeMode: Filesystem"}, command: orphan, expands: true},
-		"larger, with whenDeleted":   {before: deletesClaims, after: []string{"2Gi", "10Gi"}, command: orphan, expands: true},
-		"larger, with a selector":    {after: []string{"2Gi", "10Gi", "app: a", "app: b"}, command: stop, expands: true},
-		"larger, with another class": {after: []string{"2Gi", "10Gi", "slow", "fast"}, moves: true},
-		"class in an annotation":     {after: []string{"name: data", "name: data, annotations: {volume.beta.kubernetes.io/storage-class: fast}"}, moves: true},
-		"smaller":                    {after: []string{"2Gi", "900Mi"}, moves: true},
-		"access mode":                {after: []string{"Once", "Many"}, moves: true},
-		"labels of the claims":       {after: []string{"name: data", "name: data, labels: {a: b}"}, command: orphan},
-		"Service":                    {after: []string{"headless", "other"}, command: stop},
-		"further claim":              {after: []string{"Templates: [", "Templates: [{metadata: {name: logs}}, "}, command: stop},
-		"renamed claim":              {after: []string{"name: data", "name: files"}},
-		"selector, with whenDeleted": {before: deletesClaims, after: []string{"app: a", "app: b"}},
-	} {
-		got := hazard.ReplacementOf(edited(c.before), edited(c.after))
-		expands := len(got.ClaimSteps) > 0
-		moves := strings.HasPrefix(got.Alternative, "move the data")
-		if got.Command != c.command || expands != c.expands || moves != c.moves {
-			t.Errorf("%s: got %+v", name, got)
-		}
+		{
+			name:          "a larger claim is expanded while the pods run",
+			after:         edits{"2Gi": "10Gi"},
+			wantCommand:   deleteKeepingPods,
+			wantExpansion: true,
+		},
+		{
+			name:          "a default that is spelled out does not prevent the expansion",
+			after:         edits{"2Gi": "10Gi", "slow": "slow, volumeMode: Filesystem"},
+			wantCommand:   deleteKeepingPods,
+			wantExpansion: true,
+		},
+		{
+			name:          "whenDeleted: Delete does not prevent the expansion",
+			before:        edits{"Retain": "Delete"},
+			after:         edits{"2Gi": "10Gi"},
+			wantCommand:   deleteKeepingPods,
+			wantExpansion: true,
+		},
+		{
+			name:          "a larger claim with a new selector needs new pods",
+			after:         edits{"2Gi": "10Gi", "app: a": "app: b"},
+			wantCommand:   deleteWithPods,
+			wantExpansion: true,
+		},
+		{
+			name:         "a larger claim of another class needs a move",
+			after:        edits{"2Gi": "10Gi", "slow": "fast"},
+			wantDataMove: true,
+		},
+		{
+			name: "another class in an annotation needs a move",
+			after: edits{
+				"name: data": "name: data, annotations: {volume.beta.kubernetes.io/storage-class: fast}",
+			},
+			wantDataMove: true,
+		},
+		{
+			name:         "a smaller claim needs a move",
+			after:        edits{"2Gi": "900Mi"},
+			wantDataMove: true,
+		},
+		{
+			name:         "another access mode needs a move",
+			after:        edits{"Once": "Many"},
+			wantDataMove: true,
+		},
+		{
+			name:        "new labels on the claims keep the pods",
+			after:       edits{"name: data": "name: data, labels: {a: b}"},
+			wantCommand: deleteKeepingPods,
+		},
+		{
+			name:        "another Service needs new pods",
+			after:       edits{"headless": "other"},
+			wantCommand: deleteWithPods,
+		},
+		{
+			name:        "a further claim needs new pods",
+			after:       edits{"Templates: [": "Templates: [{metadata: {name: logs}}, "},
+			wantCommand: deleteWithPods,
+		},
+		{
+			name:  "a renamed claim gets no command",
+			after: edits{"name: data": "name: files"},
+		},
+		{
+			name:   "a new selector gets no command if that would delete the claims",
+			before: edits{"Retain": "Delete"},
+			after:  edits{"app: a": "app: b"},
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			advice := hazard.ReplacementOf(editedStatefulSet(t, tt.before), editedStatefulSet(t, tt.after))
+
+			if advice.Command != tt.wantCommand {
+				t.Errorf("Command = %q, want %q", advice.Command, tt.wantCommand)
+			}
+			if got := len(advice.ClaimSteps) > 0; got != tt.wantExpansion {
+				t.Errorf("advises an expansion = %t, want %t; advice: %+v", got, tt.wantExpansion, advice)
+			}
+			if got := strings.HasPrefix(advice.Alternative, "move the data"); got != tt.wantDataMove {
+				t.Errorf("advises moving the data = %t, want %t; advice: %+v", got, tt.wantDataMove, advice)
+			}
+		})
+	}
+}
+
+// editedStatefulSet parses statefulSet after the replacements.
+func editedStatefulSet(t *testing.T, replacements edits) *unstructured.Unstructured {
+	t.Helper()
+
+	text := statefulSet
+	for from, to := range replacements {
+		text = strings.ReplaceAll(text, from, to)
+	}
+
+	object := &unstructured.Unstructured{}
+	if err := yaml.Unmarshal([]byte(text), object); err != nil {
+		t.Fatalf("parsing the StatefulSet: %v", err)
+	}
+
+	return object
 }

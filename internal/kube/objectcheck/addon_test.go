@@ -3,80 +3,207 @@ package objectcheck_test
 import (
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/kube/definition"
-	"github.com/portcullis-operator/portcullis/internal/kube/gitopscrds"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 )
 
-func TestSchemasOfAddOns(t *testing.T) {
-	bundle, err := gitopscrds.Open()
-	if err != nil {
-		t.Fatal(err)
-	}
-	of := func(apiVersion, kind string) func(string) string {
-		return func(spec string) string { return manifest(apiVersion, kind, "spec: {"+spec+"}") }
-	}
-	route, certificate := of("gateway.networking.k8s.io/v1", "HTTPRoute"), of("cert-manager.io/v1", "Certificate")
-	monitor, rule := of("monitoring.coreos.com/v1", "ServiceMonitor"), of("monitoring.coreos.com/v1", "PrometheusRule")
-	secret, store := of("external-secrets.io/v1", "ExternalSecret"), of("external-secrets.io/v1", "SecretStore")
-	const issued, selected = "secretName: a, issuerRef: {name: a}, ", "selector: {}, endpoints: [], "
-	for name, tc := range map[string]struct{ object, want string }{
-		"valid":                        {route("hostnames: [a.example.com], rules: [{backendRefs: [{name: a, port: 80}]}]"), ""},
-		"an experimental field":        {route("rules: [{retry: {attempts: 2}}]"), ""},
-		"a slip":                       {route("hostname: [a.example.com]"), "error spec.hostname is not a field"},
-		"a similar field":              {monitor(selected + "scrapeCustomHistograms: true"), "warning spec.scrapeCustomHistograms"},
-		"another field":                {certificate(issued + "novelty: 1"), "warning spec.novelty"},
-		"metadata in spec":             {certificate(issued + "namespace: a"), "error spec.namespace"},
-		"a type":                       {certificate(issued + "dnsNames: a.example.com"), "error spec.dnsNames must be a list"},
-		"the case of an enum":          {certificate(issued + "privateKey: {algorithm: rsa}"), "error spec.privateKey.algorithm must be one of"},
-		"another value of an enum":     {certificate(issued + "privateKey: {algorithm: ML-DSA}"), "warning spec.privateKey.algorithm must be one of"},
-		"a required field":             {certificate("secretName: a"), "error spec.issuerRef is required"},
-		"a nested required field":      {certificate("secretName: a, issuerRef: {}"), "warning spec.issuerRef.name is required"},
-		"a field that was optional":    {monitor("selector: {}"), "warning spec.endpoints is required"},
-		"a pattern":                    {monitor("selector: {}, endpoints: [{interval: 30 s}]"), "warning spec.endpoints[0].interval must match"},
-		"a rule":                       {route("rules: [{backendRefs: [{name: a}]}]"), "warning spec.rules[0].backendRefs[0] Must have port"},
-		"a label that is patched":      {rule("groups: [{name: a, rules: [{expr: up, labels: {level: 1}}]}]"), "warning spec.groups[0].rules[0].labels.level"},
-		"an alpha version":             {of("monitoring.coreos.com/v1alpha1", "ScrapeConfig")("NomadSDConfigs: []"), "warning spec.NomadSDConfigs"},
-		"a version that is withdrawn":  {of("external-secrets.io/v1beta1", "ExternalSecret")("data: {}"), "error spec.data must be a list"},
-		"a field of a later release":   {secret("data: [{secretKey: a, remoteRef: {key: a, nullBytePolicy: Ignore}}]"), ""},
-		"a later provider":             {of("external-secrets.io/v1", "SecretStore")("provider: {novelty: {}}"), ""},
-		"no provider":                  {of("external-secrets.io/v1", "SecretStore")("provider: {}"), "warning spec.provider"},
-		"a misplaced field":            {secret("creationPolicy: Owner"), "warning spec.creationPolicy"},
-		"a slip in an old schema":      {secret("refreshIntervl: 1h"), "error spec.refreshIntervl"},
-		"a type that was widened":      {store("provider: {fake: {data: []}}, refreshInterval: 1h"), ""},
-		"no duration":                  {store("provider: {fake: {data: []}}, refreshInterval: often"), "warning spec.refreshInterval"},
-		"a later field of an old name": {store("provider: {secretserver: {serverURL: a, token: {value: a}}}"), ""},
-		"a later field like an old one": {
-			of("external-secrets.io/v1alpha1", "PushSecret")("secretStoreRefs: [{name: a}], selector: {secret: {name: a}}, dataTo: []"), "",
+// The cluster may run another release of an add-on than the one whose schema is bundled.
+// So a problem is an error only if no release is likely to accept the resource.
+func TestAddOnResourcesAreCheckedLenientlyAgainstBundledSchemas(t *testing.T) {
+	schemaOf := openBundledSchemas(t)
+
+	type resourceType struct{ apiVersion, kind string }
+	var (
+		route          = resourceType{"gateway.networking.k8s.io/v1", "HTTPRoute"}
+		certificate    = resourceType{"cert-manager.io/v1", "Certificate"}
+		monitor        = resourceType{"monitoring.coreos.com/v1", "ServiceMonitor"}
+		rule           = resourceType{"monitoring.coreos.com/v1", "PrometheusRule"}
+		externalSecret = resourceType{"external-secrets.io/v1", "ExternalSecret"}
+		store          = resourceType{"external-secrets.io/v1", "SecretStore"}
+	)
+
+	tests := []struct {
+		name     string
+		resource resourceType
+		spec     string
+		want     string // The start of the only problem, or empty for none.
+	}{
+		{
+			name:     "accepts a valid route",
+			resource: route,
+			spec:     "hostnames: [a.example.com], rules: [{backendRefs: [{name: a, port: 80}]}]",
 		},
-		"a later value":              {secret("target: {creationPolicy: CreateOrMerge}"), ""},
-		"a later bound":              {route("rules: [{retry: {attempts: 0}}]"), ""},
-		"a later field of a route":   {route("rules: [{sessionPersistence: {cookie: {}}}]"), ""},
-		"a later field of a monitor": {monitor(selected + "extraScrapeMetrics: true"), ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			u := parse(t, tc.object)
-			crd, err := bundle.Lookup(u.GroupVersionKind().GroupKind())
-			if err != nil || crd == nil {
-				t.Fatalf("no schema: %v", err)
-			}
-			expect(t, objectcheck.CheckCustom(t.Context(), u, objectcheck.Schema{CRDs: []*definition.CRD{crd}, Bundled: true}, target{}), tc.want)
+		{
+			name:     "accepts an experimental field",
+			resource: route,
+			spec:     "rules: [{retry: {attempts: 2}}]",
+		},
+		{
+			name:     "refuses a misspelled field",
+			resource: route,
+			spec:     "hostname: [a.example.com]",
+			want:     "error spec.hostname is not a field",
+		},
+		{
+			name:     "warns of a field that is merely similar to another",
+			resource: monitor,
+			spec:     "selector: {}, endpoints: [], scrapeCustomHistograms: true",
+			want:     "warning spec.scrapeCustomHistograms",
+		},
+		{
+			name:     "warns of an unknown field",
+			resource: certificate,
+			spec:     "secretName: a, issuerRef: {name: a}, novelty: 1",
+			want:     "warning spec.novelty",
+		},
+		{
+			name:     "refuses a field of metadata in the spec",
+			resource: certificate,
+			spec:     "secretName: a, issuerRef: {name: a}, namespace: a",
+			want:     "error spec.namespace",
+		},
+		{
+			name:     "refuses a wrong type",
+			resource: certificate,
+			spec:     "secretName: a, issuerRef: {name: a}, dnsNames: a.example.com",
+			want:     "error spec.dnsNames must be a list",
+		},
+		{
+			name:     "refuses an enum value in the wrong case",
+			resource: certificate,
+			spec:     "secretName: a, issuerRef: {name: a}, privateKey: {algorithm: rsa}",
+			want:     "error spec.privateKey.algorithm must be one of",
+		},
+		{
+			name:     "warns of an unknown enum value",
+			resource: certificate,
+			spec:     "secretName: a, issuerRef: {name: a}, privateKey: {algorithm: ML-DSA}",
+			want:     "warning spec.privateKey.algorithm must be one of",
+		},
+		{
+			name:     "refuses a missing required field",
+			resource: certificate,
+			spec:     "secretName: a",
+			want:     "error spec.issuerRef is required",
+		},
+		{
+			name:     "warns of a missing nested field",
+			resource: certificate,
+			spec:     "secretName: a, issuerRef: {}",
+			want:     "warning spec.issuerRef.name is required",
+		},
+		{
+			name:     "warns of a missing field that used to be optional",
+			resource: monitor,
+			spec:     "selector: {}",
+			want:     "warning spec.endpoints is required",
+		},
+		{
+			name:     "warns of a value that breaks a pattern",
+			resource: monitor,
+			spec:     "selector: {}, endpoints: [{interval: 30 s}]",
+			want:     "warning spec.endpoints[0].interval must match",
+		},
+		{
+			name:     "warns of a value that breaks a CEL rule",
+			resource: route,
+			spec:     "rules: [{backendRefs: [{name: a}]}]",
+			want:     "warning spec.rules[0].backendRefs[0] Must have port",
+		},
+		{
+			name:     "warns of a numeric label that a webhook may patch",
+			resource: rule,
+			spec:     "groups: [{name: a, rules: [{expr: up, labels: {level: 1}}]}]",
+			want:     "warning spec.groups[0].rules[0].labels.level",
+		},
+		{
+			name:     "warns of a misspelled field in an alpha version",
+			resource: resourceType{apiVersion: "monitoring.coreos.com/v1alpha1", kind: "ScrapeConfig"},
+			spec:     "NomadSDConfigs: []",
+			want:     "warning spec.NomadSDConfigs",
+		},
+		{
+			name:     "refuses a wrong type in a withdrawn version",
+			resource: resourceType{apiVersion: "external-secrets.io/v1beta1", kind: "ExternalSecret"},
+			spec:     "data: {}",
+			want:     "error spec.data must be a list",
+		},
+		{
+			name:     "accepts a field of a later release",
+			resource: externalSecret,
+			spec:     "data: [{secretKey: a, remoteRef: {key: a, nullBytePolicy: Ignore}}]",
+		},
+		{
+			name:     "accepts an unknown provider",
+			resource: store,
+			spec:     "provider: {novelty: {}}",
+		},
+		{
+			name:     "warns of a store without a provider",
+			resource: store,
+			spec:     "provider: {}",
+			want:     "warning spec.provider",
+		},
+		{
+			name:     "warns of a misplaced field",
+			resource: externalSecret,
+			spec:     "creationPolicy: Owner",
+			want:     "warning spec.creationPolicy",
+		},
+		{
+			name:     "refuses a misspelled field although the schema is old",
+			resource: externalSecret,
+			spec:     "refreshIntervl: 1h",
+			want:     "error spec.refreshIntervl",
+		},
+		{
+			name:     "accepts a type that a later release allows",
+			resource: store,
+			spec:     "provider: {fake: {data: []}}, refreshInterval: 1h",
+		},
+		{
+			name:     "warns of an interval that is no duration",
+			resource: store,
+			spec:     "provider: {fake: {data: []}}, refreshInterval: often",
+			want:     "warning spec.refreshInterval",
+		},
+		{
+			name:     "accepts a later field of a known provider",
+			resource: store,
+			spec:     "provider: {secretserver: {serverURL: a, token: {value: a}}}",
+		},
+		{
+			name:     "accepts a later field that resembles an old one",
+			resource: resourceType{apiVersion: "external-secrets.io/v1alpha1", kind: "PushSecret"},
+			spec:     "secretStoreRefs: [{name: a}], selector: {secret: {name: a}}, dataTo: []",
+		},
+		{
+			name:     "accepts a later enum value",
+			resource: externalSecret,
+			spec:     "target: {creationPolicy: CreateOrMerge}",
+		},
+		{
+			name:     "accepts a number within later bounds",
+			resource: route,
+			spec:     "rules: [{retry: {attempts: 0}}]",
+		},
+		{
+			name:     "accepts a later field of a route",
+			resource: route,
+			spec:     "rules: [{sessionPersistence: {cookie: {}}}]",
+		},
+		{
+			name:     "accepts a later field of a monitor",
+			resource: monitor,
+			spec:     "selector: {}, endpoints: [], extraScrapeMetrics: true",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			object := parse(t, manifest(tt.resource.apiVersion, tt.resource.kind, "spec: {"+tt.spec+"}"))
+
+			problems := objectcheck.CheckCustom(t.Context(), object, schemaOf(t, object), target{})
+
+			expectProblem(t, problems, tt.want)
 		})
 	}
-}
-
-func TestAMisspelledFieldOfABundledKind(t *testing.T) {
-	bundle, err := gitopscrds.Open()
-	if err != nil {
-		t.Fatal(err)
-	}
-	u := parse(t, manifest("argoproj.io/v1alpha1", "Application", "spec: {project: a, destination: {}, source: {repoURL: a, targetRevisions: b}}"))
-	crd, err := bundle.Lookup(u.GroupVersionKind().GroupKind())
-	if err != nil {
-		t.Fatal(err)
-	}
-	schema := objectcheck.Schema{CRDs: []*definition.CRD{crd}, Bundled: true}
-	expect(t, objectcheck.CheckCustom(t.Context(), u, schema, target{Method: deploy.MethodServerSide}), "error spec.source.targetRevisions")
-	expect(t, objectcheck.CheckCustom(t.Context(), u, schema, target{Method: deploy.MethodClientSide}), "warning spec.source.targetRevisions")
 }

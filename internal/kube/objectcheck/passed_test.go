@@ -10,23 +10,47 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 )
 
-func TestPassedNeverHidesAProblem(t *testing.T) {
-	random, passed, clean := rand.New(rand.NewPCG(1, 2)), objectcheck.NewPassed(), map[bool]int{}
-	values := []any{int64(80), "80", 80.5, "http", "${port}", nil, true, []any{}, map[string]any{}}
+// Passed remembers the objects that had no problem, to skip their next check.
+func TestCacheOfPassedObjectsNeverHidesAProblem(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	cache := objectcheck.NewPassed()
+
+	var valid, invalid int
 	for range 1000 {
-		port := map[string]any{"port": values[random.IntN(len(values))], "name": values[random.IntN(len(values))]}
-		u := &unstructured.Unstructured{Object: map[string]any{
-			"apiVersion": "v1", "kind": "Service", "metadata": map[string]any{"name": "web"},
-			"spec": map[string]any{"ports": []any{port, port}[random.IntN(2):]},
-		}}
-		target := objectcheck.Target{Literal: random.IntN(2) == 0}
-		want := objectcheck.Check(t.Context(), u, target)
-		if got := passed.Check(t.Context(), u, target); len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
-			t.Fatalf("%v: got %v, want %v", u.Object, got, want)
+		service := randomService(random)
+		cluster := objectcheck.Target{Literal: random.IntN(2) == 0}
+		want := objectcheck.Check(t.Context(), service, cluster)
+
+		got := cache.Check(t.Context(), service, cluster)
+
+		if len(got) == 0 && len(want) == 0 {
+			valid++
+			continue
 		}
-		clean[len(want) == 0]++
+		invalid++
+		if !reflect.DeepEqual(got, want) {
+			t.Fatalf("cached problems of %v = %v, want %v", service.Object, got, want)
+		}
 	}
-	if clean[true] < 20 || clean[false] < 20 {
-		t.Errorf("the objects are too much alike: %v", clean)
+
+	if min(valid, invalid) < 20 {
+		t.Errorf("checked %d valid and %d invalid Services, want at least 20 of each", valid, invalid)
 	}
+}
+
+// randomService returns a Service that lists one port once or twice. Its values are easily confused, as 80 and "80".
+func randomService(random *rand.Rand) *unstructured.Unstructured {
+	values := []any{int64(80), "80", 80.5, "http", "${port}", nil, true, []any{}, map[string]any{}}
+	port := map[string]any{"port": values[random.IntN(len(values))], "name": values[random.IntN(len(values))]}
+	ports := []any{port}
+	if random.IntN(2) == 0 {
+		ports = append(ports, port)
+	}
+
+	return &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1",
+		"kind":       "Service",
+		"metadata":   map[string]any{"name": "web"},
+		"spec":       map[string]any{"ports": ports},
+	}}
 }

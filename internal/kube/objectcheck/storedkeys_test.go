@@ -1,26 +1,42 @@
 package objectcheck_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 )
 
-func TestIdentityIsTheStoredOne(t *testing.T) {
-	for storedRule, object := range map[string]string{
-		"is an unknown field (did you mean command?)":  pod("comand: [a]", ""),
-		"batch/v1beta1 was removed in Kubernetes 1.25": manifest("batch/v1beta1", "CronJob", ""),
-	} {
-		u := parse(t, object)
-		problems := slices.Concat(objectcheck.Check(t.Context(), u, target{}), objectcheck.CheckAPIServed(u, target{}))
-		if len(problems) != 1 {
-			t.Fatalf("%s: got %d problems, want 1", object, len(problems))
-		}
+// Users store the identities of findings, so rewording a message must not change its identity.
+func TestProblemKeepsTheIdentityOfItsEarlierWording(t *testing.T) {
+	tests := []struct {
+		name           string
+		earlierWording string
+		object         string
+	}{
+		{
+			name:           "unknown field",
+			earlierWording: "is an unknown field (did you mean command?)",
+			object:         pod(fields{container: "comand: [a]"}),
+		},
+		{
+			name:           "removed API",
+			earlierWording: "batch/v1beta1 was removed in Kubernetes 1.25",
+			object:         manifest("batch/v1beta1", "CronJob", ""),
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			object := parse(t, tt.object)
 
-		stored := objectcheck.Problem{Path: problems[0].Path, Rule: storedRule}
-		if problems[0].Identity(u) != stored.Identity(u) {
-			t.Errorf("the identity of %q is not that of %q", problems[0].Rule, storedRule)
-		}
+			problems := checkBuiltIn(t, object, target{})
+			if len(problems) != 1 {
+				t.Fatalf("problems = %v, want one", problems)
+			}
+
+			stored := objectcheck.Problem{Path: problems[0].Path, Rule: tt.earlierWording}
+			if got, want := problems[0].Identity(object), stored.Identity(object); got != want {
+				t.Errorf("Identity() = %v, want %v", got, want)
+			}
+		})
 	}
 }

@@ -9,22 +9,52 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-func TestASidecarIsNoActivity(t *testing.T) {
-	job := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"template": map[string]any{"spec": map[string]any{
+func TestMainContainerActivityIgnoresARunningSidecar(t *testing.T) {
+	podSpec := map[string]any{
 		"containers": []any{map[string]any{"name": "proxy"}, map[string]any{"name": "migrations"}},
-	}}}}}
-	runs := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
-	for name, tc := range map[string]struct {
-		main             corev1.ContainerState
-		working, started bool
+	}
+	job := &unstructured.Unstructured{Object: map[string]any{
+		"spec": map[string]any{"template": map[string]any{"spec": podSpec}},
+	}}
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+
+	tests := []struct {
+		name        string
+		mainState   corev1.ContainerState
+		wantWorking bool
+		wantStarted bool
 	}{
-		"no image": {main: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}},
-		"running":  {main: runs, working: true, started: true},
-		"ended":    {main: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}, started: true},
-	} {
-		pod := corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "proxy", State: runs}, {Name: "migrations", State: tc.main}}}}
-		if working, started := readiness.MainContainerActivity(job, []corev1.Pod{pod}); working != tc.working || started != tc.started {
-			t.Errorf("%s: working is %t and started %t", name, working, started)
-		}
+		{
+			name:      "not started while the main container waits for its image",
+			mainState: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}},
+		},
+		{
+			name:        "working while the main container runs",
+			mainState:   running,
+			wantWorking: true,
+			wantStarted: true,
+		},
+		{
+			name:        "no longer working after the main container ends",
+			mainState:   corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}},
+			wantStarted: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			pod := corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
+				{Name: "proxy", State: running},
+				{Name: "migrations", State: tt.mainState},
+			}}}
+
+			working, started := readiness.MainContainerActivity(job, []corev1.Pod{pod})
+
+			if working != tt.wantWorking {
+				t.Errorf("working = %v, want %v", working, tt.wantWorking)
+			}
+			if started != tt.wantStarted {
+				t.Errorf("started = %v, want %v", started, tt.wantStarted)
+			}
+		})
 	}
 }

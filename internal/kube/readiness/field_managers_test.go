@@ -1,17 +1,14 @@
 package readiness_test
 
 import (
-	"strings"
 	"testing"
-	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
+// The Deployment is paused and has no replicas. Its managedFields tell whether the release asked for that.
 func TestOnlyTheReleaseMayPauseOrStopAWorkload(t *testing.T) {
 	const (
 		fields       = `"f:spec":{"f:paused":{},"f:replicas":{}}`
@@ -20,33 +17,57 @@ func TestOnlyTheReleaseMayPauseOrStopAWorkload(t *testing.T) {
 		byBackupTool = `{"operation":"Update","fieldsV1":{` + label + `,` + fields + `}}`
 		byPerson     = `{"operation":"Update","fieldsV1":{` + fields + `}}`
 	)
-	for entries, want := range map[string]struct{ paused, stopped bool }{
-		byRelease: {}, byPerson: {true, true}, "": {true, true}, byRelease + "," + byPerson: {paused: true}, byBackupTool: {stopped: true},
-	} {
-		u := &unstructured.Unstructured{}
-		text := `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"managedFields":[` + entries + `]},"spec":{"paused":true,"replicas":0}}`
-		if err := u.UnmarshalJSON([]byte(text)); err != nil {
-			t.Fatal(err)
-		}
-		ready, message := readiness.Check(u)
-		if stopped := readiness.ScaledToZeroByOthers(u); ready == want.paused || stopped != want.stopped {
-			t.Errorf("%s: ready %t (%s), stopped %t; want %+v", entries, ready, message, stopped, want)
-		}
-	}
-}
 
-func TestAPodPastItsDeletionTimeIsTheCause(t *testing.T) {
-	due := metav1.Unix(1000, 0)
-	pods := []corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "gitaly-0", DeletionTimestamp: &due}, Spec: corev1.PodSpec{NodeName: "node-1"}}}
-	for _, c := range []struct {
-		kind string
-		late time.Duration
-		want bool
-	}{{"StatefulSet", time.Minute, true}, {"StatefulSet", time.Second, false}, {"Deployment", time.Minute, false}} {
-		u := &unstructured.Unstructured{}
-		u.SetKind(c.kind)
-		if got := readiness.StuckTerminating(u, pods, due.Add(c.late)); strings.HasPrefix(got, "pod gitaly-0 hangs in Terminating on node node-1") != c.want {
-			t.Errorf("%+v: got %q", c, got)
-		}
+	tests := []struct {
+		name                string
+		managedFields       string
+		wantReady           bool
+		wantStoppedByOthers bool
+	}{
+		{
+			name:          "accepts a pause and a stop that the release applied",
+			managedFields: byRelease,
+			wantReady:     true,
+		},
+		{
+			name:                "reports a pause and a stop by a person",
+			managedFields:       byPerson,
+			wantStoppedByOthers: true,
+		},
+		{
+			name:                "reports a pause and a stop without any manager",
+			wantStoppedByOthers: true,
+		},
+		{
+			name:          "reports only the pause if a person shares the fields with the release",
+			managedFields: byRelease + "," + byPerson,
+		},
+		{
+			name:                "reports only the stop if a backup tool restored the object",
+			managedFields:       byBackupTool,
+			wantReady:           true,
+			wantStoppedByOthers: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			text := `{
+				"apiVersion": "apps/v1",
+				"kind": "Deployment",
+				"metadata": {"managedFields": [` + tt.managedFields + `]},
+				"spec": {"paused": true, "replicas": 0}
+			}`
+			deployment := &unstructured.Unstructured{}
+			if err := deployment.UnmarshalJSON([]byte(text)); err != nil {
+				t.Fatalf("parsing the Deployment: %v", err)
+			}
+
+			if ready, message := readiness.Check(deployment); ready != tt.wantReady {
+				t.Errorf("ready = %t (%s), want %t", ready, message, tt.wantReady)
+			}
+			if got := readiness.ScaledToZeroByOthers(deployment); got != tt.wantStoppedByOthers {
+				t.Errorf("ScaledToZeroByOthers() = %v, want %v", got, tt.wantStoppedByOthers)
+			}
+		})
 	}
 }

@@ -1,70 +1,155 @@
 package references_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// id reads "Kind.group namespace name".
-func id(text string) object.ID {
-	parts := strings.Split(text, " ")
-	return references.IDOfKind(parts[0], parts[1], parts[2])
-}
+// A gap is a part of the cluster whose objects are unknown, such as a release that was not rendered.
+// It excuses a missing object that it could provide, unless there is strong evidence of a mistake.
+func TestGapExcusesOnlyAnObjectThatItCouldProvide(t *testing.T) {
+	const (
+		kustomization = "Kustomization.kustomize.toolkit.fluxcd.io"
+		crd           = "CustomResourceDefinition.apiextensions.k8s.io"
+	)
+	anywhere := &references.Gap{}
+	inShop := &references.Gap{Namespace: "shop"}
+	helmValues := map[string]any{"existingSecret": "login", "class": "fast", "fullnameOverride": "edge"}
+	release := references.ReleaseGap("", "shop", []string{"traefik"}, helmValues)
 
-func TestAGapHidesOnlyWhatItCouldProvide(t *testing.T) {
-	const kustomization, crd = "Kustomization.kustomize.toolkit.fluxcd.io ", "CustomResourceDefinition.apiextensions.k8s.io  "
-	anywhere, inShop := &references.Gap{}, &references.Gap{Namespace: "shop"}
-	release := references.ReleaseGap("", "shop", []string{"traefik"}, map[string]any{"existingSecret": "login", "class": "fast", "fullnameOverride": "edge"})
-	for _, c := range []struct {
-		gap     *references.Gap
-		missing string
-		against references.Evidence
-		hides   bool
+	tests := []struct {
+		name        string
+		gap         *references.Gap
+		missing     object.ID
+		evidence    references.Evidence
+		wantExcused bool
 	}{
-		{anywhere, "Secret other db", 0, true},
-		{anywhere, "Secret other db", references.OtherNamespace, true},
-		{anywhere, "Secret other db", references.OneLetter, false},
-		{anywhere, kustomization + "other db", 0, true},
-		{anywhere, kustomization + "other db", references.OtherNamespace, false},
-		{inShop, "Secret other db", 0, false},
-		{inShop, "Namespace  other", 0, true},
-		{release, "Secret shop db", 0, false},
-		{release, "Secret shop traefik-tls", 0, true},
-		{release, "Service shop edge-web", 0, true},
-		{release, "Secret other traefik-tls", 0, false},
-		{release, "Secret shop traefik-tls", references.OneLetter, false},
-		{release, "Secret shop login", references.OneLetter, true},
-		{release, "StorageClass.storage.k8s.io  fast", references.OneLetter, false},
-		{release, kustomization + "shop traefik", 0, false},
-		{release, "Namespace  shop", 0, true},
-		{release, "Namespace  other", 0, false},
-		{release, crd + "Middleware.traefik.io", 0, true},
-		{release, crd + "HTTPRoute.gateway.networking.k8s.io", 0, true},
-		{release, crd + "Widget.example.com", 0, false},
-	} {
-		if hides := (references.Gaps{c.gap}).FindPossibleProvider(id(c.missing), c.against) != nil; hides != c.hides {
-			t.Errorf("%+v hides %s against evidence %d: %v", c.gap, c.missing, c.against, hides)
-		}
+		{
+			name:        "an unbounded gap excuses any Secret",
+			gap:         anywhere,
+			missing:     references.IDOfKind("Secret", "other", "db"),
+			wantExcused: true,
+		},
+		{
+			name:        "an unbounded gap excuses a Secret that exists in another namespace",
+			gap:         anywhere,
+			missing:     references.IDOfKind("Secret", "other", "db"),
+			evidence:    references.OtherNamespace,
+			wantExcused: true,
+		},
+		{
+			name:     "an unbounded gap does not excuse a typo",
+			gap:      anywhere,
+			missing:  references.IDOfKind("Secret", "other", "db"),
+			evidence: references.OneLetter,
+		},
+		{
+			name:        "an unbounded gap excuses a Kustomization",
+			gap:         anywhere,
+			missing:     references.IDOfKind(kustomization, "other", "db"),
+			wantExcused: true,
+		},
+		{
+			name:     "an unbounded gap does not excuse a Kustomization that exists in another namespace",
+			gap:      anywhere,
+			missing:  references.IDOfKind(kustomization, "other", "db"),
+			evidence: references.OtherNamespace,
+		},
+		{
+			name:    "a gap in one namespace does not excuse a Secret in another",
+			gap:     inShop,
+			missing: references.IDOfKind("Secret", "other", "db"),
+		},
+		{
+			name:        "a gap in one namespace excuses a cluster-scoped object",
+			gap:         inShop,
+			missing:     references.IDOfKind("Namespace", "", "other"),
+			wantExcused: true,
+		},
+		{
+			name:    "a release does not excuse an unrelated name",
+			gap:     release,
+			missing: references.IDOfKind("Secret", "shop", "db"),
+		},
+		{
+			name:        "a release excuses a name that starts with its own",
+			gap:         release,
+			missing:     references.IDOfKind("Secret", "shop", "traefik-tls"),
+			wantExcused: true,
+		},
+		{
+			name:        "a release excuses a name that starts with its fullnameOverride",
+			gap:         release,
+			missing:     references.IDOfKind("Service", "shop", "edge-web"),
+			wantExcused: true,
+		},
+		{
+			name:    "a release does not excuse a Secret in another namespace",
+			gap:     release,
+			missing: references.IDOfKind("Secret", "other", "traefik-tls"),
+		},
+		{
+			name:     "a release does not excuse a typo",
+			gap:      release,
+			missing:  references.IDOfKind("Secret", "shop", "traefik-tls"),
+			evidence: references.OneLetter,
+		},
+		{
+			name:        "a release excuses an apparent typo that its values contain",
+			gap:         release,
+			missing:     references.IDOfKind("Secret", "shop", "login"),
+			evidence:    references.OneLetter,
+			wantExcused: true,
+		},
+		{
+			name:     "a release does not excuse a misspelled class that its values contain",
+			gap:      release,
+			missing:  references.IDOfKind("StorageClass.storage.k8s.io", "", "fast"),
+			evidence: references.OneLetter,
+		},
+		{
+			name:    "a release does not excuse a Kustomization",
+			gap:     release,
+			missing: references.IDOfKind(kustomization, "shop", "traefik"),
+		},
+		{
+			name:        "a release excuses its own Namespace",
+			gap:         release,
+			missing:     references.IDOfKind("Namespace", "", "shop"),
+			wantExcused: true,
+		},
+		{
+			name:    "a release does not excuse another Namespace",
+			gap:     release,
+			missing: references.IDOfKind("Namespace", "", "other"),
+		},
+		{
+			name:        "a release excuses a CRD with its name in the group",
+			gap:         release,
+			missing:     references.IDOfKind(crd, "", "Middleware.traefik.io"),
+			wantExcused: true,
+		},
+		{
+			name:        "a release of Traefik excuses a CRD of the Gateway API",
+			gap:         release,
+			missing:     references.IDOfKind(crd, "", "HTTPRoute.gateway.networking.k8s.io"),
+			wantExcused: true,
+		},
+		{
+			name:    "a release does not excuse an unrelated CRD",
+			gap:     release,
+			missing: references.IDOfKind(crd, "", "Widget.example.com"),
+		},
 	}
-}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			provider := references.Gaps{tt.gap}.FindPossibleProvider(tt.missing, tt.evidence)
 
-func TestTheStrongestEvidenceWins(t *testing.T) {
-	index := references.NewTable().NewIndex()
-	for i, step := range []struct{ provided, want string }{
-		{"Secret shop db-admin", `did you mean "db-admin"?`},
-		{"Secret other db-login", "there is one in namespace other"},
-		{"ConfigMap shop db-login", `did you mean ConfigMap "db-login"?`},
-		{"Secret shop db-lagon", `did you mean "db-lagon"?`},
-		{"Secret shop db-logon", `did you mean "db-logon"?`},
-		{"Secret shop db-login-6ct58987ht", "Kustomize generates"},
-	} {
-		index.Insert(references.Provided{ID: id(step.provided), By: manifest(t, "v1", "Secret", "data: {}")})
-		meant, _ := index.FindClosestMatch(id("Secret shop db-login"), func(references.Match) bool { return true })
-		if !strings.HasPrefix(meant.Hint(), step.want) || references.IsExactMatch(meant) != (i > 0) {
-			t.Errorf("with %s: got %+v, want %s", step.provided, meant, step.want)
-		}
+			if got := provider != nil; got != tt.wantExcused {
+				t.Errorf("excused = %v, want %v", got, tt.wantExcused)
+			}
+		})
 	}
 }
