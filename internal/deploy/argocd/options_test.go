@@ -9,34 +9,81 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 )
 
-func TestOnlyForceWithReplaceRecreates(t *testing.T) {
-	for options, want := range map[string]bool{
-		"": false, "Force=true": false, "Replace=true": false, "Force=false,Replace=true": false,
-		"Force=true,Replace=true": true, "Replace=true, Prune=false, Force=true": true,
-	} {
-		if got := argocd.RecreatedOnSync(map[string]string{argocd.AnnotationSyncOptions: options}); got != want {
-			t.Errorf("%q: got %v, want %v", options, got, want)
-		}
+func TestOnlyForceWithReplaceRecreatesAnObjectOnEverySync(t *testing.T) {
+	tests := []struct {
+		name    string
+		options string
+		want    bool
+	}{
+		{name: "no options"},
+		{name: "Force alone", options: "Force=true"},
+		{name: "Replace alone", options: "Replace=true"},
+		{name: "Replace with Force turned off", options: "Force=false,Replace=true"},
+		{name: "Force and Replace", options: "Force=true,Replace=true", want: true},
+		{name: "both among other options", options: "Replace=true, Prune=false, Force=true", want: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			annotations := map[string]string{argocd.AnnotationSyncOptions: tt.options}
+
+			if got := argocd.RecreatedOnSync(annotations); got != tt.want {
+				t.Errorf("RecreatedOnSync() = %v, want %v", got, tt.want)
+			}
+		})
 	}
 }
 
-func TestPruneProtection(t *testing.T) {
-	type texts = map[string]string
-	tracked := texts{"app.kubernetes.io/instance": "git"}
-	all := texts{argocd.AnnotationSyncOptions: "Prune=false,Delete=false", argocd.AnnotationCompareOptions: "IgnoreExtraneous"}
-	for name, c := range map[string]struct{ labels, annotations, want texts }{
-		"no instance label":   {labels: texts{"app": "gitlab"}},
-		"the default label":   {labels: tracked, want: all},
-		"Argo CD's own label": {labels: texts{"argocd.argoproj.io/instance": "git"}, want: all},
-		"protected already":   {labels: tracked, annotations: all},
-		"other options stay": {
-			labels:      tracked,
-			annotations: texts{argocd.AnnotationSyncOptions: "Validate=false, Prune=false", argocd.AnnotationCompareOptions: "IgnoreExtraneous"},
-			want:        texts{argocd.AnnotationSyncOptions: "Validate=false,Prune=false,Delete=false"},
+// Argo CD takes an object with its instance label for its own, and prunes it if it is not in Git.
+func TestPruneProtectionReturnsTheAnnotationsThatATrackedObjectLacks(t *testing.T) {
+	type stringMap = map[string]string
+	tracked := stringMap{"app.kubernetes.io/instance": "git"}
+	fullProtection := stringMap{
+		argocd.AnnotationSyncOptions:    "Prune=false,Delete=false",
+		argocd.AnnotationCompareOptions: "IgnoreExtraneous",
+	}
+
+	tests := []struct {
+		name        string
+		labels      stringMap
+		annotations stringMap
+		want        stringMap
+	}{
+		{
+			name:   "adds nothing without an instance label",
+			labels: stringMap{"app": "gitlab"},
 		},
-	} {
-		if diff := cmp.Diff(c.want, argocd.PruneProtection(c.labels, c.annotations), cmpopts.EquateEmpty()); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", name, diff)
-		}
+		{
+			name:   "protects an object with the default instance label",
+			labels: tracked,
+			want:   fullProtection,
+		},
+		{
+			name:   "protects an object with Argo CD's own instance label",
+			labels: stringMap{"argocd.argoproj.io/instance": "git"},
+			want:   fullProtection,
+		},
+		{
+			name:        "adds nothing to a protected object",
+			labels:      tracked,
+			annotations: fullProtection,
+		},
+		{
+			name:   "keeps the other sync options",
+			labels: tracked,
+			annotations: stringMap{
+				argocd.AnnotationSyncOptions:    "Validate=false, Prune=false",
+				argocd.AnnotationCompareOptions: "IgnoreExtraneous",
+			},
+			want: stringMap{argocd.AnnotationSyncOptions: "Validate=false,Prune=false,Delete=false"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := argocd.PruneProtection(tt.labels, tt.annotations)
+
+			if diff := cmp.Diff(tt.want, got, cmpopts.EquateEmpty()); diff != "" {
+				t.Errorf("PruneProtection() (-want +got):\n%s", diff)
+			}
+		})
 	}
 }

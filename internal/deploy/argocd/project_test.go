@@ -8,72 +8,256 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/manifest"
 )
 
-func TestPermissions(t *testing.T) {
-	p := Project{
-		SourceRepos:                []string{"https://git.example.com/shop/*", "git@git.example.com:ops/fleet.git"},
-		Destinations:               []Destination{{Server: "https://prod", Namespace: "shop-*"}},
+func TestProjectPermitsSourcesThatMatchItsPatterns(t *testing.T) {
+	allowList := Project{SourceRepos: []string{"https://git.example.com/shop/*", "git@git.example.com:ops/fleet.git"}}
+	denyList := Project{SourceRepos: []string{"*", "!https://git.example.com/**"}}
+
+	tests := []struct {
+		name    string
+		project Project
+		url     string
+		want    bool
+	}{
+		{
+			name:    "ignores case and the .git suffix",
+			project: allowList,
+			url:     "https://git.example.com/Shop/web.git",
+			want:    true,
+		},
+		{
+			name:    "matches only one level with one star",
+			project: allowList,
+			url:     "https://git.example.com/shop/a/b",
+		},
+		{
+			name:    "treats both forms of an SSH address alike",
+			project: allowList,
+			url:     "ssh://git@git.example.com/ops/fleet",
+			want:    true,
+		},
+		{
+			name:    "refuses a denied source despite a wildcard",
+			project: denyList,
+			url:     "https://git.example.com/a/b",
+		},
+		{
+			name:    "permits other sources if it has only a denial",
+			project: projectWithSpec(t, "sourceRepos: ['!https://git.example.com/**']"),
+			url:     "https://example.org/a",
+			want:    true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := tt.project.PermitsSource(tt.url); got != tt.want {
+				t.Errorf("PermitsSource() = %v, want %v", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestProjectPermitsDestinationsThatMatchAnEntryAndNoDenial(t *testing.T) {
+	anywhere := Destination{Server: "*", Name: "*", Namespace: "*"}
+	prodByURL := Destination{Server: "https://prod", Namespace: "a"}
+	prodByName := Destination{Name: "prod", Namespace: "a"}
+	shopsInProd := Destination{Server: "https://prod", Namespace: "shop-*"}
+
+	tests := []struct {
+		name        string
+		entries     []Destination
+		destination Destination
+		want        bool
+	}{
+		{
+			name:        "permits a namespace that matches a pattern",
+			entries:     []Destination{shopsInProd},
+			destination: Destination{Server: "https://prod", Namespace: "shop-web"},
+			want:        true,
+		},
+		{
+			name:        "refuses another server",
+			entries:     []Destination{shopsInProd},
+			destination: Destination{Server: "https://test", Namespace: "shop-web"},
+		},
+		{
+			name:        "permits a name that may stand for the listed URL",
+			entries:     []Destination{shopsInProd},
+			destination: Destination{Name: "prod", Namespace: "shop-web"},
+			want:        true,
+		},
+		{
+			name:        "refuses a namespace that is denied on every server",
+			entries:     []Destination{{Server: "*", Namespace: "*"}, {Server: "*", Namespace: "!kube-system"}},
+			destination: Destination{Name: "prod", Namespace: "kube-system"},
+		},
+		{
+			name:        "permits a listed name",
+			entries:     []Destination{prodByName},
+			destination: prodByName,
+			want:        true,
+		},
+		{
+			name:        "refuses another name",
+			entries:     []Destination{{Name: "test", Namespace: "a"}},
+			destination: prodByName,
+		},
+		{
+			name:        "permits a URL that may stand for the listed name",
+			entries:     []Destination{prodByName},
+			destination: prodByURL,
+			want:        true,
+		},
+		{
+			name:        "refuses a denied server",
+			entries:     []Destination{anywhere, {Server: "!https://prod", Namespace: "*"}},
+			destination: prodByURL,
+		},
+		{
+			name:        "refuses a denied name",
+			entries:     []Destination{anywhere, {Name: "!prod", Namespace: "*"}},
+			destination: prodByName,
+		},
+		{
+			name:        "permits a server that is denied for another namespace",
+			entries:     []Destination{anywhere, {Server: "!https://prod", Namespace: "b"}},
+			destination: prodByURL,
+			want:        true,
+		},
+		{
+			name:        "refuses a denied namespace",
+			entries:     []Destination{anywhere, {Server: "https://prod", Namespace: "!a"}},
+			destination: prodByURL,
+		},
+		{
+			name:        "permits a namespace that is denied on another server",
+			entries:     []Destination{anywhere, {Server: "https://test", Namespace: "!a"}},
+			destination: prodByURL,
+			want:        true,
+		},
+		{
+			name: "does not take other entries for denials",
+			entries: []Destination{
+				anywhere,
+				{Server: "https://test", Namespace: "a"},
+				{Server: "*", Namespace: "b"},
+			},
+			destination: prodByURL,
+			want:        true,
+		},
+		{
+			name:        "matches nothing with a malformed pattern",
+			entries:     []Destination{{Server: "[", Namespace: "a"}},
+			destination: prodByURL,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			project := Project{Destinations: tt.entries}
+
+			if got := project.PermitsDestination(tt.destination); got != tt.want {
+				t.Errorf("PermitsDestination() = %v, want %v", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestProjectPermitsObjectsAccordingToItsResourceLists(t *testing.T) {
+	allowList := Project{
 		ClusterResourceWhitelist:   []ResourcePattern{{Kind: "Namespace", Name: "shop-*"}},
 		NamespaceResourceBlacklist: []ResourcePattern{{Group: "*", Kind: "ResourceQuota"}},
 	}
-	denying := Project{
-		SourceRepos:  []string{"*", "!https://git.example.com/**"},
-		Destinations: []Destination{{Server: "*", Namespace: "*"}, {Server: "*", Namespace: "!kube-system"}},
-	}
-	for name, tc := range map[string]struct{ got, want bool }{
-		"case and suffix":     {p.PermitsSource("https://git.example.com/Shop/web.git"), true},
-		"one star, one level": {p.PermitsSource("https://git.example.com/shop/a/b"), false},
-		"two forms of SSH":    {p.PermitsSource("ssh://git@git.example.com/ops/fleet"), true},
-		"denied source":       {denying.PermitsSource("https://git.example.com/a/b"), false},
-		"namespace":           {p.PermitsDestination(Destination{Server: "https://prod", Namespace: "shop-web"}), true},
-		"other server":        {p.PermitsDestination(Destination{Server: "https://test", Namespace: "shop-web"}), false},
-		"cluster by name":     {p.PermitsDestination(Destination{Name: "prod", Namespace: "shop-web"}), true},
-		"denied namespace":    {denying.PermitsDestination(Destination{Name: "prod", Namespace: "kube-system"}), false},
-		"listed name":         {p.PermitsObject(schema.GroupKind{Kind: "Namespace"}, "shop-web", false), true},
-		"no cluster list":     {denying.PermitsObject(schema.GroupKind{Kind: "Namespace"}, "a", false), false},
-		"no namespace list":   {p.PermitsObject(schema.GroupKind{Kind: "Service"}, "a", true), true},
-		"denied kind":         {p.PermitsObject(schema.GroupKind{Kind: "ResourceQuota"}, "a", true), false},
-	} {
-		if tc.got != tc.want {
-			t.Errorf("%s: got %v", name, tc.got)
-		}
-	}
-}
+	allButSystem := projectWithSpec(t, `
+		clusterResourceWhitelist: [{kind: '*'}],
+		clusterResourceBlacklist: [{kind: Namespace, name: kube-*}]`)
+	onlyApps := projectWithSpec(t, "namespaceResourceWhitelist: [{group: apps, kind: '*'}]")
 
-func TestPermitsDestination(t *testing.T) {
-	all, prod, named := Destination{"*", "*", "*"}, Destination{Server: "https://prod", Namespace: "a"}, Destination{Name: "prod", Namespace: "a"}
-	for name, c := range map[string]struct {
-		entries []Destination
-		asked   Destination
-		want    bool
+	tests := []struct {
+		name       string
+		project    Project
+		kind       schema.GroupKind
+		objectName string
+		namespaced bool
+		want       bool
 	}{
-		"by name":                      {[]Destination{named}, named, true},
-		"another name":                 {[]Destination{{Name: "test", Namespace: "a"}}, named, false},
-		"an address for a name":        {[]Destination{named}, prod, true},
-		"denied server":                {[]Destination{all, {Server: "!https://prod", Namespace: "*"}}, prod, false},
-		"denied name":                  {[]Destination{all, {Name: "!prod", Namespace: "*"}}, named, false},
-		"denied for another namespace": {[]Destination{all, {Server: "!https://prod", Namespace: "b"}}, prod, true},
-		"denied namespace":             {[]Destination{all, {Server: "https://prod", Namespace: "!a"}}, prod, false},
-		"denied on another server":     {[]Destination{all, {Server: "https://test", Namespace: "!a"}}, prod, true},
-		"other entries deny nothing":   {[]Destination{all, {Server: "https://test", Namespace: "a"}, {Server: "*", Namespace: "b"}}, prod, true},
-		"a malformed pattern":          {[]Destination{{Server: "[", Namespace: "a"}}, prod, false},
-	} {
-		if got := (Project{Destinations: c.entries}).PermitsDestination(c.asked); got != c.want {
-			t.Errorf("%s: got %v", name, got)
-		}
+		{
+			name:       "permits a cluster-scoped object with a listed name",
+			project:    allowList,
+			kind:       schema.GroupKind{Kind: "Namespace"},
+			objectName: "shop-web",
+			want:       true,
+		},
+		{
+			name:       "refuses a cluster-scoped object without a whitelist",
+			kind:       schema.GroupKind{Kind: "Namespace"},
+			objectName: "a",
+		},
+		{
+			name:       "permits a namespaced object without a whitelist",
+			project:    allowList,
+			kind:       schema.GroupKind{Kind: "Service"},
+			objectName: "a",
+			namespaced: true,
+			want:       true,
+		},
+		{
+			name:       "refuses a kind on the blacklist",
+			project:    allowList,
+			kind:       schema.GroupKind{Kind: "ResourceQuota"},
+			objectName: "a",
+			namespaced: true,
+		},
+		{
+			name:       "permits a name that is not on the blacklist",
+			project:    allButSystem,
+			kind:       schema.GroupKind{Kind: "Namespace"},
+			objectName: "shop",
+			want:       true,
+		},
+		{
+			name:       "refuses a name on the blacklist",
+			project:    allButSystem,
+			kind:       schema.GroupKind{Kind: "Namespace"},
+			objectName: "kube-system",
+		},
+		{
+			name:       "permits a group on the whitelist",
+			project:    onlyApps,
+			kind:       schema.GroupKind{Group: "apps", Kind: "Deployment"},
+			objectName: "a",
+			namespaced: true,
+			want:       true,
+		},
+		{
+			name:       "refuses a group that is not on the whitelist",
+			project:    onlyApps,
+			kind:       schema.GroupKind{Kind: "Service"},
+			objectName: "a",
+			namespaced: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := tt.project.PermitsObject(tt.kind, tt.objectName, tt.namespaced); got != tt.want {
+				t.Errorf("PermitsObject() = %v, want %v", got, tt.want)
+			}
+		})
 	}
 }
 
-func TestListsOfAProject(t *testing.T) {
-	p, err := ReadProject(manifest.Of(t, "spec: {sourceRepos: ['!https://git.example.com/**'], namespaceResourceWhitelist: [{group: apps, kind: '*'}], "+
-		"clusterResourceWhitelist: [{kind: '*'}], clusterResourceBlacklist: [{kind: Namespace, name: kube-*}]}"))
-	namespace := schema.GroupKind{Kind: "Namespace"}
-	if err != nil || !p.PermitsSource("https://example.org/a") || !p.PermitsObject(namespace, "shop", false) || p.PermitsObject(namespace, "kube-system", false) {
-		t.Errorf("want all permitted but what is denied: %+v, %v", p, err)
-	}
-	if !p.PermitsObject(schema.GroupKind{Group: "apps", Kind: "Deployment"}, "a", true) || p.PermitsObject(schema.GroupKind{Kind: "Service"}, "a", true) {
-		t.Error("want only the listed group in a namespace")
-	}
+func TestReadProjectRefusesAStringInPlaceOfAList(t *testing.T) {
 	if _, err := ReadProject(manifest.Of(t, "spec: {sourceRepos: a}")); err == nil {
-		t.Error("want an error for a text in place of a list")
+		t.Error("ReadProject() succeeded, want an error")
 	}
+}
+
+// projectWithSpec reads an AppProject with the given fields of its spec.
+func projectWithSpec(t *testing.T, spec string) Project {
+	t.Helper()
+
+	project, err := ReadProject(manifest.Of(t, "spec: {"+spec+"}"))
+	if err != nil {
+		t.Fatalf("reading the AppProject: %v", err)
+	}
+
+	return project
 }

@@ -9,60 +9,148 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/manifest"
 )
 
-func releaseWith(t *testing.T, spec string) HelmRelease {
-	t.Helper()
-	return HelmRelease{Resource: manifest.Of(t, "metadata: {namespace: ops}, spec: {"+spec+"}")}
-}
+func TestFailedUpgradeUninstallsOnlyIfTheUninstallRemediationRuns(t *testing.T) {
+	tests := []struct {
+		name    string
+		upgrade string
+		want    bool
+	}{
+		{
+			name:    "rolls back by default",
+			upgrade: "remediation: {retries: 3}",
+		},
+		{
+			name:    "does not remediate without retries",
+			upgrade: "remediation: {strategy: uninstall}",
+		},
+		{
+			name:    "does not remediate with zero retries",
+			upgrade: "remediation: {strategy: uninstall, retries: 0}",
+		},
+		{
+			name:    "uninstalls with unlimited retries",
+			upgrade: "remediation: {strategy: uninstall, retries: -1}",
+			want:    true,
+		},
+		{
+			name:    "uninstalls with remediateLastFailure",
+			upgrade: "remediation: {strategy: uninstall, remediateLastFailure: true}",
+			want:    true,
+		},
+		{
+			name:    "does not remediate with RetryOnFailure",
+			upgrade: "remediation: {strategy: uninstall, retries: 3}, strategy: {name: RetryOnFailure}",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			release := releaseWith(t, "upgrade: {"+tt.upgrade+"}")
 
-func TestUninstallsAfterFailure(t *testing.T) {
-	for upgrade, want := range map[string]bool{
-		"remediation: {retries: 3}":                                                        false,
-		"remediation: {strategy: uninstall}":                                               false,
-		"remediation: {strategy: uninstall, retries: 0}":                                   false,
-		"remediation: {strategy: uninstall, retries: -1}":                                  true,
-		"remediation: {strategy: uninstall, remediateLastFailure: true}":                   true,
-		"remediation: {strategy: uninstall, retries: 3}, strategy: {name: RetryOnFailure}": false,
-	} {
-		if got := releaseWith(t, "upgrade: {"+upgrade+"}").UninstallsAfterFailure(); got != want {
-			t.Errorf("%s: got %v", upgrade, got)
-		}
+			if got := release.UninstallsAfterFailure(); got != tt.want {
+				t.Errorf("UninstallsAfterFailure() = %v, want %v", got, tt.want)
+			}
+		})
 	}
 }
 
-func TestSkippedHooksAndStorage(t *testing.T) {
-	r := releaseWith(t, "uninstall: {disableHooks: true}, upgrade: {disableHooks: false}, storageNamespace: helm, kubeConfig: {secretRef: {name: edge}}")
-	if diff := cmp.Diff([]string{"pre-delete", "post-delete"}, r.SkippedHooks()); diff != "" {
-		t.Errorf("skipped hooks (-want +got):\n%s", diff)
-	}
-	got := []Storage{r.Storage("shop"), releaseWith(t, "targetNamespace: shop").Storage("shop")}
-	if diff := cmp.Diff([]Storage{{"ops/edge", "helm", "shop"}, {"", "ops", "shop"}}, got); diff != "" {
-		t.Errorf("storage (-want +got):\n%s", diff)
+func TestDisableHooksSkipsOnlyTheHooksOfItsAction(t *testing.T) {
+	release := releaseWith(t, "uninstall: {disableHooks: true}, upgrade: {disableHooks: false}")
+
+	if diff := cmp.Diff([]string{"pre-delete", "post-delete"}, release.SkippedHooks()); diff != "" {
+		t.Errorf("SkippedHooks() (-want +got):\n%s", diff)
 	}
 }
 
-func TestStagesFollowTheOptionsOfTheInstall(t *testing.T) {
+func TestStorageSaysWhereHelmRecordsTheRelease(t *testing.T) {
+	tests := []struct {
+		name string
+		spec string
+		want Storage
+	}{
+		{
+			name: "follows storageNamespace and kubeConfig",
+			spec: "storageNamespace: helm, kubeConfig: {secretRef: {name: edge}}",
+			want: Storage{APIServer: "ops/edge", Namespace: "helm", Name: "shop"},
+		},
+		{
+			name: "defaults to the HelmRelease's namespace rather than the target",
+			spec: "targetNamespace: shop",
+			want: Storage{Namespace: "ops", Name: "shop"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if diff := cmp.Diff(tt.want, releaseWith(t, tt.spec).Storage("shop")); diff != "" {
+				t.Errorf("Storage() (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestInstallOptionsTurnOffHooksAndWaiting(t *testing.T) {
 	objects := []deploy.Object{
-		manifest.Deployed(t, "v1 Pod", "web", ""), manifest.Deployed(t, "batch/v1 Job", "job", ""),
+		manifest.Deployed(t, "v1 Pod", "web", ""),
+		manifest.Deployed(t, "batch/v1 Job", "job", ""),
 		manifest.Deployed(t, "v1 Secret", "key", "helm.sh/hook: pre-install"),
 	}
-	for option, want := range map[string][]string{
-		"disableHooks":       {"as a regular template: web* job*; resolves ", "later: key"},
-		"disableWait":        {"as a regular template: web job; resolves ", "later: "},
-		"disableWaitForJobs": {"as a regular template: web* job; resolves ", "later: "},
-	} {
-		got := manifest.Stages(releaseWith(t, "install: {"+option+": true}").Stages(objects))
-		if diff := cmp.Diff(want, got[len(got)-2:]); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", option, diff)
-		}
+
+	tests := []struct {
+		option         string
+		wantLastStages []string // A star marks an awaited object. The install leaves out those under "later".
+	}{
+		{
+			option:         "disableHooks",
+			wantLastStages: []string{"as a regular template: web* job*; resolves ", "later: key"},
+		},
+		{
+			option:         "disableWait",
+			wantLastStages: []string{"as a regular template: web job; resolves ", "later: "},
+		},
+		{
+			option:         "disableWaitForJobs",
+			wantLastStages: []string{"as a regular template: web* job; resolves ", "later: "},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.option, func(t *testing.T) {
+			release := releaseWith(t, "install: {"+tt.option+": true}")
+
+			stages := manifest.Stages(release.Stages(objects))
+
+			if diff := cmp.Diff(tt.wantLastStages, stages[len(stages)-2:]); diff != "" {
+				t.Errorf("last two stages (-want +got):\n%s", diff)
+			}
+		})
 	}
 }
 
-func TestRetriesMayBeAnyNumber(t *testing.T) {
-	for retries, want := range map[any]bool{int64(0): false, int64(1): true, 0.0: false, 1.0: true} {
-		r := releaseWith(t, "")
-		r.Resource.Object["spec"] = map[string]any{"upgrade": map[string]any{"remediation": map[string]any{"retries": retries}}}
-		if got := r.ReinstallsAfterFailure(); got != want {
-			t.Errorf("%T %[1]v: got %v", retries, got)
-		}
+func TestRetriesMayBeDecodedAsAnIntegerOrAFloat(t *testing.T) {
+	tests := []struct {
+		name    string
+		retries any
+		want    bool
+	}{
+		{name: "integer zero", retries: int64(0)},
+		{name: "integer one", retries: int64(1), want: true},
+		{name: "float zero", retries: 0.0},
+		{name: "float one", retries: 1.0, want: true},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			release := releaseWith(t, "")
+			remediation := map[string]any{"retries": tt.retries}
+			release.Resource.Object["spec"] = map[string]any{"upgrade": map[string]any{"remediation": remediation}}
+
+			if got := release.ReinstallsAfterFailure(); got != tt.want {
+				t.Errorf("ReinstallsAfterFailure() = %v, want %v", got, tt.want)
+			}
+		})
+	}
+}
+
+// releaseWith returns a HelmRelease in the namespace "ops" with the given fields of its spec.
+func releaseWith(t *testing.T, spec string) HelmRelease {
+	t.Helper()
+
+	return HelmRelease{Resource: manifest.Of(t, "metadata: {namespace: ops}, spec: {"+spec+"}")}
 }

@@ -3,64 +3,180 @@ package flux
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/testing/manifest"
 )
 
-func TestKustomizationApply(t *testing.T) {
-	const force = "kustomize.toolkit.fluxcd.io/force: enabled"
-	for name, c := range map[string]struct {
-		spec, object       string
-		createOnly, forced bool
+func TestKustomizationAppliesServerSideAndForcesOnlyOnRequest(t *testing.T) {
+	const forceAnnotation = "kustomize.toolkit.fluxcd.io/force: enabled"
+
+	tests := []struct {
+		name           string
+		spec           string
+		object         string
+		wantForce      bool
+		wantCreateOnly bool
 	}{
-		"default":         {},
-		"spec.force":      {spec: "force: true", forced: true},
-		"annotation":      {object: manifest.Annotated(force), forced: true},
-		"label":           {object: "metadata: {labels: {kustomize.toolkit.fluxcd.io/force: Enabled}}", forced: true},
-		"Argo CD's force": {object: manifest.Annotated("argocd.argoproj.io/sync-options: Force=true")},
-		"IfNotPresent":    {object: manifest.Annotated("kustomize.toolkit.fluxcd.io/ssa: IfNotPresent"), createOnly: true},
-		"Ignore":          {object: manifest.Annotated("kustomize.toolkit.fluxcd.io/ssa: Ignore"), createOnly: true},
-		"not reconciled":  {object: manifest.Annotated("kustomize.toolkit.fluxcd.io/reconcile: disabled"), createOnly: true},
-	} {
-		got := Kustomization{Resource: manifest.Of(t, "spec: {"+c.spec+"}")}.Apply(deploy.Object{Unstructured: manifest.Of(t, c.object)}, nil)
-		want := deploy.Apply{CreateOnly: c.createOnly, ServerSide: true, OnlyServerSide: true, Force: c.forced, RecreatesRefused: c.forced, ForceAnnotation: force}
-		if got != want {
-			t.Errorf("%s: got %+v, want %+v", name, got, want)
-		}
+		{name: "does not force by default"},
+		{
+			name:      "forces with spec.force",
+			spec:      "force: true",
+			wantForce: true,
+		},
+		{
+			name:      "forces an annotated object",
+			object:    manifest.Annotated(forceAnnotation),
+			wantForce: true,
+		},
+		{
+			name:      "forces a labelled object, ignoring capitals",
+			object:    "metadata: {labels: {kustomize.toolkit.fluxcd.io/force: Enabled}}",
+			wantForce: true,
+		},
+		{
+			name:   "ignores Argo CD's force option",
+			object: manifest.Annotated("argocd.argoproj.io/sync-options: Force=true"),
+		},
+		{
+			name:           "never updates an object with IfNotPresent",
+			object:         manifest.Annotated("kustomize.toolkit.fluxcd.io/ssa: IfNotPresent"),
+			wantCreateOnly: true,
+		},
+		{
+			name:           "never updates an object with Ignore",
+			object:         manifest.Annotated("kustomize.toolkit.fluxcd.io/ssa: Ignore"),
+			wantCreateOnly: true,
+		},
+		{
+			name:           "never updates an object that is not reconciled",
+			object:         manifest.Annotated("kustomize.toolkit.fluxcd.io/reconcile: disabled"),
+			wantCreateOnly: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			kustomization := Kustomization{Resource: manifest.Of(t, "spec: {"+tt.spec+"}")}
+
+			got := kustomization.Apply(deploy.Object{Unstructured: manifest.Of(t, tt.object)}, nil)
+
+			want := deploy.Apply{
+				CreateOnly:       tt.wantCreateOnly,
+				ServerSide:       true,
+				OnlyServerSide:   true,
+				Force:            tt.wantForce,
+				RecreatesRefused: tt.wantForce,
+				ForceAnnotation:  forceAnnotation,
+			}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("Apply() (-want +got):\n%s", diff)
+			}
+		})
 	}
 }
 
-func TestResourceSetApply(t *testing.T) {
-	for annotation, forced := range map[string]bool{"": false, "fluxcd.controlplane.io/force: enabled": true, "kustomize.toolkit.fluxcd.io/force: enabled": false} {
-		got := ResourceSet{}.Apply(deploy.Object{Unstructured: manifest.Of(t, manifest.Annotated(annotation))}, nil)
-		if want := (deploy.Apply{ServerSide: true, OnlyServerSide: true, Force: forced, RecreatesRefused: forced}); got != want {
-			t.Errorf("%q: got %+v, want %+v", annotation, got, want)
-		}
+func TestResourceSetForcesOnlyWithItsOwnAnnotation(t *testing.T) {
+	tests := []struct {
+		name       string
+		annotation string
+		wantForce  bool
+	}{
+		{name: "no annotation"},
+		{name: "its own annotation", annotation: "fluxcd.controlplane.io/force: enabled", wantForce: true},
+		{name: "a Kustomization's annotation", annotation: "kustomize.toolkit.fluxcd.io/force: enabled"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			object := deploy.Object{Unstructured: manifest.Of(t, manifest.Annotated(tt.annotation))}
+
+			got := ResourceSet{}.Apply(object, nil)
+
+			want := deploy.Apply{
+				ServerSide:       true,
+				OnlyServerSide:   true,
+				Force:            tt.wantForce,
+				RecreatesRefused: tt.wantForce,
+			}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("Apply() (-want +got):\n%s", diff)
+			}
+		})
 	}
 }
 
-func TestHelmReleaseApply(t *testing.T) {
-	const serverSide, clientSide = "install: {serverSideApply: true}, ", "install: {serverSideApply: false}, "
-	for name, c := range map[string]struct {
-		spec     string
-		inFolder bool
-		want     deploy.Apply
+// The version of Flux is unknown here. ServerSide means "possibly", and OnlyServerSide means "certainly".
+func TestHelmReleaseApplyFollowsTheInstallAndUpgradeOptions(t *testing.T) {
+	tests := []struct {
+		name        string
+		spec        string
+		inCRDFolder bool
+		want        deploy.Apply
 	}{
-		"unknown Flux":             {want: deploy.Apply{ServerSide: true}},
-		"server-side":              {spec: serverSide, want: deploy.Apply{ServerSide: true, OnlyServerSide: true}},
-		"only upgrades are":        {spec: "upgrade: {serverSideApply: enabled}", want: deploy.Apply{ServerSide: true}},
-		"only the install is":      {spec: serverSide + "upgrade: {serverSideApply: disabled}"},
-		"force":                    {spec: clientSide + "upgrade: {force: true}", want: deploy.Apply{Replace: true}},
-		"force under unknown Flux": {spec: "upgrade: {force: true}", want: deploy.Apply{ServerSide: true, Replace: true}},
-		"force, server-side":       {spec: serverSide + "upgrade: {force: true}", want: deploy.Apply{ServerSide: true, OnlyServerSide: true}},
-		"CRDs, client-side":        {spec: clientSide, inFolder: true, want: deploy.Apply{CreateOnly: true}},
-		"CRDs, unknown Flux":       {inFolder: true, want: deploy.Apply{ServerSide: true}},
-		"CRDs replaced":            {spec: clientSide + "upgrade: {crds: CreateReplace}", inFolder: true},
-		"CRDs skipped":             {spec: "upgrade: {crds: Skip}", inFolder: true, want: deploy.Apply{CreateOnly: true, ServerSide: true}},
-	} {
-		o := deploy.Object{Unstructured: manifest.Of(t, ""), InCRDFolder: c.inFolder}
-		if got := (HelmRelease{Resource: manifest.Of(t, "spec: {"+c.spec+"}")}).Apply(o, nil); got != c.want {
-			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
-		}
+		{
+			name: "is possibly server-side by default",
+			want: deploy.Apply{ServerSide: true},
+		},
+		{
+			name: "is certainly server-side after a server-side install",
+			spec: "install: {serverSideApply: true}",
+			want: deploy.Apply{ServerSide: true, OnlyServerSide: true},
+		},
+		{
+			name: "is possibly server-side if only upgrades ask for it",
+			spec: "upgrade: {serverSideApply: enabled}",
+			want: deploy.Apply{ServerSide: true},
+		},
+		{
+			name: "is client-side if upgrades turn it off",
+			spec: "install: {serverSideApply: true}, upgrade: {serverSideApply: disabled}",
+		},
+		{
+			name: "force replaces in a client-side apply",
+			spec: "install: {serverSideApply: false}, upgrade: {force: true}",
+			want: deploy.Apply{Replace: true},
+		},
+		{
+			name: "force may replace by default",
+			spec: "upgrade: {force: true}",
+			want: deploy.Apply{ServerSide: true, Replace: true},
+		},
+		{
+			name: "force does not replace in a server-side apply",
+			spec: "install: {serverSideApply: true}, upgrade: {force: true}",
+			want: deploy.Apply{ServerSide: true, OnlyServerSide: true},
+		},
+		{
+			name:        "a client-side apply never updates CRDs",
+			spec:        "install: {serverSideApply: false}",
+			inCRDFolder: true,
+			want:        deploy.Apply{CreateOnly: true},
+		},
+		{
+			name:        "CRDs may be updated by default",
+			inCRDFolder: true,
+			want:        deploy.Apply{ServerSide: true},
+		},
+		{
+			name:        "CreateReplace updates CRDs",
+			spec:        "install: {serverSideApply: false}, upgrade: {crds: CreateReplace}",
+			inCRDFolder: true,
+		},
+		{
+			name:        "Skip never updates CRDs",
+			spec:        "upgrade: {crds: Skip}",
+			inCRDFolder: true,
+			want:        deploy.Apply{CreateOnly: true, ServerSide: true},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			release := HelmRelease{Resource: manifest.Of(t, "spec: {"+tt.spec+"}")}
+			object := deploy.Object{Unstructured: manifest.Of(t, ""), InCRDFolder: tt.inCRDFolder}
+
+			if diff := cmp.Diff(tt.want, release.Apply(object, nil)); diff != "" {
+				t.Errorf("Apply() (-want +got):\n%s", diff)
+			}
+		})
 	}
 }

@@ -3,94 +3,202 @@ package flux
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/testing/manifest"
 )
 
-func TestDelete(t *testing.T) {
-	kustomization := func(spec string) deploy.Tool { return Kustomization{Resource: manifest.Of(t, "spec: {"+spec+"}")} }
-	release := func(spec string) deploy.Tool { return HelmRelease{Resource: manifest.Of(t, "spec: {"+spec+"}")} }
-	const keep, keepInSet, keepInRelease = "kustomize.toolkit.fluxcd.io/prune: disabled", "fluxcd.controlplane.io/prune: disabled", "helm.sh/resource-policy: keep"
-	for name, c := range map[string]struct {
-		tool             deploy.Tool
-		annotations      string
-		prunes, cascades bool
+func TestOwnerDeletesAnObjectUnlessItsSpecOrItsOwnAnnotationKeepsIt(t *testing.T) {
+	const (
+		keepInKustomization = "kustomize.toolkit.fluxcd.io/prune: disabled"
+		keepInSet           = "fluxcd.controlplane.io/prune: disabled"
+		keepInRelease       = "helm.sh/resource-policy: keep"
+	)
+	kustomization := func(spec string) deploy.Tool {
+		return Kustomization{Resource: manifest.Of(t, "spec: {"+spec+"}")}
+	}
+	release := func(spec string) deploy.Tool {
+		return HelmRelease{Resource: manifest.Of(t, "spec: {"+spec+"}")}
+	}
+
+	tests := []struct {
+		name         string
+		owner        deploy.Tool
+		annotations  string
+		wantPrunes   bool // The object is deleted when it is removed from Git.
+		wantCascades bool // The object is deleted along with its owner.
 	}{
-		"prune":              {kustomization("prune: true"), "", true, true},
-		"no prune":           {kustomization("prune: false"), "", false, false},
-		"kept":               {kustomization("prune: true, deletionPolicy: Delete"), keep, false, false},
-		"not yet marked":     {kustomization("prune: true, commonMetadata: {annotations: {" + keep + "}}"), "", true, true},
-		"ignored":            {kustomization("prune: true"), "kustomize.toolkit.fluxcd.io/ssa: Ignore", false, false},
-		"not reconciled":     {kustomization("prune: true"), "kustomize.toolkit.fluxcd.io/reconcile: disabled", false, false},
-		"kept for others":    {kustomization("prune: true"), keepInRelease + ", argocd.argoproj.io/sync-options: Prune=false", true, true},
-		"suspended":          {kustomization("prune: true, suspend: true"), "", true, false},
-		"Orphan":             {kustomization("prune: true, deletionPolicy: Orphan"), "", true, false},
-		"Delete":             {kustomization("prune: false, deletionPolicy: Delete"), "", false, true},
-		"Delete, suspended":  {kustomization("prune: false, deletionPolicy: Delete, suspend: true"), "", false, false},
-		"WaitForTermination": {kustomization("prune: false, deletionPolicy: WaitForTermination"), "", false, true},
-		"MirrorPrune":        {kustomization("prune: false, deletionPolicy: MirrorPrune"), "", false, false},
-		"set":                {ResourceSet{}, keep, true, true},
-		"set, kept":          {ResourceSet{}, keepInSet, false, false},
-		"release":            {release(""), keep, true, true},
-		"release, kept":      {release(""), keepInRelease, false, false},
-		"release, unmarked":  {release("commonMetadata: {annotations: {" + keepInRelease + "}}"), "", true, true},
-		"release, suspended": {release("suspend: true"), "", true, false},
-	} {
-		deletion := func(annotations string) deploy.Delete {
-			return c.tool.Delete(deploy.Object{Unstructured: manifest.Of(t, manifest.Annotated(annotations))}, deploy.OwnerState{})
-		}
-		got := deletion(c.annotations)
-		if want := (deploy.Delete{Prunes: c.prunes, Cascades: c.cascades, KeepAnnotation: got.KeepAnnotation}); got != want {
-			t.Errorf("%s: got %+v, want %+v", name, got, want)
-		}
-		if advised := deletion(got.KeepAnnotation); got.KeepAnnotation == "" || advised.Prunes || advised.Cascades {
-			t.Errorf("%s: %q does not keep the object", name, got.KeepAnnotation)
-		}
+		{
+			name:         "a Kustomization with prune deletes",
+			owner:        kustomization("prune: true"),
+			wantPrunes:   true,
+			wantCascades: true,
+		},
+		{
+			name:  "a Kustomization without prune keeps",
+			owner: kustomization("prune: false"),
+		},
+		{
+			name:        "the annotation wins over deletionPolicy",
+			owner:       kustomization("prune: true, deletionPolicy: Delete"),
+			annotations: keepInKustomization,
+		},
+		{
+			name:         "commonMetadata does not keep an object that lacks the annotation",
+			owner:        kustomization("prune: true, commonMetadata: {annotations: {" + keepInKustomization + "}}"),
+			wantPrunes:   true,
+			wantCascades: true,
+		},
+		{
+			name:        "an ignored object is kept",
+			owner:       kustomization("prune: true"),
+			annotations: "kustomize.toolkit.fluxcd.io/ssa: Ignore",
+		},
+		{
+			name:        "an object that is not reconciled is kept",
+			owner:       kustomization("prune: true"),
+			annotations: "kustomize.toolkit.fluxcd.io/reconcile: disabled",
+		},
+		{
+			name:         "a Kustomization ignores the annotations of Helm and Argo CD",
+			owner:        kustomization("prune: true"),
+			annotations:  keepInRelease + ", argocd.argoproj.io/sync-options: Prune=false",
+			wantPrunes:   true,
+			wantCascades: true,
+		},
+		{
+			name:       "a suspended Kustomization does not cascade",
+			owner:      kustomization("prune: true, suspend: true"),
+			wantPrunes: true,
+		},
+		{
+			name:       "Orphan does not cascade",
+			owner:      kustomization("prune: true, deletionPolicy: Orphan"),
+			wantPrunes: true,
+		},
+		{
+			name:         "Delete cascades without prune",
+			owner:        kustomization("prune: false, deletionPolicy: Delete"),
+			wantCascades: true,
+		},
+		{
+			name:  "Delete does not cascade while suspended",
+			owner: kustomization("prune: false, deletionPolicy: Delete, suspend: true"),
+		},
+		{
+			name:         "WaitForTermination cascades without prune",
+			owner:        kustomization("prune: false, deletionPolicy: WaitForTermination"),
+			wantCascades: true,
+		},
+		{
+			name:  "MirrorPrune does not cascade without prune",
+			owner: kustomization("prune: false, deletionPolicy: MirrorPrune"),
+		},
+		{
+			name:         "a ResourceSet ignores a Kustomization's annotation",
+			owner:        ResourceSet{},
+			annotations:  keepInKustomization,
+			wantPrunes:   true,
+			wantCascades: true,
+		},
+		{
+			name:        "a ResourceSet keeps an object with its own annotation",
+			owner:       ResourceSet{},
+			annotations: keepInSet,
+		},
+		{
+			name:         "a HelmRelease ignores a Kustomization's annotation",
+			owner:        release(""),
+			annotations:  keepInKustomization,
+			wantPrunes:   true,
+			wantCascades: true,
+		},
+		{
+			name:        "a HelmRelease keeps an object with Helm's annotation",
+			owner:       release(""),
+			annotations: keepInRelease,
+		},
+		{
+			name:         "a HelmRelease's commonMetadata does not keep an object that lacks the annotation",
+			owner:        release("commonMetadata: {annotations: {" + keepInRelease + "}}"),
+			wantPrunes:   true,
+			wantCascades: true,
+		},
+		{
+			name:       "a suspended HelmRelease does not cascade",
+			owner:      release("suspend: true"),
+			wantPrunes: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := deletionOf(t, tt.owner, tt.annotations)
+
+			want := deploy.Delete{Prunes: tt.wantPrunes, Cascades: tt.wantCascades, KeepAnnotation: got.KeepAnnotation}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("Delete() (-want +got):\n%s", diff)
+			}
+
+			// The annotation that users are advised to add must work.
+			if got.KeepAnnotation == "" {
+				t.Fatal("KeepAnnotation is empty, want an annotation to advise")
+			}
+			if advised := deletionOf(t, tt.owner, got.KeepAnnotation); advised.Prunes || advised.Cascades {
+				t.Errorf("Delete() with %q = %+v, want the object kept", got.KeepAnnotation, advised)
+			}
+		})
 	}
 }
 
-func TestReinstalledFor(t *testing.T) {
-	installation := func(spec, namespace, name, chart string) Installation {
-		resource := manifest.Of(t, "metadata: {namespace: a}, spec: {"+spec+"}")
-		return Installation{Resource: resource, Key: object.ReleaseKey{Namespace: namespace, Name: name}, Chart: chart}
-	}
-	for name, c := range map[string]struct {
-		after Installation
-		want  string
-	}{
-		"defaults spelled out": {installation("releaseName: web, storageNamespace: a", "a", "web", "web"), ""},
-		"release name":         {installation("releaseName: shop", "a", "shop", "web"), "spec.releaseName"},
-		"target namespace":     {installation("targetNamespace: b", "b", "b-web", "web"), "spec.targetNamespace"},
-		"storage namespace":    {installation("storageNamespace: b", "a", "web", "web"), "spec.storageNamespace"},
-		"chart":                {installation("", "a", "web", "shop"), "spec.chart.spec.chart"},
-		"chart reference":      {installation("chartRef: {name: shop}", "a", "web", "shop"), "spec.chartRef.name"},
-		"chart in place":       {installation("upgrade: {chartNameChangeStrategy: InPlaceUpdate}", "a", "web", "shop"), ""},
-	} {
-		if got := ReinstallField(installation("", "a", "web", "web"), c.after); got != c.want {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
-	}
-}
-
-func TestUninstallsFlux(t *testing.T) {
+func TestDeletingAReconciledFluxInstanceUninstallsFlux(t *testing.T) {
 	const instance = "apiVersion: fluxcd.controlplane.io/v1, kind: FluxInstance, "
-	for object, want := range map[string]bool{
-		instance: true,
-		instance + manifest.Annotated("fluxcd.controlplane.io/reconcile: disabled"): false,
-		"apiVersion: example.com/v1, kind: FluxInstance":                            false,
-	} {
-		if got := UninstallsFlux(manifest.Of(t, object)); got != want {
-			t.Errorf("%s: got %v", object, got)
-		}
+
+	tests := []struct {
+		name   string
+		object string
+		want   bool
+	}{
+		{
+			name:   "uninstalls for a FluxInstance",
+			object: instance,
+			want:   true,
+		},
+		{
+			name:   "does not uninstall if the instance is not reconciled",
+			object: instance + manifest.Annotated("fluxcd.controlplane.io/reconcile: disabled"),
+		},
+		{
+			name:   "ignores a kind of the same name in another group",
+			object: "apiVersion: example.com/v1, kind: FluxInstance",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := UninstallsFlux(manifest.Of(t, tt.object)); got != tt.want {
+				t.Errorf("UninstallsFlux() = %v, want %v", got, tt.want)
+			}
+		})
 	}
 }
 
-func TestTheRootOfAnInstancePrunes(t *testing.T) {
-	root := Kustomization{Resource: &unstructured.Unstructured{Object: SyncObjects(nil)[1]}}
-	if d := root.Delete(deploy.Object{Unstructured: manifest.Of(t, "")}, deploy.OwnerState{}); !d.Prunes || !d.Cascades {
-		t.Errorf("got %+v", d)
+func TestRootKustomizationOfAFluxInstancePrunesAndCascades(t *testing.T) {
+	generated := SyncObjects(nil) // The source, then the Kustomization.
+	root := Kustomization{Resource: &unstructured.Unstructured{Object: generated[1]}}
+
+	got := root.Delete(deploy.Object{Unstructured: manifest.Of(t, "")}, deploy.OwnerState{})
+
+	if !got.Prunes || !got.Cascades {
+		t.Errorf("Delete() = %+v, want Prunes and Cascades", got)
 	}
+}
+
+// deletionOf returns how an owner deletes an object with the given annotations.
+func deletionOf(t *testing.T, owner deploy.Tool, annotations string) deploy.Delete {
+	t.Helper()
+
+	annotated := deploy.Object{Unstructured: manifest.Of(t, manifest.Annotated(annotations))}
+
+	return owner.Delete(annotated, deploy.OwnerState{})
 }

@@ -3,35 +3,72 @@ package helm
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/testing/manifest"
 )
 
-func TestDelete(t *testing.T) {
-	for name, c := range map[string]struct {
-		annotations       string
-		inFolder, deleted bool
+func TestHelmDeletesOnlyRegularTemplatesWithoutTheKeepPolicy(t *testing.T) {
+	tests := []struct {
+		name         string
+		annotations  string
+		inCRDFolder  bool
+		wantPrunes   bool // An upgrade deletes the object once the chart drops it.
+		wantCascades bool // An uninstall deletes the object.
 	}{
-		"template":       {deleted: true},
-		"kept":           {annotations: "helm.sh/resource-policy: keep"},
-		"another policy": {annotations: "helm.sh/resource-policy: delete", deleted: true},
-		"hook":           {annotations: "helm.sh/hook: pre-install"},
-		"crds folder":    {inFolder: true},
-		"kept for Flux":  {annotations: "kustomize.toolkit.fluxcd.io/prune: disabled", deleted: true},
-	} {
-		o := deploy.Object{Unstructured: manifest.Of(t, manifest.Annotated(c.annotations)), InCRDFolder: c.inFolder}
-		want := deploy.Delete{Prunes: c.deleted, Cascades: c.deleted, KeepAnnotation: "helm.sh/resource-policy: keep"}
-		if got := (Release{}).Delete(o, deploy.OwnerState{}); got != want {
-			t.Errorf("%s: got %+v, want %+v", name, got, want)
-		}
+		{
+			name:         "deletes a template",
+			wantPrunes:   true,
+			wantCascades: true,
+		},
+		{
+			name:        "keeps an object with the keep policy",
+			annotations: "helm.sh/resource-policy: keep",
+		},
+		{
+			name:         "deletes an object with another policy",
+			annotations:  "helm.sh/resource-policy: delete",
+			wantPrunes:   true,
+			wantCascades: true,
+		},
+		{
+			name:        "keeps a hook",
+			annotations: "helm.sh/hook: pre-install",
+		},
+		{
+			name:        "keeps an object of the crds folder",
+			inCRDFolder: true,
+		},
+		{
+			name:         "ignores Flux's annotation",
+			annotations:  "kustomize.toolkit.fluxcd.io/prune: disabled",
+			wantPrunes:   true,
+			wantCascades: true,
+		},
+		{
+			name:        "accepts another spelling of keep only in an uninstall",
+			annotations: "helm.sh/resource-policy: ' Keep'",
+			wantPrunes:  true,
+		},
 	}
-}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			object := deploy.Object{
+				Unstructured: manifest.Of(t, manifest.Annotated(tt.annotations)),
+				InCRDFolder:  tt.inCRDFolder,
+			}
 
-func TestOnlyAnUninstallAcceptsAnotherSpellingOfKeep(t *testing.T) {
-	o := deploy.Object{Unstructured: manifest.Of(t, manifest.Annotated("helm.sh/resource-policy: ' Keep'"))}
+			got := Release{}.Delete(object, deploy.OwnerState{})
 
-	got := (Release{}).Delete(o, deploy.OwnerState{})
-	if !got.Prunes || got.Cascades {
-		t.Errorf("got %+v, want a deletion only by an upgrade", got)
+			want := deploy.Delete{
+				Prunes:         tt.wantPrunes,
+				Cascades:       tt.wantCascades,
+				KeepAnnotation: "helm.sh/resource-policy: keep",
+			}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("Delete() (-want +got):\n%s", diff)
+			}
+		})
 	}
 }

@@ -3,37 +3,92 @@ package tools
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/testing/manifest"
 )
 
-func TestApply(t *testing.T) {
+func TestApplyByAnUnknownToolOrByTheOperator(t *testing.T) {
+	unknownTool := ForOwner(nil)
 	forced := deploy.Apply{Force: true, RecreatesRefused: true}
-	for name, c := range map[string]struct {
+
+	tests := []struct {
+		name   string
 		tool   deploy.Tool
 		object string
 		want   deploy.Apply
 	}{
-		"unknown":         {ForOwner(nil), "", deploy.Apply{}},
-		"Flux's force":    {ForOwner(nil), manifest.Annotated("kustomize.toolkit.fluxcd.io/force: enabled"), forced},
-		"Argo CD's force": {ForOwner(nil), manifest.Annotated("argocd.argoproj.io/sync-options: Force=true"), forced},
-		"operator":        {Operator{}, "apiVersion: v1, kind: Service", deploy.Apply{ServerSide: true, RemovesDefaults: true}},
-		"operator, RBAC":  {Operator{}, "apiVersion: rbac.authorization.k8s.io/v1, kind: Role", deploy.Apply{CreateOnly: true, ServerSide: true, RemovesDefaults: true}},
-	} {
-		if got := c.tool.Apply(deploy.Object{Unstructured: manifest.Of(t, c.object)}, nil); got != c.want {
-			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
-		}
+		{
+			name: "an unknown tool does not force by default",
+			tool: unknownTool,
+		},
+		{
+			name:   "an unknown tool follows Flux's force annotation",
+			tool:   unknownTool,
+			object: manifest.Annotated("kustomize.toolkit.fluxcd.io/force: enabled"),
+			want:   forced,
+		},
+		{
+			name:   "an unknown tool follows Argo CD's force option",
+			tool:   unknownTool,
+			object: manifest.Annotated("argocd.argoproj.io/sync-options: Force=true"),
+			want:   forced,
+		},
+		{
+			name:   "the operator applies server-side",
+			tool:   Operator{},
+			object: "apiVersion: v1, kind: Service",
+			want:   deploy.Apply{ServerSide: true, RemovesDefaults: true},
+		},
+		{
+			name:   "the operator never updates RBAC",
+			tool:   Operator{},
+			object: "apiVersion: rbac.authorization.k8s.io/v1, kind: Role",
+			want:   deploy.Apply{CreateOnly: true, ServerSide: true, RemovesDefaults: true},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			object := deploy.Object{Unstructured: manifest.Of(t, tt.object)}
+
+			if diff := cmp.Diff(tt.want, tt.tool.Apply(object, nil)); diff != "" {
+				t.Errorf("Apply() (-want +got):\n%s", diff)
+			}
+		})
 	}
 }
 
-func TestReconciles(t *testing.T) {
-	const application, release = "apiVersion: argoproj.io/v1alpha1, kind: Application", "apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease"
-	for owner, want := range map[string]bool{
-		application: false, application + ", spec: {syncPolicy: {automated: {}}}": true,
-		release: true, release + ", spec: {suspend: true}": false,
-	} {
-		if got := ReconcilesAutomatically(manifest.Of(t, owner)); got != want {
-			t.Errorf("%s: got %t", owner, got)
-		}
+func TestArgoCDReconcilesOnlyIfAutomatedAndFluxUnlessSuspended(t *testing.T) {
+	tests := []struct {
+		name  string
+		owner string
+		want  bool
+	}{
+		{
+			name:  "a default Application does not reconcile",
+			owner: ownerApplication,
+		},
+		{
+			name:  "an automated Application reconciles",
+			owner: ownerApplication + ", spec: {syncPolicy: {automated: {}}}",
+			want:  true,
+		},
+		{
+			name:  "a default HelmRelease reconciles",
+			owner: ownerRelease,
+			want:  true,
+		},
+		{
+			name:  "a suspended HelmRelease does not reconcile",
+			owner: ownerRelease + ", spec: {suspend: true}",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := ReconcilesAutomatically(manifest.Of(t, tt.owner)); got != tt.want {
+				t.Errorf("ReconcilesAutomatically() = %v, want %v", got, tt.want)
+			}
+		})
 	}
 }

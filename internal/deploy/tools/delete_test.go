@@ -7,23 +7,64 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/manifest"
 )
 
-func TestDelete(t *testing.T) {
-	for name, c := range map[string]struct {
-		tool    deploy.Tool
-		object  string
-		deleted bool
+func TestUnknownToolAndOperatorDeleteOnlyUnprotectedObjects(t *testing.T) {
+	unknownTool := ForOwner(nil)
+
+	tests := []struct {
+		name        string
+		tool        deploy.Tool
+		object      string
+		wantDeleted bool // Both when the object is dropped and when its owner is deleted.
 	}{
-		"unknown":           {ForOwner(nil), "", true},
-		"kept for Helm":     {ForOwner(nil), manifest.Annotated("helm.sh/resource-policy: keep"), false},
-		"kept for Flux":     {ForOwner(nil), manifest.Annotated("kustomize.toolkit.fluxcd.io/prune: disabled"), false},
-		"kept for Argo CD":  {ForOwner(nil), manifest.Annotated("argocd.argoproj.io/sync-options: Prune=false"), false},
-		"operator":          {Operator{}, "apiVersion: v1, kind: Service", true},
-		"operator, a claim": {Operator{}, "apiVersion: v1, kind: PersistentVolumeClaim", false},
-		"operator, RBAC":    {Operator{}, "apiVersion: rbac.authorization.k8s.io/v1, kind: Role", false},
-	} {
-		got := c.tool.Delete(deploy.Object{Unstructured: manifest.Of(t, c.object)}, deploy.OwnerState{})
-		if got.Prunes != c.deleted || got.Cascades != c.deleted {
-			t.Errorf("%s: got %+v", name, got)
-		}
+		{
+			name:        "an unknown tool deletes by default",
+			tool:        unknownTool,
+			wantDeleted: true,
+		},
+		{
+			name:   "an unknown tool keeps an object with Helm's annotation",
+			tool:   unknownTool,
+			object: manifest.Annotated("helm.sh/resource-policy: keep"),
+		},
+		{
+			name:   "an unknown tool keeps an object with Flux's annotation",
+			tool:   unknownTool,
+			object: manifest.Annotated("kustomize.toolkit.fluxcd.io/prune: disabled"),
+		},
+		{
+			name:   "an unknown tool keeps an object with Argo CD's annotation",
+			tool:   unknownTool,
+			object: manifest.Annotated("argocd.argoproj.io/sync-options: Prune=false"),
+		},
+		{
+			name:        "the operator deletes a Service",
+			tool:        Operator{},
+			object:      "apiVersion: v1, kind: Service",
+			wantDeleted: true,
+		},
+		{
+			name:   "the operator keeps a claim",
+			tool:   Operator{},
+			object: "apiVersion: v1, kind: PersistentVolumeClaim",
+		},
+		{
+			name:   "the operator keeps RBAC",
+			tool:   Operator{},
+			object: "apiVersion: rbac.authorization.k8s.io/v1, kind: Role",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			object := deploy.Object{Unstructured: manifest.Of(t, tt.object)}
+
+			got := tt.tool.Delete(object, deploy.OwnerState{})
+
+			if got.Prunes != tt.wantDeleted {
+				t.Errorf("Prunes = %v, want %v", got.Prunes, tt.wantDeleted)
+			}
+			if got.Cascades != tt.wantDeleted {
+				t.Errorf("Cascades = %v, want %v", got.Cascades, tt.wantDeleted)
+			}
+		})
 	}
 }
