@@ -8,21 +8,32 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-func TestAnObjectOfManyClustersIsSearchedForCredentialsOnce(t *testing.T) {
-	object := map[string]any{"kind": "Secret", "stringData": map[string]any{"password": "tr0ub4dor-3x"}}
-	allocations := func(clusters int) float64 {
-		r := &Snapshot{}
-		for range clusters {
-			r.Documents = append(r.Documents, &Document{Unstructured: unstructured.Unstructured{Object: object}})
+// Each cluster has its own Document for a shared object. Allocations show repeated searches without a clock.
+func TestObjectSharedByManyClustersIsSearchedForCredentialsOnce(t *testing.T) {
+	one := allocationsToMaskSharedSecret(t, 1)
+	many := allocationsToMaskSharedSecret(t, 500)
+
+	if many > 2*one {
+		t.Errorf("500 clusters take %.0f allocations, want at most twice the %.0f of one cluster", many, one)
+	}
+}
+
+// allocationsToMaskSharedSecret measures finding and masking the password of a Secret that the clusters share.
+func allocationsToMaskSharedSecret(t *testing.T, clusters int) float64 {
+	t.Helper()
+
+	const password = "tr0ub4dor-3x"
+	secret := map[string]any{"kind": "Secret", "stringData": map[string]any{"password": password}}
+	snapshot := &Snapshot{}
+	for range clusters {
+		document := &Document{Unstructured: unstructured.Unstructured{Object: secret}}
+		snapshot.Documents = append(snapshot.Documents, document)
+	}
+
+	return testing.AllocsPerRun(3, func() {
+		snapshot.initSecrets(nil)
+		if got := snapshot.Secrets().Clean(password); got != values.Mask {
+			t.Errorf("printed password = %q, want %q", got, values.Mask)
 		}
-		return testing.AllocsPerRun(3, func() {
-			r.initSecrets(nil)
-			if got := r.Secrets().Clean("tr0ub4dor-3x"); got != values.Mask {
-				t.Errorf("the password is printed as %q", got)
-			}
-		})
-	}
-	if one, many := allocations(1), allocations(500); many > 2*one {
-		t.Errorf("500 clusters take %.0f allocations, and one takes %.0f", many, one)
-	}
+	})
 }

@@ -1,6 +1,7 @@
 package applicationset_test
 
 import (
+	"fmt"
 	"reflect"
 	"testing"
 	"testing/fstest"
@@ -11,8 +12,58 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-func setWith(t *testing.T, generator string) map[string]any {
+func TestCacheExpandsASetThatReadsNoFilesOnlyOnce(t *testing.T) {
+	var cache applicationset.Cache
+	const generator = `{list: {elements: [{name: a}]}}`
+
+	first := cache.Expand(setWithGenerator(t, generator), repositoryWithFile("a/x"), applicationset.Controller{})
+	second := cache.Expand(setWithGenerator(t, generator), repositoryWithFile("b/x"), applicationset.Controller{})
+
+	if len(first.Applications) != 1 {
+		t.Fatalf("Applications = %v, want one", first.Applications)
+	}
+	if &first.Applications[0] != &second.Applications[0] {
+		t.Error("the second expansion has its own Applications, want the cached slice of the first")
+	}
+}
+
+// One cache serves all combinations, so a key that left out any input would return a stale result.
+func TestCachedExpansionEqualsTheUncachedOne(t *testing.T) {
+	var cache applicationset.Cache
+	generators := []string{
+		`{list: {elements: [{name: a}]}}`,
+		`{list: {elements: [{name: b}]}}`,
+		`{clusters: {}}`,
+		`{git: {repoURL: 'https://git.example.com/fleet', revision: HEAD, directories: [{path: 'apps/*'}]}}`,
+	}
+	controllers := []applicationset.Controller{
+		{},
+		{Complete: true},
+		{Complete: true, Clusters: []applicationset.Cluster{{Name: "eu", Server: "https://eu.example.com"}}},
+	}
+
+	for _, file := range []string{"apps/web/x.yaml", "apps/database/x.yaml"} {
+		for _, generator := range generators {
+			for _, controller := range controllers {
+				set, files := setWithGenerator(t, generator), repositoryWithFile(file)
+				inputs := fmt.Sprintf("generator %s, file %s, controller %+v", generator, file, controller)
+				want := applicationset.Expand(set, files, controller)
+				if len(want.Applications) == 0 {
+					t.Fatalf("%s: no Applications, want some to compare", inputs)
+				}
+
+				if got := cache.Expand(set, files, controller); !reflect.DeepEqual(got, want) {
+					t.Errorf("%s: cached expansion = %v, want %v", inputs, got, want)
+				}
+			}
+		}
+	}
+}
+
+// setWithGenerator returns an ApplicationSet that names its Applications after the generator's parameters.
+func setWithGenerator(t *testing.T, generator string) map[string]any {
 	t.Helper()
+
 	var set map[string]any
 	text := `{spec: {generators: [` + generator + `], template: {metadata: {name: '{{name}}{{path.basename}}'}}}}`
 	if err := yaml.Unmarshal([]byte(text), &set); err != nil {
@@ -21,38 +72,7 @@ func setWith(t *testing.T, generator string) map[string]any {
 	return set
 }
 
-func repositoryWith(file string) applicationset.Files {
+// repositoryWithFile serves one empty file for every URL and revision.
+func repositoryWithFile(file string) applicationset.Files {
 	return func(string, string) (remote.Tree, error) { return remote.Tree{Files: fstest.MapFS{file: {}}}, nil }
-}
-
-func TestEqualSetsAreExpandedOnce(t *testing.T) {
-	var cache applicationset.Cache
-	const generator = `{list: {elements: [{name: a}]}}`
-	first := cache.Expand(setWith(t, generator), repositoryWith("a/x"), applicationset.Controller{})
-	second := cache.Expand(setWith(t, generator), repositoryWith("b/x"), applicationset.Controller{})
-	if len(first.Applications) != 1 || &first.Applications[0] != &second.Applications[0] {
-		t.Errorf("the expansions %v and %v share nothing", first, second)
-	}
-}
-
-func TestTheCacheChangesNoExpansion(t *testing.T) {
-	var cache applicationset.Cache
-	generators := []string{
-		`{list: {elements: [{name: a}]}}`, `{list: {elements: [{name: b}]}}`, `{clusters: {}}`,
-		`{git: {repoURL: 'https://git.example.com/fleet', revision: HEAD, directories: [{path: 'apps/*'}]}}`,
-	}
-	controllers := []applicationset.Controller{
-		{}, {Complete: true}, {Complete: true, Clusters: []applicationset.Cluster{{Name: "eu", Server: "https://eu.example.com"}}},
-	}
-	for _, file := range []string{"apps/web/x.yaml", "apps/database/x.yaml"} {
-		for _, generator := range generators {
-			for _, controller := range controllers {
-				set, files := setWith(t, generator), repositoryWith(file)
-				got, want := cache.Expand(set, files, controller), applicationset.Expand(set, files, controller)
-				if len(want.Applications) == 0 || !reflect.DeepEqual(got, want) {
-					t.Errorf("%s with %s and %v gives %v, want %v", generator, file, controller, got, want)
-				}
-			}
-		}
-	}
 }

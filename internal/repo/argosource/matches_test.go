@@ -12,14 +12,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-func TestAKustomizationFileIsNoValuesFile(t *testing.T) {
+// A placeholder in helm.valueFiles could stand for any file of the folder, but Kustomize's files hold no values.
+func TestMatchingValueFilesSkipsKustomizationFiles(t *testing.T) {
 	files := fstest.MapFS{"values/eu.yml": {}}
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
 		files["values/"+name] = &fstest.MapFile{}
 	}
+	pattern := "values/" + applicationset.Placeholder("name")
+	const optional = false
 
-	got := argosource.MatchingValueFiles(remote.Tree{Files: files}, "values/"+applicationset.Placeholder("name"), false)
+	got := argosource.MatchingValueFiles(remote.Tree{Files: files}, pattern, optional)
+
 	if want := []string{"values/eu.yml"}; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+		t.Errorf("MatchingValueFiles(%q) = %q, want %q", pattern, got, want)
 	}
 }

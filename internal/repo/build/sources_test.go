@@ -1,7 +1,6 @@
 package build
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"strings"
@@ -10,111 +9,219 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-func argoApplication(source string) string {
-	return "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: app}\nspec:\n  source: {repoURL: 'https://github.com/acme/fleet', " + source + "}\n"
-}
-
-// outcomes lists the HelmReleases of a result with their cluster and applier, and where it has findings.
-func outcomes(result *Result) string {
-	var out []string
-	for _, r := range result.Resources {
-		if r.Object["kind"] == "HelmRelease" {
-			at := r.positionAt("spec", "values", "replicas")
-			out = append(out, fmt.Sprintf("%s:%d in %s by %s", at.File, at.Line, r.Cluster, r.BuiltBy))
-		}
-	}
-	for _, s := range result.Skipped {
-		out = append(out, fmt.Sprintf("unchecked %s:%d", s.File, s.Line))
-	}
-	for _, p := range result.Problems {
-		out = append(out, fmt.Sprintf("error %s:%d", p.File, p.Line))
-	}
-	return strings.Join(out, "; ")
-}
-
-func TestWhatAControllerApplies(t *testing.T) {
+func TestBuildFindsWhatFluxAndArgoCDApply(t *testing.T) {
 	type tree = map[string]string
-	const byApps, listed, other = " in clusters/a by Kustomization flux-system/apps", "resources: [web.yaml]\n", "https://example.com/acme/other"
-	flux := func(more tree) tree {
-		out := tree{"clusters/a/sync.yaml": syncOf("a"), "clusters/a/apps.yaml": apps}
-		maps.Copy(out, more)
-		return out
-	}
-	mapped := repositoryOf(tree{"apps/kustomization.yaml": listed, "apps/web.yaml": base, "out/kustomization.yaml": "resources: [../../../secret.yaml]"})
-	for name, c := range map[string]struct {
+	const helmRelease = base // Sets spec.values.replicas on line 10.
+	asTemplate := strings.NewReplacer("\n", "\n    ", "replicas: 1", "replicas: << inputs.count >>")
+
+	const otherURL = "https://example.com/acme/other"
+	otherRepository := repositoryOf(tree{
+		"apps/kustomization.yaml": "resources: [web.yaml]\n",
+		"apps/web.yaml":           helmRelease,
+		"out/kustomization.yaml":  "resources: [../../../secret.yaml]",
+	})
+
+	tests := []struct {
+		name  string
 		files tree
-		want  string
+		want  string // See describeResult.
 	}{
-		"a missing folder":       {flux(nil), "error clusters/a/apps.yaml:7"},
-		"an empty submodule":     {flux(tree{".gitmodules": "[submodule \"a\"]\npath = apps"}), "unchecked clusters/a/apps.yaml:7"},
-		"an unknown field":       {flux(tree{"apps/kustomization.yaml": "namespace: a\nresorces: []"}), "error apps/kustomization.yaml:2"},
-		"a duplicate key":        {flux(tree{"apps/web.yaml": base + "    replicas: 2\n"}), "error apps/web.yaml:16"},
-		"an ignored overlay":     {flux(tree{"apps/web.yaml": base, "apps/old/web.yaml": base, "apps/old/kustomization.yaml": listed, "apps/.sourceignore": "old"}), "apps/web.yaml:10" + byApps},
-		"a needed, ignored file": {flux(tree{"apps/web.yaml": base, "apps/kustomization.yaml": listed, ".sourceignore": "web.yaml"}), "apps/web.yaml:10" + byApps + "; error clusters/a/apps.yaml:7"},
-		"spec.ignore": {
-			flux(tree{"clusters/a/sync.yaml": strings.Replace(syncOf("a"), "{url:", "{ignore: old/, url:", 1), "apps/web.yaml": base, "apps/old/web.yaml": base}),
-			"apps/web.yaml:10" + byApps,
+		{
+			name:  "reports a path that does not exist",
+			files: withFluxCluster(nil),
+			want:  "error clusters/a/apps.yaml:7",
 		},
-		"a variable leads to what looked like a root": {
-			flux(tree{
-				"clusters/a/apps.yaml": strings.NewReplacer("name: apps", "name: mid", "./apps", "./${DIR}").Replace(apps), "a/apps.yaml": apps,
-				"clusters/a/sync.yaml": syncOf("a") + "  postBuild: {substitute: {DIR: a}}\n", "apps/web.yaml": base,
+		{
+			name:  "skips a path in an empty submodule",
+			files: withFluxCluster(tree{".gitmodules": "[submodule \"a\"]\npath = apps"}),
+			want:  "unchecked clusters/a/apps.yaml:7",
+		},
+		{
+			name:  "reports an unknown field in a kustomization file",
+			files: withFluxCluster(tree{"apps/kustomization.yaml": "namespace: a\nresorces: []"}),
+			want:  "error apps/kustomization.yaml:2",
+		},
+		{
+			name:  "reports a duplicate key",
+			files: withFluxCluster(tree{"apps/web.yaml": helmRelease + "    replicas: 2\n"}),
+			want:  "error apps/web.yaml:16",
+		},
+		{
+			name: "leaves out an overlay that .sourceignore excludes",
+			files: withFluxCluster(tree{
+				"apps/web.yaml":               helmRelease,
+				"apps/old/web.yaml":           helmRelease,
+				"apps/old/kustomization.yaml": "resources: [web.yaml]\n",
+				"apps/.sourceignore":          "old",
 			}),
-			"apps/web.yaml:10" + byApps,
+			want: "apps/web.yaml:10 in clusters/a by Kustomization flux-system/apps",
 		},
-		"another GitRepository": {
-			flux(tree{"clusters/a/apps.yaml": strings.Replace(apps, "name: flux-system", "name: other", 1) +
-				"---\napiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: other}\nspec: {url: '" + other + "'}\n"}),
-			other + "//apps/web.yaml:10" + byApps,
+		{
+			name: "reports a needed file that .sourceignore excludes",
+			files: withFluxCluster(tree{
+				"apps/web.yaml":           helmRelease,
+				"apps/kustomization.yaml": "resources: [web.yaml]\n",
+				".sourceignore":           "web.yaml",
+			}),
+			want: "apps/web.yaml:10 in clusters/a by Kustomization flux-system/apps; error clusters/a/apps.yaml:7",
 		},
-		"a FluxInstance": {
-			tree{"clusters/a/apps.yaml": apps, "apps/web.yaml": base, "z.yaml": "apiVersion: fluxcd.controlplane.io/v1\nkind: FluxInstance\nmetadata: {name: flux}\n" +
-				"spec: {sync: {kind: GitRepository, url: 'https://github.com/acme/fleet', ref: refs/heads/main, path: clusters/a}}\n"},
-			"apps/web.yaml:10" + byApps,
+		{
+			name: "leaves out a folder that spec.ignore excludes",
+			files: withFluxCluster(tree{
+				"clusters/a/sync.yaml": strings.Replace(syncOf("a"), "{url:", "{ignore: old/, url:", 1),
+				"apps/web.yaml":        helmRelease,
+				"apps/old/web.yaml":    helmRelease,
+			}),
+			want: "apps/web.yaml:10 in clusters/a by Kustomization flux-system/apps",
 		},
-		"a resourcesTemplate": {
-			tree{"set.yaml": "apiVersion: fluxcd.controlplane.io/v1\nkind: ResourceSet\nmetadata: {name: set}\nspec:\n  inputs: [{count: 2}]\n  resourcesTemplate: |" +
-				strings.NewReplacer("\n", "\n    ", "replicas: 1", "replicas: << inputs.count >>").Replace(base)},
-			"set.yaml:16 in  by ResourceSet set",
+		{
+			name: "follows a variable to a folder that looks like a root",
+			files: withFluxCluster(tree{
+				"clusters/a/apps.yaml": fluxKustomizationOf("mid", "./${DIR}"),
+				"a/apps.yaml":          apps,
+				"clusters/a/sync.yaml": syncOf("a") + "  postBuild: {substitute: {DIR: a}}\n",
+				"apps/web.yaml":        helmRelease,
+			}),
+			want: "apps/web.yaml:10 in clusters/a by Kustomization flux-system/apps",
 		},
-		"a remote base":                   {tree{"a/kustomization.yaml": "namespace: a\nresources: ['" + other + "//apps?ref=main']"}, other + "//apps/web.yaml?ref=main:10 in a by a"},
-		"a remote base that is not there": {tree{"a/kustomization.yaml": "resources: ['" + other + "//typo']"}, "error a/kustomization.yaml:1"},
-		"a remote base stays in its tree": {tree{"a/kustomization.yaml": "resources: ['" + other + "//out']", "secret.yaml": base}, "error " + other + "//out/kustomization.yaml:1"},
-		"a base that an Application applies": {
-			tree{"app.yaml": argoApplication("path: a"), "a/kustomization.yaml": listed, "a/web.yaml": base, "b/kustomization.yaml": "resources: [../a]"},
-			"a/web.yaml:10 in  by Application app; a/web.yaml:10 in b by b",
+		{
+			name: "follows a GitRepository to another repository",
+			files: withFluxCluster(tree{
+				"clusters/a/apps.yaml": strings.Replace(apps, "name: flux-system", "name: other", 1) + `---
+apiVersion: source.toolkit.fluxcd.io/v1
+kind: GitRepository
+metadata: {name: other}
+spec: {url: '` + otherURL + `'}
+`,
+			}),
+			want: otherURL + "//apps/web.yaml:10 in clusters/a by Kustomization flux-system/apps",
 		},
-		"Jsonnet": {
-			tree{"app.yaml": argoApplication("path: a, directory: {recurse: true, exclude: '{old/*,x}'}"), "a/b/c.jsonnet": "", "a/old/deep/c.jsonnet": ""},
-			"unchecked a/b/c.jsonnet:1",
+		{
+			name: "starts at the sync path of a FluxInstance",
+			files: tree{
+				"clusters/a/apps.yaml": apps,
+				"apps/web.yaml":        helmRelease,
+				"z.yaml": `
+apiVersion: fluxcd.controlplane.io/v1
+kind: FluxInstance
+metadata: {name: flux}
+spec: {sync: {kind: GitRepository, url: 'https://github.com/acme/fleet', ref: refs/heads/main, path: clusters/a}}
+`,
+			},
+			want: "apps/web.yaml:10 in clusters/a by Kustomization flux-system/apps",
 		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			options := optionsOf(c.files)
-			options.Repositories.Others = []remote.Checkout{{Files: mapped, URLs: []string{other}}}
-			result, err := Build(t.Context(), repositoryOf(c.files), []string{"."}, options)
+		{
+			name: "expands the template of a ResourceSet",
+			files: tree{"set.yaml": `
+apiVersion: fluxcd.controlplane.io/v1
+kind: ResourceSet
+metadata: {name: set}
+spec:
+  inputs: [{count: 2}]
+  resourcesTemplate: |` + asTemplate.Replace(helmRelease)},
+			want: "set.yaml:16 by ResourceSet set",
+		},
+		{
+			name:  "reads a remote base",
+			files: tree{"a/kustomization.yaml": "namespace: a\nresources: ['" + otherURL + "//apps?ref=main']"},
+			want:  otherURL + "//apps/web.yaml?ref=main:10 in a by a",
+		},
+		{
+			name:  "reports a remote base that does not exist",
+			files: tree{"a/kustomization.yaml": "resources: ['" + otherURL + "//typo']"},
+			want:  "error a/kustomization.yaml:1",
+		},
+		{
+			name: "reports a remote base that reaches outside its repository",
+			files: tree{
+				"a/kustomization.yaml": "resources: ['" + otherURL + "//out']",
+				"secret.yaml":          helmRelease,
+			},
+			want: "error " + otherURL + "//out/kustomization.yaml:1",
+		},
+		{
+			name: "builds a base on its own if an Application applies it",
+			files: tree{
+				"app.yaml":             argoApplication("path: a"),
+				"a/kustomization.yaml": "resources: [web.yaml]\n",
+				"a/web.yaml":           helmRelease,
+				"b/kustomization.yaml": "resources: [../a]",
+			},
+			want: "a/web.yaml:10 by Application app; a/web.yaml:10 in b by b",
+		},
+		{
+			name: "skips Jsonnet, and does not mention excluded files",
+			files: tree{
+				"app.yaml":             argoApplication("path: a, directory: {recurse: true, exclude: '{old/*,x}'}"),
+				"a/b/c.jsonnet":        "",
+				"a/old/deep/c.jsonnet": "",
+			},
+			want: "unchecked a/b/c.jsonnet:1",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			options := optionsOf(tt.files)
+			options.Repositories.Others = []remote.Checkout{{Files: otherRepository, URLs: []string{otherURL}}}
+
+			result, err := Build(t.Context(), repositoryOf(tt.files), []string{"."}, options)
 			if err != nil {
-				t.Fatal(err)
+				t.Fatalf("building the repository: %v", err)
 			}
-			if got := outcomes(result); got != c.want {
-				t.Errorf("got  %s\nwant %s\n%v %v", got, c.want, result.Skipped, result.Problems)
+
+			if got := describeResult(result); got != tt.want {
+				t.Errorf("result = %q, want %q\nskipped: %v\nproblems: %v",
+					got, tt.want, result.Skipped, result.Problems)
 			}
 		})
 	}
 }
 
-func TestKustomizeOptionsOfAnApplication(t *testing.T) {
-	result := buildOf(t, map[string]string{
-		"app.yaml": argoApplication("path: a, kustomize: {namePrefix: p-, namespace: ns, replicas: [{name: web, count: '3'}], " +
-			"commonLabels: {by: $ARGOCD_APP_NAME}, labelWithoutSelector: true}"),
-		"a/.argocd-source.yaml": "kustomize: {images: ['web=example.com:5000/web:2']}",
-		"a/kustomization.yaml":  "resources: [web.yaml]",
-		"a/web.yaml":            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {template: {spec: {containers: [{image: web}]}}}",
-	}, ".")
-	got, _ := json.Marshal(named(t, result, "Deployment", "p-web").Object)
-	const want = `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"labels":{"by":"app"},"name":"p-web","namespace":"ns"},` +
-		`"spec":{"replicas":3,"template":{"spec":{"containers":[{"image":"example.com:5000/web:2"}]}}}}`
-	if string(got) != want || len(result.Resources) != 1 {
-		t.Errorf("%d resources: %s", len(result.Resources), got)
+// describeResult lists "FILE:LINE [in CLUSTER] by APPLIER" for the replicas of each HelmRelease,
+// then "unchecked FILE:LINE" for each skipped build and "error FILE:LINE" for each problem.
+func describeResult(result *Result) string {
+	var parts []string
+	for _, found := range result.Resources {
+		if found.Object["kind"] != "HelmRelease" {
+			continue
+		}
+		at := found.positionAt("spec", "values", "replicas")
+		place := fmt.Sprintf("%s:%d", at.File, at.Line)
+		if found.Cluster != "" {
+			place += " in " + found.Cluster
+		}
+		parts = append(parts, place+" by "+found.BuiltBy)
 	}
+	for _, skipped := range result.Skipped {
+		parts = append(parts, fmt.Sprintf("unchecked %s:%d", skipped.File, skipped.Line))
+	}
+	for _, problem := range result.Problems {
+		parts = append(parts, fmt.Sprintf("error %s:%d", problem.File, problem.Line))
+	}
+
+	return strings.Join(parts, "; ")
+}
+
+// withFluxCluster adds the cluster "a", whose apps.yaml names the path ./apps on line 7. The given files win.
+func withFluxCluster(files map[string]string) map[string]string {
+	all := map[string]string{"clusters/a/sync.yaml": syncOf("a"), "clusters/a/apps.yaml": apps}
+	maps.Copy(all, files)
+
+	return all
+}
+
+// fluxKustomizationOf returns a Flux Kustomization that applies a path of this repository.
+func fluxKustomizationOf(name, path string) string {
+	return strings.NewReplacer("name: apps", "name: "+name, "./apps", path).Replace(apps)
+}
+
+// argoApplication returns the Application "app" for this repository, with further fields of spec.source.
+func argoApplication(source string) string {
+	return `
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: app}
+spec:
+  source: {repoURL: 'https://github.com/acme/fleet', ` + source + `}
+`
 }

@@ -2,26 +2,36 @@ package convention
 
 import "testing"
 
-func TestWhatMayBeDeployedIsNotHarmless(t *testing.T) {
-	for file, want := range map[string]bool{
-		"apps/README.md":                  true,
-		"apps/.sops.yaml":                 true,
-		".gitlab-ci.yml":                  true,
-		".github/dependabot.yml":          true,
-		".github/workflows/check.yaml":    true,
-		".github/renovate/groups.json5":   true,
-		".gitlab/ci/lint.yml":             true,
-		".gitlab/issue_templates/bug.md":  true,
-		".circleci/config.yml":            true,
-		".vscode/settings.json":           true,
-		"apps/.sops.env":                  false,
-		"apps/workflows/backup.yaml":      false,
-		".gitlab/auto-deploy-values.yaml": false,
-		".gitlab/agents/prod/config.yaml": false,
-		".github/deploy/prod.yaml":        false,
+// A harmless file is one whose change cannot affect a cluster.
+func TestDocumentationAndToolSettingsAreHarmless(t *testing.T) {
+	for _, file := range []string{
+		"apps/README.md",
+		"apps/.sops.yaml",
+		".gitlab-ci.yml",
+		".github/dependabot.yml",
+		".github/workflows/check.yaml",
+		".github/renovate/groups.json5",
+		".gitlab/ci/lint.yml",
+		".gitlab/issue_templates/bug.md",
+		".circleci/config.yml",
+		".vscode/settings.json",
 	} {
-		if IsHarmless(file) != want {
-			t.Errorf("IsHarmless(%q) is not %t", file, want)
+		if !IsHarmless(file) {
+			t.Errorf("IsHarmless(%q) = false, want true", file)
+		}
+	}
+}
+
+func TestFilesThatMayBeDeployedAreNotHarmlessEvenBesideToolSettings(t *testing.T) {
+	for _, file := range []string{
+		"apps/.sops.env",
+		"apps/workflows/backup.yaml",
+		".gitlab/auto-deploy-values.yaml",
+		".gitlab/agents/prod/config.yaml",
+		".github/deploy/prod.yaml",
+	} {
+		if IsHarmless(file) {
+			t.Errorf("IsHarmless(%q) = true, want false", file)
 		}
 	}
 }

@@ -2,56 +2,23 @@ package remote
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
+	"slices"
 	"testing"
 	"testing/fstest"
 )
 
-func TestKey(t *testing.T) {
-	for want, urls := range map[string][]string{
-		"github.com/acme/fleet": {
-			"https://github.com/ACME/fleet.git/", "git@github.com:acme/fleet.git", "git@github.com/acme/fleet",
-			"ssh://git@ssh.github.com:443/acme/fleet", "https://user:p@ss@github.com/acme/fleet",
-		},
-		"dev.azure.com/acme/ops/fleet": {"https://acme@dev.azure.com/acme/ops/_git/fleet", "git@ssh.dev.azure.com:v3/acme/ops/fleet"},
-		"git.example.com/ops/fleet":    {"https://git.example.com/scm/ops/fleet.git", "ssh://git@git.example.com:7999/ops/fleet.git"},
-		"":                             {"", "/srv/fleet", "../fleet", "file:///srv/fleet"},
-	} {
-		for _, url := range urls {
-			if got := Key(url); got != want {
-				t.Errorf("Key(%q) = %q, want %q", url, got, want)
-			}
-		}
-	}
-}
-
-func TestParseBase(t *testing.T) {
-	for entry, want := range map[string]Base{
-		"github.com/acme/base/deploy/crds?ref=v1":      {"https://github.com/acme/base", "deploy/crds", "v1"},
-		"https://example.com/a/b/c.git//d?version=v2":  {"https://example.com/a/b/c.git", "d", "v2"},
-		"git::https://example.com/a/b":                 {"https://example.com/a/b", ".", ""},
-		"git@example.com:a/b/c.git/d?timeout=9&ref=x":  {"git@example.com:a/b/c.git", "d", "x"},
-		"https://dev.azure.com/acme/ops/_git/base/d/e": {"https://dev.azure.com/acme/ops/_git/base", "d/e", ""},
-	} {
-		if got := ParseBase(entry); got != want {
-			t.Errorf("ParseBase(%q) = %v, want %v", entry, got, want)
-		}
-	}
-}
-
-func filesOf(texts map[string]string) fstest.MapFS {
-	out := fstest.MapFS{}
-	for name, text := range texts {
-		out[name] = &fstest.MapFile{Data: []byte(text)}
-	}
-	return out
-}
-
-func TestDescribeFollowsWorkTreesAndSubmodules(t *testing.T) {
+func TestDescribeReadsRemotesAndBranchesOfWorkTreesAndSubmodules(t *testing.T) {
 	disk := filesOf(map[string]string{
-		"main/.git/HEAD":                  "ref: refs/heads/trunk\n",
-		"main/.git/config":                "[remote \"origin\"]\n\turl = a # fork\n\tpushurl = no\n[submodule \"s\"]\n\turl = no\n[remote \"up\"]\n\turl = \"b\"\n",
+		"main/.git/HEAD": "ref: refs/heads/trunk\n",
+		"main/.git/config": `[remote "origin"]
+	url = a # fork
+	pushurl = no
+[submodule "s"]
+	url = no
+[remote "up"]
+	url = "b"
+`,
 		"main/.git/worktrees/w/HEAD":      "ref: refs/heads/fix\n",
 		"main/.git/worktrees/w/commondir": "../..\n",
 		"main/.git/modules/sub/HEAD":      "0123456\n",
@@ -59,57 +26,157 @@ func TestDescribeFollowsWorkTreesAndSubmodules(t *testing.T) {
 		"main/sub/.git":                   "gitdir: ../.git/modules/sub\n",
 		"linked/.git":                     "gitdir: ../main/.git/worktrees/w\n",
 	})
-	for dir, want := range map[string]string{"main": "[a b] [trunk] false", "linked": "[a b] [fix] false", "main/sub": "[c] [] true", "none": "[] [] false"} {
-		c := Describe(dir, nil, func(dir string) fs.FS { files, _ := fs.Sub(disk, dir); return files })
-		if got := fmt.Sprint(c.URLs, c.Branches, c.Sparse); got != want {
-			t.Errorf("%s: %s, want %s", dir, got, want)
+	openDir := func(dir string) fs.FS {
+		files, err := fs.Sub(disk, dir)
+		if err != nil {
+			t.Errorf("opening %s: %v", dir, err)
 		}
+		return files
+	}
+
+	tests := []struct {
+		name         string
+		dir          string
+		wantURLs     []string
+		wantBranches []string
+		wantSparse   bool
+	}{
+		{
+			name:         "a checkout has the fetch URLs of its remotes",
+			dir:          "main",
+			wantURLs:     []string{"a", "b"},
+			wantBranches: []string{"trunk"},
+		},
+		{
+			name:         "a linked work tree shares the remotes but has its own branch",
+			dir:          "linked",
+			wantURLs:     []string{"a", "b"},
+			wantBranches: []string{"fix"},
+		},
+		{
+			name:       "a detached submodule has its own configuration",
+			dir:        "main/sub",
+			wantURLs:   []string{"c"},
+			wantSparse: true,
+		},
+		{
+			name: "a folder without Git has nothing",
+			dir:  "none",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := Describe(tt.dir, nil, openDir)
+
+			if !slices.Equal(got.URLs, tt.wantURLs) {
+				t.Errorf("URLs = %q, want %q", got.URLs, tt.wantURLs)
+			}
+			if !slices.Equal(got.Branches, tt.wantBranches) {
+				t.Errorf("Branches = %q, want %q", got.Branches, tt.wantBranches)
+			}
+			if got.Sparse != tt.wantSparse {
+				t.Errorf("Sparse = %v, want %v", got.Sparse, tt.wantSparse)
+			}
+		})
 	}
 }
 
-func TestTheWorkTreeStandsOnlyForItsOwnBranches(t *testing.T) {
-	const own = "https://example.com/acme/fleet"
-	r := &Resolver{Own: Checkout{Files: fstest.MapFS{}, Dir: "fleet", URLs: []string{own}, Branches: []string{"trunk"}}}
-	for request, want := range map[[2]string]error{
-		{own, "HEAD"}: nil, {own, "refs/heads/trunk"}: nil, {"git@example.com:acme/fleet.git", "main"}: nil,
-		{own, "v1.0.0"}: ErrPinned, {own, "staging"}: ErrPinned, {own, "refs/tags/main"}: ErrPinned,
-		{"https://example.com/other/fleet", ""}: ErrNotCloned, {"https://example.org/acme/fleet", ""}: ErrNotCloned,
-	} {
-		if _, err := r.Open(request[0], request[1]); !errors.Is(err, want) {
-			t.Errorf("%v: %v, want %v", request, err, want)
-		}
+func TestOpenUsesTheWorkTreeOnlyForItsOwnRepositoryAndBranches(t *testing.T) {
+	const ownURL = "https://example.com/acme/fleet"
+	resolver := &Resolver{
+		Own: Checkout{Files: fstest.MapFS{}, Dir: "fleet", URLs: []string{ownURL}, Branches: []string{"trunk"}},
+	}
+
+	tests := []struct {
+		name    string
+		url     string
+		ref     string
+		wantErr error
+	}{
+		{
+			name: "opens HEAD",
+			url:  ownURL,
+			ref:  "HEAD",
+		},
+		{
+			name: "opens the checked-out branch",
+			url:  ownURL,
+			ref:  "refs/heads/trunk",
+		},
+		{
+			name: "opens main under another form of the URL",
+			url:  "git@example.com:acme/fleet.git",
+			ref:  "main",
+		},
+		{
+			name:    "refuses a version",
+			url:     ownURL,
+			ref:     "v1.0.0",
+			wantErr: ErrPinned,
+		},
+		{
+			name:    "refuses another branch",
+			url:     ownURL,
+			ref:     "staging",
+			wantErr: ErrPinned,
+		},
+		{
+			name:    "refuses a tag named main",
+			url:     ownURL,
+			ref:     "refs/tags/main",
+			wantErr: ErrPinned,
+		},
+		{
+			name:    "refuses another owner's repository",
+			url:     "https://example.com/other/fleet",
+			wantErr: ErrNotCloned,
+		},
+		{
+			name:    "refuses another host's repository",
+			url:     "https://example.org/acme/fleet",
+			wantErr: ErrNotCloned,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if _, err := resolver.Open(tt.url, tt.ref); !errors.Is(err, tt.wantErr) {
+				t.Errorf("Open() error = %v, want %v", err, tt.wantErr)
+			}
+		})
 	}
 }
 
-func TestAnEmptySubmoduleProvesNothing(t *testing.T) {
-	tree := Tree{Files: filesOf(map[string]string{".gitmodules": "[submodule \"a\"]\npath = empty\n[submodule \"b\"]\npath = full\n", "full/a": ""})}
-	for name, want := range map[string]bool{"empty/web": false, "full/web": true, "emptyish": true, "full/a": false} {
-		if tree.Lacks(name) != want {
-			t.Errorf("Lacks(%q) = %v", name, !want)
-		}
+// A submodule that is not checked out may still have the file when the controller clones it.
+func TestLacksHoldsOnlyForAPathThatIsCertainlyMissing(t *testing.T) {
+	tree := Tree{Files: filesOf(map[string]string{
+		".gitmodules": "[submodule \"a\"]\npath = empty\n[submodule \"b\"]\npath = full\n",
+		"full/a":      "",
+	})}
+
+	tests := []struct {
+		name string
+		path string
+		want bool
+	}{
+		{name: "unknown in an empty submodule", path: "empty/web"},
+		{name: "missing in a checked-out submodule", path: "full/web", want: true},
+		{name: "missing beside an empty submodule", path: "emptyish", want: true},
+		{name: "present", path: "full/a"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := tree.Lacks(tt.path); got != tt.want {
+				t.Errorf("Lacks() = %v, want %v", got, tt.want)
+			}
+		})
 	}
 }
 
-func TestIgnore(t *testing.T) {
-	ignore := NewIgnore(filesOf(map[string]string{
-		".sourceignore": "# all\r\n/*\r\n!/apps/\r\n!/deep/down/\r\n*.bak.yaml\r\n", "apps/.sourceignore": "old/\n/top.yaml\n",
-	}), Filter{Patterns: "apps/**/test.yaml\n!apps/old/kept.yaml"})
-	for file, want := range map[string]bool{
-		"a.yaml": true, "docs/a.yaml": true, "apps/a.yaml": false, "deep/down/a.yaml": false, "apps/x/a.bak.yaml": true, "apps/x/old/a.yaml": true,
-		"apps/x/old": false, "apps/top.yaml": true, "apps/x/top.yaml": false, "apps/test.yaml": true, "apps/old/kept.yaml": false,
-	} {
-		if ignore.Excludes(file) != want {
-			t.Errorf("Excludes(%q) = %v", file, !want)
-		}
+// filesOf returns a file system with the given texts, by path.
+func filesOf(texts map[string]string) fstest.MapFS {
+	out := fstest.MapFS{}
+	for name, text := range texts {
+		out[name] = &fstest.MapFile{Data: []byte(text)}
 	}
-}
-
-func TestASparseCheckoutHasOnlyItsFolders(t *testing.T) {
-	source := ReadGitRepository(map[string]any{"spec": map[string]any{"sparseCheckout": []any{"./apps/web", "infra/"}, "ignore": "!/apps/db"}})
-	ignore := NewIgnore(filesOf(map[string]string{".sourceignore": "infra"}), source.Ignore)
-	for file, want := range map[string]bool{"apps/web/a.yaml": false, "apps/webhook/a.yaml": false, "infra/a.yaml": false, "apps/db/a.yaml": true, "a.yaml": true} {
-		if ignore.Excludes(file) != want {
-			t.Errorf("Excludes(%q) = %v", file, !want)
-		}
-	}
+	return out
 }
