@@ -8,16 +8,25 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-func TestAFailedBuildIsComparedWithOneObjectOfEachBuildAndOwner(t *testing.T) {
-	var nodes []*Node
-	for _, owner := range []*Node{{}, {}} {
-		for _, file := range []string{"web.yaml", "db.yaml"} {
-			for range 100 {
-				nodes = append(nodes, &Node{Owner: owner, Entry: &lint.Entry{Document: &repo.Document{Built: &build.Resource{Inputs: []string{file}}}}})
+// To find the owners of a failed build, one object of each build is enough. A large repository has many more.
+func TestSampleBuildsKeepsOneObjectForEachOwnerAndSetOfInputs(t *testing.T) {
+	const objectsPerBuild = 100
+	owners := []*Node{{}, {}}
+	inputFiles := []string{"web.yaml", "db.yaml"}
+
+	var objects []*Node
+	for _, owner := range owners {
+		for _, file := range inputFiles {
+			for range objectsPerBuild {
+				document := &repo.Document{Built: &build.Resource{Inputs: []string{file}}}
+				objects = append(objects, &Node{Owner: owner, Entry: &lint.Entry{Document: document}})
 			}
 		}
 	}
-	if got := len(sampleBuilds(nodes)); got != 4 {
-		t.Errorf("two builds of two owners take %d comparisons", got)
+
+	samples := sampleBuilds(objects)
+
+	if got, want := len(samples), len(owners)*len(inputFiles); got != want {
+		t.Errorf("number of samples = %v, want %v", got, want)
 	}
 }

@@ -8,60 +8,111 @@ import (
 	"time"
 )
 
-func TestAnEntryIsUnreadableWithoutItsKeyAndDamageIsAMiss(t *testing.T) {
-	s, key, secret := &Store{Dir: t.TempDir(), MaxBytes: 1 << 20}, []byte("key"), []byte("correct horse")
-	s.Put(key, secret)
-	if _, ok := (&Store{Dir: s.Dir, Build: []byte("next")}).Get(key); ok {
-		t.Error("another build reads the entry")
+var (
+	entryKey   = []byte("key")
+	entryValue = []byte("correct horse")
+)
+
+func TestAnotherBuildOfTheProgramCannotReadAnEntry(t *testing.T) {
+	store, _, _ := storeWithEntry(t)
+	nextBuild := &Store{Dir: store.Dir, Build: []byte("next")}
+
+	if got, found := nextBuild.Get(entryKey); found {
+		t.Errorf("Get() = %q, want a miss", got)
 	}
-	file, _ := s.fileAndCipher(key)
-	sealed, err := os.ReadFile(file)
-	if err != nil || bytes.Contains(sealed, secret) {
-		t.Fatalf("the file holds %q: %v", sealed, err)
+}
+
+func TestEntryIsEncryptedOnDisk(t *testing.T) {
+	_, _, content := storeWithEntry(t)
+
+	if bytes.Contains(content, entryValue) {
+		t.Errorf("file = %q, want it not to reveal %q", content, entryValue)
 	}
-	for i := range sealed {
-		flipped := bytes.Clone(sealed)
+}
+
+func TestDamagedEntryIsAMissUntilItIsWrittenAgain(t *testing.T) {
+	store, file, content := storeWithEntry(t)
+
+	for i := range content {
+		flipped := bytes.Clone(content)
 		flipped[i] ^= 1
-		for _, damaged := range [][]byte{sealed[:i], flipped} {
+
+		for damage, damaged := range map[string][]byte{"truncation": content[:i], "flipped bit": flipped} {
 			if err := os.WriteFile(file, damaged, 0o600); err != nil {
-				t.Fatal(err)
+				t.Fatalf("damaging the file: %v", err)
 			}
-			if _, ok := s.Get(key); ok {
-				t.Errorf("damage at byte %d is not noticed", i)
+			if got, found := store.Get(entryKey); found {
+				t.Errorf("Get() after a %s at byte %d = %q, want a miss", damage, i, got)
 			}
 		}
 	}
-	s.Put(key, secret)
-	if got, _ := s.Get(key); !bytes.Equal(got, secret) {
-		t.Errorf("after a repair, got %q", got)
+
+	store.Put(entryKey, entryValue)
+	if got, _ := store.Get(entryKey); !bytes.Equal(got, entryValue) {
+		t.Errorf("Get() after a new Put() = %q, want %q", got, entryValue)
 	}
 }
 
-func TestTheFolderIsBoundedAndKeepsWhatIsUsed(t *testing.T) {
-	s := &Store{Dir: t.TempDir(), MaxBytes: 1 << 20}
+func TestStoreStaysWithinItsLimitAndKeepsAnEntryInUse(t *testing.T) {
+	const entrySize, maxEntries = 64 << 10, 16
+	store := &Store{Dir: t.TempDir(), MaxBytes: maxEntries * entrySize}
+	firstKey := []byte{0}
+
 	for i := range 100 {
-		s.Now = time.Unix(int64(1000+i), 0)
-		s.Put([]byte{byte(i)}, make([]byte, 1<<16))
-		entries, err := os.ReadDir(s.Dir)
-		if _, kept := s.Get([]byte{0}); err != nil || !kept || len(entries) > 16 {
-			t.Fatalf("after %d writes: %d files, the used one kept %v, %v", i, len(entries), kept, err)
+		store.Now = time.Unix(int64(1000+i), 0)
+		store.Put([]byte{byte(i)}, make([]byte, entrySize))
+
+		files, err := os.ReadDir(store.Dir)
+		if err != nil {
+			t.Fatalf("listing the store: %v", err)
+		}
+		if len(files) > maxEntries {
+			t.Fatalf("files after write %d = %d, want at most %d", i, len(files), maxEntries)
+		}
+		if _, found := store.Get(firstKey); !found {
+			t.Fatalf("write %d evicted the entry that is read after every write", i)
 		}
 	}
 }
 
+// Each run keeps overwriting one entry with its own number, so a torn entry is short or has mixed bytes.
 func TestConcurrentRunsReadWholeEntries(t *testing.T) {
+	const entrySize = 10_000
 	dir := t.TempDir()
+
 	var runs sync.WaitGroup
-	for i := range 8 {
+	for run := range 8 {
 		runs.Go(func() {
-			s := &Store{Dir: dir, MaxBytes: 1 << 24}
+			store := &Store{Dir: dir, MaxBytes: 1 << 24}
 			for range 20 {
-				s.Put(nil, bytes.Repeat([]byte{byte(i)}, 10_000))
-				if got, ok := s.Get(nil); !ok || bytes.Count(got, got[:1]) != 10_000 {
-					t.Error("read a partial entry")
+				store.Put(nil, bytes.Repeat([]byte{byte(run)}, entrySize))
+
+				entry, found := store.Get(nil)
+				if !found {
+					t.Error("Get() missed the entry that was just written")
+					return
+				}
+				if got := bytes.Count(entry, entry[:1]); got != entrySize {
+					t.Errorf("bytes of one writer = %v, want %v", got, entrySize)
 				}
 			}
 		})
 	}
 	runs.Wait()
+}
+
+// storeWithEntry returns a store that holds entryValue, and the name and content of the entry's file.
+func storeWithEntry(t *testing.T) (store *Store, file string, content []byte) {
+	t.Helper()
+
+	store = &Store{Dir: t.TempDir(), MaxBytes: 1 << 20}
+	store.Put(entryKey, entryValue)
+
+	file, _ = store.fileAndCipher(entryKey)
+	content, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatalf("reading the entry's file: %v", err)
+	}
+
+	return store, file, content
 }

@@ -7,36 +7,47 @@ import (
 	"time"
 )
 
-func TestWorkWithoutStepsShowsItsElapsedTime(t *testing.T) {
+func TestProgressWithoutStepsShowsTheElapsedTimeAtEachTick(t *testing.T) {
 	var terminal strings.Builder
 	ticks := make(chan time.Time)
-	p := &Progress{Terminal: &terminal, Ticks: ticks}
+	progress := &Progress{Terminal: &terminal, Ticks: ticks}
 
-	stop := p.ShowElapsed("checking")
+	// Each tick stands for two seconds.
+	stop := progress.ShowElapsed("checking")
 	ticks <- time.Time{}
 	ticks <- time.Time{}
 	stop()
-	printf(p, "")
+	printf(progress, "") // Any output erases the progress line.
 
-	if want := eraseLine + "checking (2s)" + eraseLine + "checking (4s)" + eraseLine; terminal.String() != want {
-		t.Errorf("the terminal got %q, want %q", terminal.String(), want)
+	want := eraseLine + "checking (2s)" + eraseLine + "checking (4s)" + eraseLine
+	if got := terminal.String(); got != want {
+		t.Errorf("terminal = %q, want %q", got, want)
 	}
 }
 
-func TestProgressIsShownInOneLineThatMakesWayForOthers(t *testing.T) {
+func TestProgressIsShownOnlyAfterATickAndErasedBeforeOtherOutput(t *testing.T) {
+	const total = 50
 	var terminal strings.Builder
 	ticks := make(chan time.Time, 1)
-	p := &Progress{Terminal: &terminal, Ticks: ticks}
+	progress := &Progress{Terminal: &terminal, Ticks: ticks}
+
+	// Steps before the first tick are counted, but not shown.
 	var checks sync.WaitGroup
 	for range 6 {
-		checks.Go(func() { p.Step(50) })
+		checks.Go(func() { progress.Step(total) })
 	}
 	checks.Wait()
+
+	// The first step after a tick is shown.
 	ticks <- time.Time{}
-	p.Step(50)
-	printf(p, "warning\n")
-	printf(p, "")
-	if want := eraseLine + "checked 7 of 50 resources" + eraseLine + "warning\n"; terminal.String() != want {
-		t.Errorf("the terminal got %q, want %q", terminal.String(), want)
+	progress.Step(total)
+
+	// Only the first output has a line to erase.
+	printf(progress, "warning\n")
+	printf(progress, "")
+
+	want := eraseLine + "checked 7 of 50 resources" + eraseLine + "warning\n"
+	if got := terminal.String(); got != want {
+		t.Errorf("terminal = %q, want %q", got, want)
 	}
 }
