@@ -4,58 +4,155 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestASourceThatLeavesItsBranch(t *testing.T) {
-	flux := func(before, after string) Files {
-		files := fluxApps("prune: true", "")
-		return files.With(Files{"clusters/prod/sync.yaml": strings.Replace(files["clusters/prod/sync.yaml"], "branch: main", "<<"+before+"|"+after+">>", 1)})
-	}
-	follows := func(name, folder, before, after string) string {
-		return Application(name, folder+", targetRevision: <<"+before+"|"+after+">>", prune)
-	}
-	argo := func(before, after string) Files {
-		return Files{"root.yaml": follows("root", "apps", before, after), "apps/all.yaml": filler("web")}
-	}
-	instance := Object("fluxcd.controlplane.io/v1", "FluxInstance", "flux, namespace: flux-system", "spec: {distribution: {version: 2.x, registry: ghcr.io/fluxcd}, "+
-		"sync: {kind: GitRepository, url: 'https://git.example.com/fleet.git', path: clusters/prod, ref: refs/heads/<<main|basket>>}}")
-	other := Object("source.toolkit.fluxcd.io/v1", "GitRepository", "vendor, namespace: web",
-		"spec: {interval: 1m, url: 'https://git.example.com/vendor.git', ref: {branch: <<main|feature/basket>>}}")
-	for name, c := range map[string]struct {
-		files  Files
-		warned bool
-	}{
-		"a feature branch":           {flux("branch: main", "branch: feature/basket"), true},
-		"by its full name":           {flux("branch: main", "name: refs/heads/basket"), true},
-		"another feature branch":     {flux("branch: feature/till", "branch: feature/basket"), true},
-		"back to main":               {flux("branch: feature/basket", "branch: main"), false},
-		"back to an unknown default": {flux("branch: feature/basket", "branch: trunk"), false},
-		"a tag":                      {flux("branch: main", "tag: stable"), false},
-		"a range":                    {flux("branch: main", "semver: 1.x"), false},
-		"a commit on a branch":       {flux("branch: main", "branch: basket, commit: 363a6a8fe6a7f13e05d34c163b0ef02a777da20a"), false},
-		"another source":             {fluxApps("prune: true", other), false},
-		"a new cluster": {
-			fluxApps("prune: true", "").With(Files{"clusters/test/sync.yaml": added(strings.Replace(Cluster("test"), "main", "feature/basket", 1))}), false,
-		},
-		"the Flux operator": {Files{"clusters/prod/flux.yaml": instance}, true},
-		"a root":            {argo("HEAD", "feature/basket"), true},
-		"a root that applies itself": {
-			Files{"apps/root.yaml": follows("root", "apps", "main", "basket"), "apps/all.yaml": filler("web")}, true,
-		},
-		"a root's return":  {argo("feature/basket", "HEAD"), false},
-		"a root's version": {argo("main", "v1.2.0"), false},
-		"a root's commit":  {argo("main", "363a6a8"), false},
-		"below the root": {
-			Files{"root.yaml": Application("root", "apps", prune), "apps/web.yaml": follows("web", "web", "main", "feature/basket"), "web/all.yaml": filler("web")}, false,
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			out, _ := Run(t, c.files.Write(t), "validate")
-			if strings.Contains(Findings(out), "warning SourceLeavesBranch") != c.warned {
-				t.Errorf("want a warning: %t\n%s", c.warned, out)
-			}
+// A cluster whose own source follows a feature branch no longer gets what is merged.
+func TestAFluxSourceThatMovesToAFeatureBranchGetsAWarning(t *testing.T) {
+	changeRef := func(before, after string) Files {
+		files := FluxApps{Spec: "prune: true"}.Files()
+		return files.With(Files{
+			"clusters/prod/sync.yaml": strings.Replace(
+				files["clusters/prod/sync.yaml"],
+				"branch: main",
+				Changed(before, after),
+				1,
+			),
 		})
 	}
+	fluxInstance := Object{
+		APIVersion: "fluxcd.controlplane.io/v1",
+		Kind:       "FluxInstance",
+		Name:       "flux",
+		Namespace:  "flux-system",
+		Body: "spec: {distribution: {version: 2.x, registry: ghcr.io/fluxcd}, sync: {kind: GitRepository, " +
+			"url: 'https://git.example.com/fleet.git', path: clusters/prod, ref: " +
+			Changed("refs/heads/main", "refs/heads/basket") + "}}",
+	}.YAML()
+	vendorSource := Object{
+		APIVersion: "source.toolkit.fluxcd.io/v1",
+		Kind:       "GitRepository",
+		Name:       "vendor",
+		Namespace:  "web",
+		Body: "spec: {interval: 1m, url: 'https://git.example.com/vendor.git', ref: {branch: " +
+			Changed("main", "feature/basket") + "}}",
+	}.YAML()
+
+	RunCases(t, []Case{
+		{
+			Name:         "warns of a move to a feature branch",
+			Files:        changeRef("branch: main", "branch: feature/basket"),
+			WantFindings: []string{"warning SourceLeavesBranch"},
+		},
+		{
+			Name:         "warns of a branch given by its full name",
+			Files:        changeRef("branch: main", "name: refs/heads/basket"),
+			WantFindings: []string{"warning SourceLeavesBranch"},
+		},
+		{
+			Name:         "warns of a move between feature branches",
+			Files:        changeRef("branch: feature/till", "branch: feature/basket"),
+			WantFindings: []string{"warning SourceLeavesBranch"},
+		},
+		{
+			Name:  "accepts a return to main",
+			Files: changeRef("branch: feature/basket", "branch: main"),
+		},
+		{
+			Name:  "accepts a return to what may be the default branch",
+			Files: changeRef("branch: feature/basket", "branch: trunk"),
+		},
+		{
+			Name:  "accepts a tag",
+			Files: changeRef("branch: main", "tag: stable"),
+		},
+		{
+			Name:  "accepts a version range",
+			Files: changeRef("branch: main", "semver: 1.x"),
+		},
+		{
+			Name:  "accepts a pinned commit on a branch",
+			Files: changeRef("branch: main", "branch: basket, commit: 363a6a8fe6a7f13e05d34c163b0ef02a777da20a"),
+		},
+		{
+			Name:  "accepts a feature branch of another repository",
+			Files: FluxApps{Spec: "prune: true", Manifests: vendorSource}.Files(),
+		},
+		{
+			Name: "accepts a new cluster on a feature branch",
+			Files: FluxApps{Spec: "prune: true"}.Files().With(Files{
+				"clusters/test/sync.yaml": Added(strings.Replace(FluxBootstrap("test"), "main", "feature/basket", 1)),
+			}),
+		},
+		{
+			Name:         "warns of a FluxInstance that moves to a feature branch",
+			Files:        Files{"clusters/prod/flux.yaml": fluxInstance},
+			WantFindings: []string{"warning SourceLeavesBranch", "warning SourceLeavesBranch"},
+		},
+	})
+}
+
+// In Argo CD, the rule holds only for the root Application.
+func TestARootApplicationThatMovesToAFeatureBranchGetsAWarning(t *testing.T) {
+	changeRootRevision := func(before, after string) Files {
+		return Files{
+			"root.yaml": Application{
+				Name:   "root",
+				Path:   "apps",
+				Source: "targetRevision: " + Changed(before, after),
+				Spec:   AutomatedPrune,
+			}.YAML(),
+			"apps/all.yaml": EmptyConfigMap("web"),
+		}
+	}
+
+	RunCases(t, []Case{
+		{
+			Name:         "warns of a move to a feature branch",
+			Files:        changeRootRevision("HEAD", "feature/basket"),
+			WantFindings: []string{"warning SourceLeavesBranch"},
+		},
+		{
+			Name: "warns of the move of a root that applies itself",
+			Files: Files{
+				"apps/root.yaml": Application{
+					Name:   "root",
+					Path:   "apps",
+					Source: "targetRevision: " + Changed("main", "basket"),
+					Spec:   AutomatedPrune,
+				}.YAML(),
+				"apps/all.yaml": EmptyConfigMap("web"),
+			},
+			WantFindings: []string{"warning SourceLeavesBranch"},
+		},
+		{
+			Name:  "accepts a return to HEAD",
+			Files: changeRootRevision("feature/basket", "HEAD"),
+		},
+		{
+			Name:         "does not take a version for a branch",
+			Files:        changeRootRevision("main", "v1.2.0"),
+			WantExitCode: 2,
+			WantFindings: []string{"warning NotBuilt"},
+		},
+		{
+			Name:         "does not take a commit for a branch",
+			Files:        changeRootRevision("main", "363a6a8"),
+			WantExitCode: 2,
+			WantFindings: []string{"warning NotBuilt"},
+		},
+		{
+			Name: "accepts a feature branch below the root",
+			Files: Files{
+				"root.yaml": pruningRootApplication("apps"),
+				"apps/web.yaml": Application{
+					Name:   "web",
+					Path:   "web",
+					Source: "targetRevision: " + Changed("main", "feature/basket"),
+					Spec:   AutomatedPrune,
+				}.YAML(),
+				"web/all.yaml": EmptyConfigMap("web"),
+			},
+		},
+	})
 }

@@ -3,45 +3,133 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestBumps(t *testing.T) {
-	expectExactly(t, map[string]outcome{
-		"value moved": {Bumped(Flux(ConfigMap("a: '{{ .Values.<<|server.>>port }}'"), "values: {port: 81}"), "<<port: 80|server: {port: 80}>>"),
-			"warning ValueDropped", "probably server.port"},
-		"value lost its default": {Bumped(Flux(ConfigMap("a: '{{ default 81 .Values.port }}'"), "values: {port: 81}"), "<<port: 80|{}>>"), "", ""},
-		"own default changed":    {Bumped(Flux(ConfigMap("a: '{{ .Values.port }}'"), ""), "port: <<80|81>>\nidle: <<1|2>>"), "", ""},
-		"default changed": {Flux("", "").With(Files{
-			"charts/web/Chart.yaml":                   "apiVersion: v2\nname: web\nversion: 1.0.0\ndependencies: [{name: db, version: <<1.0.0|2.0.0>>}]\n",
-			"charts/web/charts/db/Chart.yaml":         "apiVersion: v2\nname: db\nversion: <<1.0.0|2.0.0>>\n",
-			"charts/web/charts/db/values.yaml":        "port: <<80|81>>\nidle: <<1|2>>",
-			"charts/web/charts/db/templates/all.yaml": ConfigMap("a: '{{ .Values.port }}'"),
-		}), "warning DefaultChanged", "uses: db.port (80 -> 81);"},
-		"default overridden": {Bumped(Flux(ConfigMap("a: '{{ .Values.port }}'"), "values: {port: 1}"), "port: <<80|81>>"), "", ""},
-		"downgrade":          {Flux("", "").With(Files{"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.<<10|9>>.0\n"}), "warning ChartDowngrade", "Chart.yaml:3"},
-		"CRDs replaced":      {Flux("", "upgrade: {crds: CreateReplace}").With(Files{"charts/web/crds/a.yaml": CRD("example.com", "<<|a: {type: string}>>")}), "", ""},
+// A new chart version can change what a release deploys although its values stay the same.
+func TestANewChartVersionWarnsOfDroppedValuesAndChangedDefaults(t *testing.T) {
+	RunCases(t, []Case{
+		{
+			Name: "warns of a value that the chart now reads at another path",
+			Files: withNewChartVersion(
+				FluxRelease{
+					Template: ConfigMap{Data: "a: '{{ .Values." + Added("server.") + "port }}'"}.YAML(),
+					Spec:     "values: {port: 81}",
+				}.Files(),
+				Changed("port: 80", "server: {port: 80}"),
+			),
+			WantFindings: []string{"warning ValueDropped"},
+			WantOutput:   "probably server.port",
+		},
+		{
+			Name: "accepts a value that lost its default but is still read",
+			Files: withNewChartVersion(
+				FluxRelease{
+					Template: ConfigMap{Data: "a: '{{ default 81 .Values.port }}'"}.YAML(),
+					Spec:     "values: {port: 81}",
+				}.Files(),
+				Changed("port: 80", "{}"),
+			),
+		},
+		{
+			Name: "accepts a changed default of the repository's own chart",
+			Files: withNewChartVersion(
+				FluxRelease{Template: ConfigMap{Data: "a: '{{ .Values.port }}'"}.YAML()}.Files(),
+				"port: "+Changed("80", "81")+"\nidle: "+Changed("1", "2"),
+			),
+		},
+		{
+			Name: "warns of a changed default that a dependency uses",
+			Files: FluxRelease{}.Files().With(Files{
+				"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n" +
+					"dependencies: [{name: db, version: " + Changed("1.0.0", "2.0.0") + "}]\n",
+				"charts/web/charts/db/Chart.yaml": "apiVersion: v2\nname: db\nversion: " +
+					Changed("1.0.0", "2.0.0") + "\n",
+				"charts/web/charts/db/values.yaml": "port: " + Changed("80", "81") + "\nidle: " +
+					Changed("1", "2"),
+				"charts/web/charts/db/templates/all.yaml": ConfigMap{Data: "a: '{{ .Values.port }}'"}.YAML(),
+			}),
+			WantFindings: []string{"warning DefaultChanged"},
+			WantOutput:   "uses: db.port (80 -> 81);",
+		},
+		{
+			Name: "accepts a changed default that the release overrides",
+			Files: withNewChartVersion(
+				FluxRelease{
+					Template: ConfigMap{Data: "a: '{{ .Values.port }}'"}.YAML(),
+					Spec:     "values: {port: 1}",
+				}.Files(),
+				"port: "+Changed("80", "81"),
+			),
+		},
+		{
+			Name: "warns of a lower chart version",
+			Files: FluxRelease{}.Files().With(Files{
+				"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: " + Changed("1.10.0", "1.9.0") + "\n",
+			}),
+			WantFindings: []string{"warning ChartDowngrade"},
+			WantOutput:   "Chart.yaml:3",
+		},
+		{
+			Name: "accepts a changed CRD that the upgrade replaces",
+			Files: FluxRelease{Spec: "upgrade: {crds: CreateReplace}"}.Files().With(Files{
+				"charts/web/crds/a.yaml": DiskCRD{Group: "example.com", Properties: Added("a: {type: string}")}.YAML(),
+			}),
+		},
 	})
 }
 
 // The templates decide which values get a trial render. In each case they name the last key as often as before.
-func TestAValueBelowARenamedMapIsDropped(t *testing.T) {
-	const port = "{{ .Values.<<web|server>>.port }}"
-	cases := map[string]outcome{}
-	for name, text := range map[string]string{
-		"read by its path":        port,
-		"read in a with block":    "{{ with .Values.<<web|server>> }}{{ .port }}{{ end }}",
-		"read through a variable": "{{ $own := .Values.<<web|server>> }}{{ $own.port }}",
-		"printed with its map":    "{{ toJson .Values.<<web|server>> }}",
-		"still read by idle code": port + "{{ if .Values.legacy }}{{ .Values.web.port }}{{ end }}",
-		"still printed by idle code": "{{ toJson .Values.<<web|server>> }}" +
-			"{{ if .Values.legacy }}{{ toJson .Values.web }}{{ end }}",
-		"behind another switch": "{{ if .Values.<<web|server>>.enabled }}{{ .Values.web.port }}{{ end }}",
-	} {
-		release := Flux(ConfigMap("a: '"+text+"'"), "values: {web: {port: 81}}")
-		files := Bumped(release, "{web: {port: 80, enabled: true}, server: {port: 80}}")
-		cases[name] = outcome{files, "warning ValueDropped", "web.port"}
-	}
+func TestAValueBelowARenamedMapIsReportedAsDropped(t *testing.T) {
+	const defaults = "{web: {port: 80, enabled: true}, server: {port: 80}}"
+	renamedMap := Changed(".Values.web", ".Values.server")
 
-	expectOutcomes(t, cases)
+	tests := []struct {
+		name     string
+		template string
+	}{
+		{
+			name:     "read by its path",
+			template: "{{ " + renamedMap + ".port }}",
+		},
+		{
+			name:     "read in a with block",
+			template: "{{ with " + renamedMap + " }}{{ .port }}{{ end }}",
+		},
+		{
+			name:     "read through a variable",
+			template: "{{ $own := " + renamedMap + " }}{{ $own.port }}",
+		},
+		{
+			name:     "printed with its map",
+			template: "{{ toJson " + renamedMap + " }}",
+		},
+		{
+			name:     "still read by a branch that is off",
+			template: "{{ " + renamedMap + ".port }}{{ if .Values.legacy }}{{ .Values.web.port }}{{ end }}",
+		},
+		{
+			name:     "still printed by a branch that is off",
+			template: "{{ toJson " + renamedMap + " }}{{ if .Values.legacy }}{{ toJson .Values.web }}{{ end }}",
+		},
+		{
+			name:     "behind a renamed switch",
+			template: "{{ if " + renamedMap + ".enabled }}{{ .Values.web.port }}{{ end }}",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			release := FluxRelease{
+				Template: ConfigMap{Data: "a: '" + tt.template + "'"}.YAML(),
+				Spec:     "values: {web: {port: 81}}",
+			}.Files()
+
+			Case{
+				Files:        withNewChartVersion(release, defaults),
+				WantFindings: []string{"warning ValueDropped"},
+				WantOutput:   "web.port",
+			}.Check(t)
+		})
+	}
 }

@@ -1,70 +1,111 @@
 package changechecks_test
 
 import (
-	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestASealedSecretDecryptsInOnePlace(t *testing.T) {
-	sealed := func(metadata, text string) string {
-		return Object("bitnami.com/v1alpha1", "SealedSecret", metadata, "spec: {encryptedData: {password: "+strings.Repeat("Ag", 20)+text+"}}")
-	}
-	scope := func(name string) string { return annotations("sealedsecrets.bitnami.com/" + name + ": 'true'") }
-	of := func(manifests string) Files { return fluxApps("", manifests) }
-	const moved, renamed, warning = "login, namespace: <<web|default>>", "<<login|account>>, namespace: web", "warning ManifestInvalid"
-	expectOutcomes(t, map[string]outcome{
-		"another namespace":       {of(sealed(moved, "")), warning, `sealed for "web/login"`},
-		"another name":            {of(sealed(renamed, "")), warning, `kubeseal, for "web/account"`},
-		"a copy":                  {of(sealed("login, namespace: web", "") + added(sealed("login, namespace: default", ""))), warning, ""},
-		"another scope":           {of(sealed("login, namespace: web"+added(scope("cluster-wide")), "")), warning, "scope cluster-wide"},
-		"namespace-wide, moved":   {of(sealed(moved+scope("namespace-wide"), "")), warning, ""},
-		"namespace-wide, renamed": {of(sealed(renamed+scope("namespace-wide"), "")), "", ""},
-		"cluster-wide":            {of(sealed(moved+scope("cluster-wide"), "")), "", ""},
-		"sealed again":            {of(sealed(moved, "<<a|b>>")), "", ""},
-		"a label":                 {of(sealed("login, namespace: web"+added(", labels: {a: b}"), "")), "", ""},
-	})
-}
+// A ciphertext is sealed for one name and namespace, unless an annotation widens its scope.
+func TestASealedSecretThatLeavesItsScopeGetsAWarning(t *testing.T) {
+	ciphertext := strings.Repeat("Ag", 20)
 
-// The law: a SealedSecret gets a finding exactly if the change gives it another label, which is what its controller decrypts with.
-func TestSeededMovesOfSealedSecrets(t *testing.T) {
-	cases := map[string]outcome{}
-	for seed := range uint64(12) {
-		random := rand.New(rand.NewPCG(seed, 0))
-		pick := func(options ...string) string { return options[random.IntN(len(options))] }
-		var metadata, labels [2]string
-		scope := pick("strict", "namespace-wide", "cluster-wide")
-		for i := range metadata {
-			namespace, name := pick("web", "web", "default"), pick("login", "login", "account")
-			scope = pick(scope, scope, scope, "strict")
-			metadata[i] = name + ", namespace: " + namespace + annotations("sealedsecrets.bitnami.com/"+scope+": 'true'")
-			labels[i] = map[string]string{"strict": namespace + "/" + name, "namespace-wide": namespace}[scope]
-		}
-		manifest := Object("bitnami.com/v1alpha1", "SealedSecret", "<<"+metadata[0]+"|"+metadata[1]+">>", "spec: {encryptedData: {a: "+strings.Repeat("Ag", 20)+"}}")
-		c := outcome{files: []Files{fluxApps("", manifest), Synced(manifest, ""), Flux(manifest, "")}[seed%3]}
-		if labels[0] != labels[1] {
-			c.want = "warning ManifestInvalid"
-		}
-		cases[fmt.Sprint(seed, labels)] = c
+	type secret struct{ name, namespace, metadata, ciphertextSuffix string }
+	sealed := func(s secret) string {
+		return Object{
+			APIVersion: "bitnami.com/v1alpha1",
+			Kind:       "SealedSecret",
+			Name:       s.name,
+			Namespace:  s.namespace,
+			Metadata:   s.metadata,
+			Body:       "spec: {encryptedData: {password: " + ciphertext + s.ciphertextSuffix + "}}",
+		}.YAML()
 	}
-	expectOutcomes(t, cases)
-}
 
-func TestSOPSDecryptsAValueUnderOneKey(t *testing.T) {
-	value := func(data string) string {
-		return "'ENC[AES256_GCM,data:" + data + ",iv:" + strings.Repeat("A", 43) + "=,tag:" + strings.Repeat("A", 22) + "==,type:str]'"
+	scope := func(name string) string {
+		return annotations("sealedsecrets.bitnami.com/" + name + ": 'true'")
 	}
-	of := func(name, data string) Files {
-		return fluxApps("decryption: {provider: sops}", InWeb("Secret", name, "stringData: {"+data+"}\nsops: {mac: a, encrypted_regex: ^stringData$}"))
-	}
-	const warning = "warning ManifestInvalid"
-	expectOutcomes(t, map[string]outcome{
-		"key renamed":     {of("a", "<<user|login>>: "+value("YQ==")), warning, "stringData.login for stringData.user"},
-		"value copied":    {of("a", "user: "+value("YQ==")+added(", login: "+value("YQ=="))), warning, ""},
-		"encrypted again": {of("a", "<<user|login>>: "+value("<<YQ==|Yg==>>")), "", ""},
-		"Secret renamed":  {of("<<a|b>>", "user: "+value("YQ==")), "", ""},
+
+	RunCases(t, []Case{
+		{
+			Name: "warns of a move to another namespace",
+			Files: FluxApps{
+				Manifests: sealed(secret{name: "login", namespace: Changed("web", "default")}),
+			}.Files(),
+			WantFindings: []string{"warning ManifestInvalid"},
+			WantOutput:   `sealed for "web/login"`,
+		},
+		{
+			Name: "warns of a new name",
+			Files: FluxApps{
+				Manifests: sealed(secret{name: Changed("login", "account"), namespace: "web"}),
+			}.Files(),
+			WantFindings: []string{"warning ManifestInvalid"},
+			WantOutput:   `kubeseal, for "web/account"`,
+		},
+		{
+			Name: "warns of a copy in another namespace",
+			Files: FluxApps{
+				Manifests: sealed(secret{name: "login", namespace: "web"}) +
+					Added(sealed(secret{name: "login", namespace: "default"})),
+			}.Files(),
+			WantFindings: []string{"warning ManifestInvalid"},
+		},
+		{
+			Name: "warns of a new scope",
+			Files: FluxApps{
+				Manifests: sealed(secret{name: "login", namespace: "web", metadata: Added(scope("cluster-wide"))}),
+			}.Files(),
+			WantFindings: []string{"warning ManifestInvalid"},
+			WantOutput:   "scope cluster-wide",
+		},
+		{
+			Name: "warns of a namespace-wide secret that moves",
+			Files: FluxApps{
+				Manifests: sealed(secret{
+					name:      "login",
+					namespace: Changed("web", "default"),
+					metadata:  scope("namespace-wide"),
+				}),
+			}.Files(),
+			WantFindings: []string{"warning ManifestInvalid"},
+		},
+		{
+			Name: "accepts a namespace-wide secret that is renamed",
+			Files: FluxApps{
+				Manifests: sealed(secret{
+					name:      Changed("login", "account"),
+					namespace: "web",
+					metadata:  scope("namespace-wide"),
+				}),
+			}.Files(),
+		},
+		{
+			Name: "accepts a cluster-wide secret that moves",
+			Files: FluxApps{
+				Manifests: sealed(secret{
+					name:      "login",
+					namespace: Changed("web", "default"),
+					metadata:  scope("cluster-wide"),
+				}),
+			}.Files(),
+		},
+		{
+			Name: "accepts a move with a new ciphertext",
+			Files: FluxApps{
+				Manifests: sealed(secret{
+					name:             "login",
+					namespace:        Changed("web", "default"),
+					ciphertextSuffix: Changed("a", "b"),
+				}),
+			}.Files(),
+		},
+		{
+			Name: "accepts a new label",
+			Files: FluxApps{
+				Manifests: sealed(secret{name: "login", namespace: "web", metadata: Added("labels: {a: b}")}),
+			}.Files(),
+		},
 	})
 }

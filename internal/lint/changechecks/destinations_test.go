@@ -4,35 +4,131 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-// The law: if an owner gets another destination, a finding names each object with data that it applied and that is in use.
-func TestOwnersThatMove(t *testing.T) {
-	const toEdge, stays = "<<name: in-cluster|server: 'https://edge.example.com'>>", "stays behind, unless both are the same cluster"
-	argo := func(destination, manifests string) Files {
-		return Files{"root.yaml": strings.Replace(Application("web", "apps", prune), "name: in-cluster", destination, 1), "apps/all.yaml": filler("a") + manifests}
+// If an owner gets another destination, a finding names each object with data that it applied and that is in use.
+func TestAnOwnerThatMovesToAnotherClusterLeavesItsDataBehind(t *testing.T) {
+	const staysBehind = "stays behind, unless both are the same cluster"
+	toEdge := Changed("name: in-cluster", "server: 'https://edge.example.com'")
+	applicationWith := func(destination, manifests string) Files {
+		return Files{
+			"root.yaml": strings.Replace(
+				Application{Name: "web", Path: "apps", Spec: AutomatedPrune}.YAML(),
+				"name: in-cluster",
+				destination,
+				1,
+			),
+			"apps/all.yaml": EmptyConfigMap("a") + manifests,
+		}
 	}
-	inUse := dataClaim("") + strings.Replace(PodOf("Deployment", "web, namespace: web", "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]"),
-		"'a:1'", "'a:1', volumeMounts: [{name: data, mountPath: /data}]", 1)
-	database := Object("postgresql.cnpg.io/v1", "Cluster", "db, namespace: web", "spec: {instances: 1}")
-	generated := func(set string) Files {
-		return belowRoot(prune, strings.Replace(set, "name: in-cluster", toEdge, 1)).With(Files{"web/db.yaml": database})
+	mountedClaim := dataClaim +
+		withMounts(
+			PodOwner{
+				Kind:      "Deployment",
+				Name:      "web",
+				Namespace: "web",
+				PodSpec:   "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]",
+			}.YAML(),
+			"{name: data, mountPath: /data}",
+		)
+	database := Object{
+		APIVersion: "postgresql.cnpg.io/v1",
+		Kind:       "Cluster",
+		Name:       "db",
+		Namespace:  "web",
+		Body:       "spec: {instances: 1}",
+	}.YAML()
+	moveSetToEdge := func(set string) Files {
+		return argoRootWithFolders{
+			RootSpec:  AutomatedPrune,
+			Manifests: strings.Replace(set, "name: in-cluster", toEdge, 1),
+		}.Files().With(Files{"web/db.yaml": database})
 	}
-	kubeConfig := added("kubeConfig: {secretRef: {name: edge}}")
-	runStepCases(t, map[string]outcome{
-		"an unused claim":      {argo(toEdge, dataClaim("")), "", ""},
-		"claim templates":      {argo(toEdge, Database("db, namespace: web", "pg", "1Gi", "")), atRisk, "StatefulSet web/db"},
-		"a database":           {argo(toEdge, database), atRisk, `root.yaml:5:.*from its own cluster to https://edge.example.com, and the data of Cluster web/db ` + stays},
-		"no data":              {argo(toEdge, Object("v1", "Namespace", "web", "")), "", ""},
-		"the same cluster":     {argo("<<name: in-cluster|server: 'https://kubernetes.default.svc'>>", database), "", ""},
-		"a variable":           {argo("name: <<in-cluster|'${cluster}'>>", database), "", ""},
-		"generated":            {generated(setOf("a", "{id: web}")), atRisk, "apps/all.yaml:.*Application argocd/web moves"},
-		"never updated":        {generated(strings.Replace(setOf("a", "{id: web}"), "generators:", "syncPolicy: {applicationsSync: create-only}, generators:", 1)), "", ""},
-		"a Kustomization":      {fluxApps("prune: true, "+kubeConfig, inUse), atRisk, "to flux-system/edge"},
-		"a HelmRelease":        {Flux(inUse, kubeConfig), atRisk, "HelmRelease web/web moves"},
-		"through a release":    {Flux(inUse, "").With(Files{"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, "+kubeConfig)}), atRisk, "web/data " + stays},
-		"pruned as well":       {fluxApps("prune: true, "+kubeConfig, removed(dataClaim(""))), lost, "it is removed"},
-		"told at its workload": {argo(toEdge, strings.Replace(Database("db, namespace: web", "pg", "1Gi", ""), "'pg'", "pg, volumeMounts: [{name: data, mountPath: /data}]", 1)), atRisk, ""},
+	newKubeConfig := Added("kubeConfig: {secretRef: {name: edge}}")
+
+	RunCases(t, []Case{
+		{
+			Name:  "accepts a move with an unused claim",
+			Files: applicationWith(toEdge, dataClaim),
+		},
+		{
+			Name:         "warns of a StatefulSet with claim templates",
+			Files:        applicationWith(toEdge, Database{Name: "db", Namespace: "web", Image: "pg"}.YAML()),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   "StatefulSet web/db",
+		},
+		{
+			Name:         "warns of an operator's database",
+			Files:        applicationWith(toEdge, database),
+			WantFindings: []string{"warning DataLoss"},
+			WantMatch: "root.yaml:5:.*from its own cluster to https://edge.example.com, " +
+				"and the data of Cluster web/db " + staysBehind,
+		},
+		{
+			Name:  "accepts a move without data",
+			Files: applicationWith(toEdge, Namespace("web")),
+		},
+		{
+			Name:  "accepts another spelling of the same cluster",
+			Files: applicationWith(Changed("name: in-cluster", "server: 'https://kubernetes.default.svc'"), database),
+		},
+		{
+			Name:  "accepts a destination that is a variable",
+			Files: applicationWith("name: "+Changed("in-cluster", "'${cluster}'"), database),
+		},
+		{
+			Name:         "warns of a generated Application that moves",
+			Files:        moveSetToEdge(applicationSet{Name: "a", Elements: "{id: web}"}.YAML()),
+			WantFindings: []string{"warning DataLoss"},
+			WantMatch:    "apps/all.yaml:.*Application argocd/web moves",
+		},
+		{
+			Name: "accepts a set that never updates its Applications",
+			Files: moveSetToEdge(applicationSet{
+				Name:     "a",
+				Elements: "{id: web}",
+				Spec:     "syncPolicy: {applicationsSync: create-only}",
+			}.YAML()),
+		},
+		{
+			Name:         "warns of a Kustomization with a new kubeConfig",
+			Files:        FluxApps{Spec: "prune: true, " + newKubeConfig, Manifests: mountedClaim}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   "to flux-system/edge",
+		},
+		{
+			Name:         "warns of a HelmRelease with a new kubeConfig",
+			Files:        FluxRelease{Template: mountedClaim, Spec: newKubeConfig}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   "HelmRelease web/web moves",
+		},
+		{
+			Name: "warns of a release whose Kustomization moves",
+			Files: FluxRelease{Template: mountedClaim}.Files().With(Files{
+				"clusters/prod/apps.yaml": Kustomization{
+					Name: "apps",
+					Path: "./apps",
+					Spec: "prune: true, " + newKubeConfig,
+				}.YAML(),
+			}),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   "web/data " + staysBehind,
+		},
+		{
+			Name:         "refuses a move that also removes the claim",
+			Files:        FluxApps{Spec: "prune: true, " + newKubeConfig, Manifests: Removed(dataClaim)}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "it is removed",
+		},
+		{
+			Name: "warns only once of a StatefulSet that mounts its claim",
+			Files: applicationWith(toEdge, withMounts(
+				Database{Name: "db", Namespace: "web", Image: "pg"}.YAML(),
+				"{name: data, mountPath: /data}",
+			)),
+			WantFindings: []string{"warning DataLoss"},
+		},
 	})
 }

@@ -23,12 +23,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
 // These tests run the example in the package comments of lint and lint/compare. If one fails, update the comment too.
+// In the example, one commit raises the chart of the HelmRelease wiki, and renames its claim from data to pages.
 
-func TestDocExampleOfOneRevision(t *testing.T) {
+func TestDocExampleHasTheDocumentedEntriesObjectsAndOwners(t *testing.T) {
 	t.Parallel()
 	comparison := readDocExample(t).compare(t)
 	cluster, _ := comparison.Clusters("clusters/prod")
@@ -38,18 +39,20 @@ func TestDocExampleOfOneRevision(t *testing.T) {
 
 	var entries, objects, owners []string
 	for _, entry := range comparison.Base.Entries {
-		entries = append(entries, fmt.Sprintf("%s in %s, release: %t", entry.Resource.Kind, entry.Cluster, entry.Release != nil))
+		fact := fmt.Sprintf("%s in %s, release: %t", entry.Resource.Kind, entry.Cluster, entry.Release != nil)
+		entries = append(entries, fact)
 	}
-	expectDocFacts(t, entries,
+	expectDocumented(t, "entries", entries,
 		"GitRepository in clusters/prod, release: false",
 		"HelmRelease in clusters/prod, release: true",
 		"Kustomization in clusters/prod, release: false")
 
 	for obj := range cluster.Objects() {
 		owner := cluster.Owners.Of(obj).Object.GetKind()
-		objects = append(objects, fmt.Sprintf("%s, entry: %s, owner: %s", kindAndName(obj.Unstructured), obj.Entry.Resource.Kind, owner))
+		fact := fmt.Sprintf("%s, entry: %s, owner: %s", kindAndName(obj.Unstructured), obj.Entry.Resource.Kind, owner)
+		objects = append(objects, fact)
 	}
-	expectDocFacts(t, objects,
+	expectDocumented(t, "objects", objects,
 		"GitRepository flux-system, entry: GitRepository, owner: Kustomization",
 		"HelmRelease wiki, entry: HelmRelease, owner: Kustomization",
 		"Kustomization flux-system, entry: Kustomization, owner: Kustomization",
@@ -58,16 +61,17 @@ func TestDocExampleOfOneRevision(t *testing.T) {
 	for _, owner := range cluster.Owners.All {
 		owners = append(owners, fmt.Sprintf("%s, parent: %v", owner, owner.Parent))
 	}
-	expectDocFacts(t, owners,
+	expectDocumented(t, "owners", owners,
 		"HelmRelease default/wiki, parent: Kustomization flux-system/flux-system",
 		"Kustomization flux-system/flux-system, parent: <nil>")
 }
 
-func TestDocExampleOfSidesAndNodes(t *testing.T) {
+func TestDocExampleHasTheDrawnTreesAndPairsAllButTheClaims(t *testing.T) {
 	t.Parallel()
 	example := readDocExample(t)
 	comparison := example.compare(t)
 
+	// The comment draws the two trees side by side, below a line of headings.
 	headColumn := strings.Index(example.trees[0], "Head")
 	var baseTree, headTree []string
 	for _, line := range example.trees[1:] {
@@ -83,29 +87,37 @@ func TestDocExampleOfSidesAndNodes(t *testing.T) {
 		for _, node := range side.Nodes {
 			isClaim := node.GetKind() == "PersistentVolumeClaim"
 			if isPaired := node.InOtherRevision != nil; isPaired == isClaim {
-				t.Errorf("%s is paired: %t", node, isPaired)
+				t.Errorf("%s is paired with the other revision = %t, want %t", node, isPaired, !isClaim)
 			}
 			if isClaim && node.Entry.Resource.Kind != "HelmRelease" {
-				t.Errorf("%s has the entry of %s", node, node.Entry.Resource)
+				t.Errorf("%s has the entry of %s, want that of the HelmRelease", node, node.Entry.Resource)
 			}
 		}
 	}
 }
 
-func TestDocExampleOfSteps(t *testing.T) {
+func TestDocExampleHasAStepForEachOrderOfChartAndValues(t *testing.T) {
 	t.Parallel()
 
 	var steps []string
 	for _, node := range readDocExample(t).compare(t).Base.Nodes {
 		for _, step := range node.Steps {
 			release := step.Comparison.Head.Releases[0]
-			steps = append(steps, fmt.Sprintf("%s: chart %s renders %s", node.GetKind(), release.Chart.Ref.Version, release.Objects[0].GetName()))
+			fact := fmt.Sprintf(
+				"%s: chart %s renders %s",
+				node.GetKind(),
+				release.Chart.Ref.Version,
+				release.Objects[0].GetName(),
+			)
+			steps = append(steps, fact)
 		}
 	}
-	expectDocFacts(t, steps, "HelmRelease: chart 1.0.0 renders pages", "HelmRelease: chart 1.1.0 renders data")
+	expectDocumented(t, "steps", steps,
+		"HelmRelease: chart 1.0.0 renders pages",
+		"HelmRelease: chart 1.1.0 renders data")
 }
 
-func TestDocExampleOfChangesAndEdits(t *testing.T) {
+func TestDocExampleBlamesTheLossOnTheEditedValue(t *testing.T) {
 	t.Parallel()
 	example := readDocExample(t)
 	comparison := example.compare(t)
@@ -118,25 +130,30 @@ func TestDocExampleOfChangesAndEdits(t *testing.T) {
 		case change.After != nil:
 			differences = append(differences, "updated "+change.After.GetName())
 		default:
-			differences = append(differences, fmt.Sprintf("removed %s, deleted: %t", change.Before.GetName(), change.Before.Deletion() != nil))
+			fact := fmt.Sprintf("removed %s, deleted: %t", change.Before.GetName(), change.Before.Deletion() != nil)
+			differences = append(differences, fact)
 			for _, edit := range comparison.CausingEdits(t.Context(), change, nil) {
 				edits = append(edits, fmt.Sprintf("%s:%d:", edit.Position.File, edit.Position.Line))
 			}
 		}
 	}
-	expectDocFacts(t, differences, "added pages", "removed data, deleted: true", "updated wiki")
+	expectDocumented(t, "differences", differences, "added pages", "removed data, deleted: true", "updated wiki")
 
 	const file = "clusters/prod/wiki.yaml"
 	line := slices.Index(strings.Split(example.head[file], "\n"), "    claimName: pages") + 1
 	position := fmt.Sprintf("%s:%d:", file, line)
-	expectDocFacts(t, edits, position)
+	expectDocumented(t, "edits", edits, position)
 
-	files := changes.Files{}
+	files := Files{}
 	for name, before := range example.base {
-		files[name] = "<<" + before + "|" + example.head[name] + ">>"
+		files[name] = Changed(before, example.head[name])
 	}
-	out, _ := changes.Run(t, files.Write(t), "validate")
-	expectation{want: "error DataLoss", text: position + `\d+: error: `}.check(t, out)
+	Case{
+		Files:        files,
+		WantExitCode: 1,
+		WantFindings: []string{"error DataLoss"},
+		WantMatch:    position + `\d+: error: `,
+	}.Check(t)
 }
 
 // docExample is the content of the code blocks in the two package comments.
@@ -147,6 +164,7 @@ type docExample struct {
 	trees []string
 }
 
+// readDocExample reads the repository from the comments, and applies their one-line diffs to get the head.
 func readDocExample(t *testing.T) docExample {
 	t.Helper()
 	blocks := slices.Concat(packageCommentCode(t, "../doc.go"), packageCommentCode(t, "../compare/doc.go"))
@@ -167,6 +185,7 @@ func readDocExample(t *testing.T) docExample {
 	return docExample{base: base, head: head, trees: strings.Split(blocks[2], "\n")}
 }
 
+// packageCommentCode returns the code blocks of a file's package comment.
 func packageCommentCode(t *testing.T, name string) []string {
 	t.Helper()
 	file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
@@ -193,6 +212,7 @@ func splitDocFiles(block string) map[string]string {
 	return files
 }
 
+// compare compares the two revisions of the example.
 func (e docExample) compare(t *testing.T) *compare.Comparison {
 	t.Helper()
 	comparison, err := compare.Run(t.Context(), loadDocRevision(t, e.base), loadDocRevision(t, e.head))
@@ -202,6 +222,7 @@ func (e docExample) compare(t *testing.T) *compare.Comparison {
 	return comparison
 }
 
+// loadDocRevision loads files from memory, with the checker for Flux and Argo CD.
 func loadDocRevision(t *testing.T, texts map[string]string) compare.Revision {
 	t.Helper()
 	files := fstest.MapFS{}
@@ -225,9 +246,14 @@ func loadDocRevision(t *testing.T, texts map[string]string) compare.Revision {
 	return compare.Revision{Snapshot: snapshot, Options: options, Assembler: fleetAssembler{}}
 }
 
+// fleetAssembler connects package compare to package fleet.
 type fleetAssembler struct{}
 
-func (fleetAssembler) FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*repo.Snapshot, error) {
+func (fleetAssembler) FollowRendered(
+	ctx context.Context,
+	snapshot *repo.Snapshot,
+	options lint.Options,
+) (*repo.Snapshot, error) {
 	return fleet.FollowRendered(ctx, snapshot, options)
 }
 
@@ -235,6 +261,7 @@ func (fleetAssembler) Open(snapshot *repo.Snapshot, options lint.Options) compar
 	return fleet.New(snapshot, options)
 }
 
+// drawNodesBelow draws an owner's objects as an indented tree, as the comment does.
 func drawNodesBelow(side *compare.Side, owner *compare.Node, indent string) []string {
 	var lines []string
 	for _, node := range side.Nodes {
@@ -246,13 +273,14 @@ func drawNodesBelow(side *compare.Side, owner *compare.Node, indent string) []st
 	return lines
 }
 
+// kindAndName names an object as the comments do.
 func kindAndName(obj *unstructured.Unstructured) string { return obj.GetKind() + " " + obj.GetName() }
 
-// expectDocFacts compares facts in any order with a sorted list.
-func expectDocFacts(t *testing.T, got []string, want ...string) {
+// expectDocumented compares facts in any order with a sorted list.
+func expectDocumented(t *testing.T, subject string, got []string, want ...string) {
 	t.Helper()
 	slices.Sort(got)
 	if !slices.Equal(got, want) {
-		t.Errorf("got %q, but the comment says %q", got, want)
+		t.Errorf("%s = %q, but the package comment says %q", subject, got, want)
 	}
 }

@@ -3,23 +3,56 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestEarlyNeeds(t *testing.T) {
-	const late = "warning AppliedTooLate"
-	reads := func(kind, metadata string) string {
-		return PodOf(kind, metadata, "volumes: [{name: s, configMap: {name: settings, items: [{key: mode, path: m}]}}]")
+// A pre-upgrade hook or an early sync wave sees only the objects of the previous revision.
+func TestAJobThatRunsBeforeItsConfigMapIsAppliedGetsAWarning(t *testing.T) {
+	const mountsModeOfSettings = "volumes: [{name: s, configMap: {name: settings, items: [{key: mode, path: m}]}}]"
+	settings := ConfigMap{Name: "settings", Namespace: "web", Data: "mode: a"}.YAML()
+	upgradedChart := func(template string) Files {
+		return FluxRelease{Template: template, WithNamespace: true}.Files().With(Files{
+			"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: " + Changed("1.0.0", "1.0.1") + "\n",
+		})
 	}
-	settings := InWeb("ConfigMap", "settings", "data: {mode: a}")
-	versioned := func(template string) Files {
-		return ChartInCluster(template, "").With(Files{"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.<<0|1>>\n"})
-	}
-	expectOfChanges(t, map[string]expectation{
-		"upgrade hook":         {versioned(InWeb("ConfigMap", "first", "") + "<<|" + settings + reads("Job", "job"+HelmHook("pre-upgrade", "0")) + ">>"), late, `never finishes`},
-		"upgrade hook, before": {versioned(settings + "<<|" + reads("Job", "job"+HelmHook("pre-upgrade", "0")) + ">>"), "", ""},
-		"new key for a hook": {versioned(InWeb("ConfigMap", "settings", "data: {a: b<<|, mode: a>>}") + "<<|" + reads("Job", "job"+HelmHook("pre-upgrade", "0")) + ">>"),
-			late, `key "mode"`},
-		"new object for a wave": {Synced(InWeb("ConfigMap", "first", "")+"<<|"+settings+reads("Job", "job"+InWave("-1"))+">>", ""), late, `never finishes`},
+	preUpgradeJob := PodOwner{
+		Kind:        "Job",
+		Name:        "job",
+		Annotations: helmHook("pre-upgrade"),
+		PodSpec:     mountsModeOfSettings,
+	}.YAML()
+	earlyWaveJob := PodOwner{
+		Kind:        "Job",
+		Name:        "job",
+		Annotations: "argocd.argoproj.io/sync-wave: '-1'",
+		PodSpec:     mountsModeOfSettings,
+	}.YAML()
+
+	RunCases(t, []Case{
+		{
+			Name:         "warns of a hook that needs a new ConfigMap",
+			Files:        upgradedChart(EmptyConfigMap("first") + Added(settings+preUpgradeJob)),
+			WantFindings: []string{"warning AppliedTooLate"},
+			WantOutput:   "never finishes",
+		},
+		{
+			Name:  "accepts a hook that needs an existing ConfigMap",
+			Files: upgradedChart(settings + Added(preUpgradeJob)),
+		},
+		{
+			Name: "warns of a hook that needs a new key",
+			Files: upgradedChart(
+				ConfigMap{Name: "settings", Namespace: "web", Data: "a: b" + Added(", mode: a")}.YAML() +
+					Added(preUpgradeJob),
+			),
+			WantFindings: []string{"warning AppliedTooLate"},
+			WantOutput:   `key "mode"`,
+		},
+		{
+			Name:         "warns of an early wave that needs a new ConfigMap",
+			Files:        ArgoApps{Manifests: EmptyConfigMap("first") + Added(settings+earlyWaveJob)}.Files(),
+			WantFindings: []string{"warning AppliedTooLate"},
+			WantOutput:   "never finishes",
+		},
 	})
 }

@@ -3,28 +3,68 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestForcedUpgrades(t *testing.T) {
-	const (
-		changed = "values: {a: <<1|2>>}"
-		refused = "error UpdateRefused"
-	)
-	claim := Claim("data", "1Gi", "")
-	expectOutcomes(t, map[string]outcome{
-		"force, client-side": {Flux(claim, "upgrade: {force: true, serverSideApply: disabled}\n  "+changed), refused, "volumeName"},
-		"force, server-side": {Flux(claim, "upgrade: {force: true, serverSideApply: enabled}\n  "+changed), "", ""},
+// A forced client-side upgrade replaces each object, which would clear the immutable volumeName of a bound claim.
+func TestAForcedUpgradeOfAClaimFailsUnlessItIsServerSide(t *testing.T) {
+	changedValues := "values: {a: " + Changed("1", "2") + "}"
+	claim := Claim{Name: "data"}.YAML()
+
+	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
+		{
+			Name: "refuses a client-side upgrade",
+			Files: FluxRelease{
+				Template: claim,
+				Spec:     "upgrade: {force: true, serverSideApply: disabled}\n  " + changedValues,
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error UpdateRefused"},
+			WantOutput:   "volumeName",
+		},
+		{
+			Name: "accepts a server-side upgrade",
+			Files: FluxRelease{
+				Template: claim,
+				Spec:     "upgrade: {force: true, serverSideApply: enabled}\n  " + changedValues,
+			}.Files(),
+		},
 	})
 }
 
-func TestWhatAForcedUpgradeAccepts(t *testing.T) {
-	const changed, clientSide = "\n  values: {a: <<1|2>>}", "upgrade: {force: true, serverSideApply: disabled}"
-	runStepCases(t, map[string]outcome{
-		"ConfigMap":    {Flux(filler("a"), clientSide+changed), "", ""},
-		"new claim":    {Flux(added(dataClaim("")), clientSide+changed), "", ""},
-		"hook":         {Flux(fixedJob("j"+annotations("helm.sh/hook: pre-upgrade")), clientSide+changed), "", ""},
-		"unknown Flux": {Flux(dataClaim(""), "upgrade: {force: true}"+changed), "warning UpdateRefused", "server-side"},
-		"no upgrade":   {Flux(dataClaim(""), clientSide+"\n  timeout: <<1m|2m>>"), "", ""},
+// Force does no harm to objects that can be replaced, or that the upgrade creates.
+func TestAForcedUpgradeIsNotRefusedUnlessItSurelyReplacesAClaim(t *testing.T) {
+	const forcedClientSide = "upgrade: {force: true, serverSideApply: disabled}"
+	changedValues := "\n  values: {a: " + Changed("1", "2") + "}"
+
+	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
+		{
+			Name:  "accepts a ConfigMap",
+			Files: FluxRelease{Template: EmptyConfigMap("a"), Spec: forcedClientSide + changedValues}.Files(),
+		},
+		{
+			Name:  "accepts a new claim",
+			Files: FluxRelease{Template: Added(dataClaim), Spec: forcedClientSide + changedValues}.Files(),
+		},
+		{
+			Name: "accepts a hook",
+			Files: FluxRelease{
+				Template: job{Name: "j", Annotations: "helm.sh/hook: pre-upgrade"}.YAML(),
+				Spec:     forcedClientSide + changedValues,
+			}.Files(),
+		},
+		{
+			Name:         "warns of a claim if the apply method is unknown",
+			Files:        FluxRelease{Template: dataClaim, Spec: "upgrade: {force: true}" + changedValues}.Files(),
+			WantFindings: []string{"warning UpdateRefused"},
+			WantOutput:   "server-side",
+		},
+		{
+			Name: "accepts an edit that starts no upgrade",
+			Files: FluxRelease{
+				Template: dataClaim,
+				Spec:     forcedClientSide + "\n  timeout: " + Changed("1m", "2m"),
+			}.Files(),
+		},
 	})
 }

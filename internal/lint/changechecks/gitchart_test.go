@@ -1,93 +1,137 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	"github.com/portcullis-operator/portcullis/test/changes"
 )
 
-func TestGitCharts(t *testing.T) {
-	optional := func(condition string) string {
-		return filler("web") + "{{ if " + condition + " }}\n" + dataClaim("") + "{{ end }}"
+// By default Flux packages a chart only when its version changes. New values and a new chart arrive in either order.
+func TestAChartInGitIsDeployedOnlyWithANewVersion(t *testing.T) {
+	claimIf := func(condition string) string {
+		return EmptyConfigMap("web") + "{{ if " + condition + " }}\n" + dataClaim + "{{ end }}"
 	}
-	release := func(template, values, version string) Files {
-		files := Flux(template, "values: "+values)
-		return files.With(Files{
-			"apps/web.yaml":         strings.Replace(files["apps/web.yaml"], "reconcileStrategy: Revision, ", "", 1),
-			"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: " + version + "\n",
-		})
-	}
-	const same, raised = "1.0.0", "<<1.0.0|1.1.0>>"
-	renamedKey := optional(".Values.<<old|new>>")
-	runStepCases(t, map[string]outcome{
-		"not bumped":             {release(ConfigMap("a: <<b|c>>"), "{}", same), notDeployed, "Chart.yaml:3"},
-		"only a comment":         {release("{{/* <<a|b>> */}}\n"+ConfigMap("a: b"), "{}", same), "", ""},
-		"loss waits for a bump":  {release(filler("web")+removed(dataClaim("")), "{}", same), atRisk + ", " + notDeployed, "once the chart is deployed"},
-		"new values, old chart":  {release(renamedKey, "{<<old|new>>: true}", same), lost + ", " + notDeployed, ""},
-		"key renamed":            {release(renamedKey, "{<<old|new>>: true}", raised), lost, "before the new chart arrives(?s:.*)first deploy this annotation"},
-		"chart takes both keys":  {release(optional("<<.Values.old|or .Values.old .Values.new>>"), "{<<old|new>>: true}", raised), lost, "commit the chart first"},
-		"values have both keys":  {release(renamedKey, "{old: true<<|, new: true>>}", raised), lost, "commit the new values first"},
-		"unrelated value":        {release(optional(".Values.old")+"<<|\n# b>>", "{old: true, a: <<1|2>>}", raised), "", ""},
-		"every revision, racing": {Flux(renamedKey, "values: {<<old|new>>: true}"), lost, "nothing ensures"},
+	claimUnderRenamedKey := claimIf(Changed(".Values.old", ".Values.new"))
+
+	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
+		{
+			Name: "warns of an edited template without a new version",
+			Files: gitChartRelease{
+				Template: ConfigMap{Data: "a: " + Changed("b", "c")}.YAML(),
+				Values:   "{}",
+				Version:  "1.0.0",
+			}.Files(),
+			WantFindings: []string{"warning ChartNotDeployed"},
+			WantOutput:   "Chart.yaml:3",
+		},
+		{
+			Name: "accepts an edited comment without a new version",
+			Files: gitChartRelease{
+				Template: "{{/* " + Changed("a", "b") + " */}}\n" + ConfigMap{Data: "a: b"}.YAML(),
+				Values:   "{}",
+				Version:  "1.0.0",
+			}.Files(),
+		},
+		{
+			Name: "warns of a loss that waits for the next version",
+			Files: gitChartRelease{
+				Template: EmptyConfigMap("web") + Removed(dataClaim),
+				Values:   "{}",
+				Version:  "1.0.0",
+			}.Files(),
+			WantFindings: []string{"warning DataLoss", "warning ChartNotDeployed"},
+			WantOutput:   "once the chart is deployed",
+		},
+		{
+			Name: "refuses new values that drop the claim from the deployed chart",
+			Files: gitChartRelease{
+				Template: claimUnderRenamedKey,
+				Values:   "{" + Changed("old", "new") + ": true}",
+				Version:  "1.0.0",
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "warning ChartNotDeployed"},
+		},
+		{
+			Name: "refuses a key renamed in both the chart and the values",
+			Files: gitChartRelease{
+				Template: claimUnderRenamedKey,
+				Values:   "{" + Changed("old", "new") + ": true}",
+				Version:  Changed("1.0.0", "1.1.0"),
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "before the new chart arrives(?s:.*)first deploy this annotation",
+		},
+		{
+			Name: "refuses a renamed value even if the new chart reads both keys",
+			Files: gitChartRelease{
+				Template: claimIf(Changed(".Values.old", "or .Values.old .Values.new")),
+				Values:   "{" + Changed("old", "new") + ": true}",
+				Version:  Changed("1.0.0", "1.1.0"),
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "commit the chart first",
+		},
+		{
+			Name: "refuses a renamed key even if the new values have both keys",
+			Files: gitChartRelease{
+				Template: claimUnderRenamedKey,
+				Values:   "{old: true" + Added(", new: true") + "}",
+				Version:  Changed("1.0.0", "1.1.0"),
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"warning ValueDropped", "error DataLoss"},
+			WantOutput:   "commit the new values first",
+		},
+		{
+			Name: "accepts a new version with an unrelated value",
+			Files: gitChartRelease{
+				Template: claimIf(".Values.old") + Added("\n# b"),
+				Values:   "{old: true, a: " + Changed("1", "2") + "}",
+				Version:  Changed("1.0.0", "1.1.0"),
+			}.Files(),
+		},
+		{
+			Name: "refuses a renamed key if every revision is deployed",
+			Files: FluxRelease{
+				Template: claimUnderRenamedKey,
+				Spec:     "values: {" + Changed("old", "new") + ": true}",
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "nothing ensures",
+		},
 	})
-
-	out, _ := Run(t, release(ConfigMap("a: <<before|after>>, b: '{{ .Values.b }}'"), "{b: <<one|two>>}", same).Write(t), "diff")
-	if strings.Contains(out, "data.a") || !strings.Contains(out, "data.b") {
-		t.Errorf("want the change of the value, and not that of the chart:\n%s", out)
-	}
 }
 
-// Flux packages a chart when its version changes, and when a release first asks for it.
-func TestOnlyADeployedChartKeepsData(t *testing.T) {
-	optional, kept := onlyIf(".Values.claim", dataClaim("")), onlyIf(".Values.claim", dataClaim(keep))
-	commit := func(template, version, claim string) Files {
-		files := ChartInCluster(filler("web")+template, "values: {claim: "+claim+"}")
-		files["apps/web.yaml"] = strings.Replace(files["apps/web.yaml"], "reconcileStrategy: Revision, ", "", 1)
-		return files.With(Files{"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: " + version + "\n", "apps/more.yaml": filler("more")})
-	}
-	withoutRelease := func(files Files) Files { return files.With(Files{"apps/web.yaml": ""}) }
-	first, annotated := commit(optional, "1.0.0", "true"), commit(kept, "1.0.0", "true")
-	for name, c := range map[string]struct {
-		revisions []Files
-		lost      bool
-	}{
-		"annotation":          {[]Files{first, annotated, commit(kept, "1.0.0", "false")}, true},
-		"condition removed":   {[]Files{first, commit(dataClaim(""), "1.0.0", "true"), commit(dataClaim(""), "1.0.0", "false")}, true},
-		"edited again":        {[]Files{first, annotated, commit(kept+"# a", "1.0.0", "true"), commit(kept+"# a", "1.0.0", "false")}, true},
-		"raised too late":     {[]Files{first, annotated, commit(kept, "1.0.1", "false")}, true},
-		"template removed":    {[]Files{first, annotated, commit("", "1.0.1", "true")}, true},
-		"release removed":     {[]Files{first, annotated, withoutRelease(annotated)}, true},
-		"raised at once":      {[]Files{first, commit(kept, "1.0.1", "true"), commit(kept, "1.0.1", "false")}, false},
-		"the advice":          {[]Files{first, annotated, commit(kept, "1.0.1", "true")}, false},
-		"after the advice":    {[]Files{first, annotated, commit(kept, "1.0.1", "true"), commit(kept, "1.0.1", "false")}, false},
-		"installed afterward": {[]Files{withoutRelease(first), withoutRelease(annotated), annotated, commit(kept, "1.0.0", "false")}, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			out, code := afterCommits(t, "validate", c.revisions...)
-			reported := code == 1 && strings.Contains(out, "because the later edits kept its version")
-			if reported != c.lost || !c.lost && code != 0 {
-				t.Errorf("want a loss: %t; exit code %d:\n%s", c.lost, code, out)
-			}
-		})
-	}
-	if out, _ := afterCommits(t, "diff", first, annotated, commit(kept, "1.0.0", "false")); !strings.Contains(out, "removed PersistentVolumeClaim") {
-		t.Errorf("want the claim as removed:\n%s", out)
-	}
+// The new values are deployed, but the edited template is not.
+func TestTheDiffLeavesOutAChartEditWithoutANewVersion(t *testing.T) {
+	files := gitChartRelease{
+		Template: ConfigMap{Data: "a: " + Changed("before", "after") + ", b: '{{ .Values.b }}'"}.YAML(),
+		Values:   "{b: " + Changed("one", "two") + "}",
+		Version:  "1.0.0",
+	}.Files()
+
+	output, exitCode := changes.Run(t, files.Write(t), "diff")
+
+	expectExitCode(t, output, exitCode, 0)
+	expectContains(t, output, "data.b")
+	expectLacks(t, output, "data.a")
 }
 
-func TestACommitStartsAnUpgrade(t *testing.T) {
-	template := filler("web") + `{{ if and .Release.IsUpgrade (not .Values.password) }}{{ fail "give the password" }}{{ end }}`
-	release := func(strategy, values string) Files {
-		files := ChartInCluster(template, "values: {"+values+"}").With(Files{"apps/more.yaml": filler("<<a|b>>")})
-		return files.With(Files{"apps/web.yaml": strings.Replace(files["apps/web.yaml"], "Revision", strategy, 1)})
-	}
-	expectExactly(t, map[string]outcome{
-		"any commit":       {release("Revision", ""), "warning RenderFailed", "any other commit fails in the same way"},
-		"the strategy":     {release("<<ChartVersion|Revision>>", ""), "error RenderFailed", "every commit starts an upgrade"},
-		"a new release":    {release("Revision", "").With(Files{"apps/web.yaml": added(HelmRelease("web", ""))}), "warning RenderFailed", "the next commit fails"},
-		"the repair":       {release("Revision", "<<|password: correct-horse>>"), "", ""},
-		"only the version": {release("ChartVersion", ""), "", ""},
+// gitChartRelease is a cluster with a release that deploys charts/web only when its version changes.
+type gitChartRelease struct {
+	Template string
+	Values   string
+	Version  string
+}
+
+func (g gitChartRelease) Files() Files {
+	return FluxRelease{Template: g.Template}.Files().With(Files{
+		"apps/web.yaml":         withChartVersionStrategy(HelmRelease{Name: "web", Spec: "values: " + g.Values}.YAML()),
+		"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: " + g.Version + "\n",
 	})
 }

@@ -3,18 +3,40 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestObjectsOfTheInstall(t *testing.T) {
-	user := PodOf("Deployment", "server", "volumes: [{name: s, configMap: {name: settings}}]")
-	once := func(metadata string) string {
-		return onlyIf(".Release.IsInstall", Object("v1", "ConfigMap", "settings"+metadata, ""))
-	}
-	const changed = "values: {a: <<1|2>>}"
-	expectOutcomes(t, map[string]outcome{
-		"needed":     {Flux(once("")+user, changed), "warning ReferenceMissing", "only at install"},
-		"kept":       {Flux(once(keep)+user, changed), "", ""},
-		"not needed": {Flux(once(""), changed), "", ""},
+// The first upgrade deletes an object that the chart renders only at install.
+func TestAnUpgradeWarnsOfANeededObjectThatOnlyTheInstallRenders(t *testing.T) {
+	deployment := PodOwner{
+		Kind:    "Deployment",
+		Name:    "server",
+		PodSpec: "volumes: [{name: s, configMap: {name: settings}}]",
+	}.YAML()
+	changedValues := "values: {a: " + Changed("1", "2") + "}"
+	settings := Object{Kind: "ConfigMap", Name: "settings"}.YAML()
+	keptSettings := Object{Kind: "ConfigMap", Name: "settings", Annotations: helmKeepPolicy}.YAML()
+
+	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
+		{
+			Name: "warns of a ConfigMap that a Deployment mounts",
+			Files: FluxRelease{
+				Template: renderedIf(".Release.IsInstall", settings) + deployment,
+				Spec:     changedValues,
+			}.Files(),
+			WantFindings: []string{"warning ReferenceMissing"},
+			WantOutput:   "only at install",
+		},
+		{
+			Name: "accepts a mounted ConfigMap with the keep policy",
+			Files: FluxRelease{
+				Template: renderedIf(".Release.IsInstall", keptSettings) + deployment,
+				Spec:     changedValues,
+			}.Files(),
+		},
+		{
+			Name:  "accepts a ConfigMap that nothing uses",
+			Files: FluxRelease{Template: renderedIf(".Release.IsInstall", settings), Spec: changedValues}.Files(),
+		},
 	})
 }

@@ -1,94 +1,161 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func common(field, entry string) string { return "commonMetadata: {" + field + ": {" + entry + "}}" }
-
-// Each setting makes an owner annotate its objects so that they stay. It protects only the objects that it has reached.
+// Each setting makes an owner annotate its objects so that they stay. It protects only the objects that it has
+// reached.
 func TestAKeepAnnotationMustArriveBeforeTheRemoval(t *testing.T) {
-	const noPrune = "kustomize.toolkit.fluxcd.io/prune: disabled"
-	// Without dependsOn, the step with the old spec would lose the claim anyway.
-	kustomization := func(setting, claim string) Files { return fluxApps("prune: true"+afterParent+", "+setting, claim) }
-	release := func(setting, claim string) Files {
-		template := filler("web") + onlyIf(".Values.store", dataClaim(""))
-		store := map[bool]string{true: "true", false: "<<true|false>>"}[claim == dataClaim("")]
-		return ChartInCluster(template, "values: {store: "+store+"}\n  "+setting)
-	}
-	set := func(setting, claim string) Files {
-		claim = strings.Replace(claim, dataClaim(""), inlineClaim("", ""), 1)
-		return fluxApps("prune: true", strings.Replace(resourceSet(claim), "]}\n", "], "+setting+"}\n", 1))
-	}
-	application := func(setting, claim string) Files {
-		return Files{
-			"root.yaml":               strings.Replace(Application("web", "apps", prune), "path: apps", "path: apps, "+setting, 1),
-			"apps/kustomization.yaml": "resources: [all.yaml]", "apps/all.yaml": filler("web") + claim,
-		}
-	}
-	patch := func(annotation string) string {
-		return `patches: [{target: {kind: PersistentVolumeClaim}, patch: '[{"op": "add", "path": "/metadata/annotations", "value": {` + annotation + `}}]'}]`
-	}
-
-	cases := map[string]outcome{}
-	for name, c := range map[string]struct {
-		files   func(setting, claim string) Files
+	tests := []struct {
+		name    string
+		owner   func(keepChange) Files
 		setting string
 	}{
-		"Kustomization, annotation": {kustomization, common("annotations", noPrune)},
-		"Kustomization, label":      {kustomization, common("labels", noPrune)},
-		"Kustomization, patch":      {kustomization, patch(`"kustomize.toolkit.fluxcd.io/prune": "disabled"`)},
-		"HelmRelease":               {release, common("annotations", "helm.sh/resource-policy: keep")},
-		"HelmRelease, patch":        {release, "postRenderers: [{kustomize: {" + patch(`"helm.sh/resource-policy": "keep"`) + "}}]"},
-		"ResourceSet":               {set, common("annotations", "fluxcd.controlplane.io/prune: disabled")},
-		"Application":               {application, "kustomize: {commonAnnotations: {argocd.argoproj.io/sync-options: Prune=false}}"},
-	} {
-		claim := dataClaim("")
-		cases[name+", one commit"] = outcome{c.files(added(c.setting), removed(claim)), lost, "first deploy this annotation on PersistentVolumeClaim web/data"}
-		cases[name+", first commit"] = outcome{c.files(added(c.setting), claim), "", ""}
-		cases[name+", second commit"] = outcome{c.files(c.setting, removed(claim)), "", ""}
+		{
+			name:    "common annotation of a Kustomization",
+			owner:   inKustomization,
+			setting: commonMetadata("annotations", fluxPruneDisabled),
+		},
+		{
+			name:    "common label of a Kustomization",
+			owner:   inKustomization,
+			setting: commonMetadata("labels", fluxPruneDisabled),
+		},
+		{
+			name:    "patch of a Kustomization",
+			owner:   inKustomization,
+			setting: patchClaims(`"kustomize.toolkit.fluxcd.io/prune": "disabled"`),
+		},
+		{
+			name:    "common annotation of a HelmRelease",
+			owner:   inHelmRelease,
+			setting: commonMetadata("annotations", helmKeepPolicy),
+		},
+		{
+			name:    "post-renderer of a HelmRelease",
+			owner:   inHelmRelease,
+			setting: "postRenderers: [{kustomize: {" + patchClaims(`"helm.sh/resource-policy": "keep"`) + "}}]",
+		},
+		{
+			name:    "common annotation of a ResourceSet",
+			owner:   inResourceSet,
+			setting: commonMetadata("annotations", "fluxcd.controlplane.io/prune: disabled"),
+		},
+		{
+			name:    "common annotation of an Application",
+			owner:   inApplication,
+			setting: "kustomize: {commonAnnotations: {argocd.argoproj.io/sync-options: Prune=false}}",
+		},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			RunCases(t, []Case{
+				{
+					Name:         "refuses the setting and the removal in one commit",
+					Files:        tt.owner(keepChange{setting: Added(tt.setting), removesClaim: true}),
+					WantExitCode: 1,
+					WantFindings: []string{"error DataLoss"},
+					WantOutput:   "first deploy this annotation on PersistentVolumeClaim web/data",
+				},
+				{
+					Name:  "accepts the setting alone",
+					Files: tt.owner(keepChange{setting: Added(tt.setting)}),
+				},
+				{
+					Name:  "accepts the removal after the setting",
+					Files: tt.owner(keepChange{setting: tt.setting, removesClaim: true}),
+				},
+			})
+		})
+	}
+}
+
+// Flux does not prune an object that it is told to ignore, but these annotations too must reach the claim first.
+func TestAnIgnoreAnnotationMustArriveBeforeTheRemoval(t *testing.T) {
 	for _, option := range []string{"reconcile: disabled", "ssa: Ignore"} {
-		setting := common("annotations", "kustomize.toolkit.fluxcd.io/"+option)
-		cases[option] = outcome{kustomization(added(setting), removed(dataClaim(""))), lost, ""}
+		t.Run(option, func(t *testing.T) {
+			t.Parallel()
+			setting := commonMetadata("annotations", "kustomize.toolkit.fluxcd.io/"+option)
+
+			Case{
+				Files:        inKustomization(keepChange{setting: Added(setting), removesClaim: true}),
+				WantExitCode: 1,
+				WantFindings: []string{"error DataLoss"},
+			}.Check(t)
+		})
 	}
-	runStepCases(t, cases)
 }
 
-// An owner can read the commit before it gets the spec that stops its deletions.
-func TestAnOwnerThatStopsDeletingInTheSameCommit(t *testing.T) {
-	application := func(metadata, spec string) Files {
-		return Argo(filler("web")+removed(dataClaim("")), "web"+metadata, spec)
+// keepChange is a change to an owner that has a claim.
+type keepChange struct {
+	setting      string
+	removesClaim bool
+}
+
+// claim marks the claim's manifest as removed if the change removes it.
+func (c keepChange) claim(manifest string) string {
+	if c.removesClaim {
+		return Removed(manifest)
 	}
-	neverUpdated := strings.Replace(Kustomization("apps", "./apps", "prune: <<true|false>>"), "flux-system}", "flux-system"+added(createOnly)+"}", 1)
-	runStepCases(t, map[string]outcome{
-		"suspended":               {fluxApps("prune: true"+added(", suspend: true"), removed(dataClaim(""))), lost, ""},
-		"never updated":           {fluxApps("", removed(dataClaim(""))).With(Files{"clusters/prod/apps.yaml": neverUpdated}), lost, ""},
-		"Prune=false":             {application("", "syncPolicy: {automated: {prune: true}"+added(", syncOptions: [Prune=false]")+"}"), lost, ""},
-		"Prune=confirm":           {application("", "syncPolicy: {automated: {prune: true}"+added(", syncOptions: [Prune=confirm]")+"}"), lost, ""},
-		"no auto-prune":           {application("", "syncPolicy: {automated: {prune: <<true|false>>}}"), lost, ""},
-		"no auto-sync":            {application("", removed(prune)), lost, ""},
-		"Helm, new chart":         {ChartInCluster(filler("web")+removed(dataClaim("")), added("suspend: true")), lost, "commit the change to spec.suspend first"},
-		"Helm, suspended earlier": {ChartInCluster(filler("web")+removed(dataClaim("")), "suspend: true"), atRisk, "stays suspended"},
-	})
+
+	return manifest
 }
 
-func TestAnObjectThatFluxNeverUpdatesIsAnnotatedByHand(t *testing.T) {
-	const (
-		command = "kubectl annotate persistentvolumeclaim data -n web kustomize.toolkit.fluxcd.io/prune=disabled"
-		both    = "kustomize.toolkit.fluxcd.io/ssa: IfNotPresent, kustomize.toolkit.fluxcd.io/prune: disabled"
-	)
-	runStepCases(t, map[string]outcome{
-		"removed":         {fluxApps("prune: true", removed(dataClaim(createOnly))), lost, `set it by hand too[^;]*` + command},
-		"advice followed": {fluxApps("prune: true", removed(dataClaim(annotations(both)))), "", ""},
-	})
+// inKustomization makes the change in a Kustomization. Without dependsOn, its old spec would lose the claim anyway.
+func inKustomization(c keepChange) Files {
+	return FluxApps{
+		Spec:      "prune: true, dependsOn: [{name: flux-system}], " + c.setting,
+		Manifests: c.claim(dataClaim),
+	}.Files()
 }
 
-func TestCommonMetadataCanForceAnUpdate(t *testing.T) {
-	force := common("annotations", "kustomize.toolkit.fluxcd.io/force: enabled")
-	claim := Claim("data, namespace: web", "1Gi", "storageClassName: <<a|b>>")
-	runStepCases(t, map[string]outcome{"claim": {fluxApps("prune: true, "+force, claim), lost, "the force setting"}})
+// inHelmRelease makes the change in a HelmRelease, which removes the claim through a value.
+func inHelmRelease(c keepChange) Files {
+	store := "true"
+	if c.removesClaim {
+		store = Changed("true", "false")
+	}
+
+	return FluxRelease{
+		Template:      EmptyConfigMap("web") + renderedIf(".Values.store", dataClaim),
+		Spec:          "values: {store: " + store + "}\n  " + c.setting,
+		WithNamespace: true,
+	}.Files()
+}
+
+// inResourceSet makes the change in a ResourceSet.
+func inResourceSet(c keepChange) Files {
+	set := Object{
+		APIVersion: "fluxcd.controlplane.io/v1",
+		Kind:       "ResourceSet",
+		Name:       "tenant",
+		Namespace:  "web",
+		Body:       "spec: {resources: [" + c.claim(inlineClaim{}.YAML()) + "], " + c.setting + "}",
+	}.YAML()
+
+	return FluxApps{Spec: "prune: true", Manifests: set}.Files()
+}
+
+// inApplication makes the change in the source of an Application.
+func inApplication(c keepChange) Files {
+	return Files{
+		"root.yaml": Application{
+			Name:   "web",
+			Path:   "apps",
+			Source: c.setting,
+			Spec:   AutomatedPrune,
+		}.YAML(),
+		"apps/kustomization.yaml": "resources: [all.yaml]",
+		"apps/all.yaml":           EmptyConfigMap("web") + c.claim(dataClaim),
+	}
+}
+
+// patchClaims returns the Kustomize setting that gives every claim an annotation, which is written as JSON.
+func patchClaims(annotation string) string {
+	operation := `{"op": "add", "path": "/metadata/annotations", "value": {` + annotation + "}}"
+
+	return "patches: [{target: {kind: PersistentVolumeClaim}, patch: '[" + operation + "]'}]"
 }

@@ -4,58 +4,97 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestAGapHidesOnlyWhatItIsLikelyToProvide(t *testing.T) {
-	reads := func(name, settings string) string {
-		return PodOf("Deployment", name+", namespace: web", "volumes: [{name: s, configMap: {name: "+settings+"}}]")
+// A new Deployment mounts the ConfigMap till-settings, which no file has. It might come from an OCI artifact.
+func TestAnUnbuiltKustomizationExcusesOnlyTheObjectsThatItLikelyProvides(t *testing.T) {
+	deploymentMounting := func(name, configMap string) string {
+		return PodOwner{
+			Kind:      "Deployment",
+			Name:      name,
+			Namespace: "web",
+			PodSpec:   "volumes: [{name: s, configMap: {name: " + configMap + "}}]",
+		}.YAML()
 	}
-	beside := func(name, spec, more string) Files {
-		vendor := strings.Replace(Kustomization(name, "./deploy", "prune: true, "+spec), "GitRepository, name: flux-system", "OCIRepository, name: artifact", 1) +
-			Object("source.toolkit.fluxcd.io/v1", "OCIRepository", "artifact, namespace: flux-system", "spec: {interval: 1h, url: 'oci://registry.example.com/a'}")
-		return fluxApps("prune: true", InWeb("ConfigMap", "till-options", "data: {a: b}")+added(reads("server", "till-settings"))+more).
-			With(Files{"clusters/prod/vendor.yaml": vendor})
-	}
-	const missing = "warning ReferenceMissing"
-	expectOfChanges(t, map[string]expectation{
-		"unrelated":               {beside("snapshots", "", ""), missing, "unless it comes from a part of the cluster that was not built"},
-		"in another namespace":    {beside("till", "targetNamespace: other", ""), missing, "cannot start; did you mean"},
-		"in the namespace":        {beside("snapshots", "targetNamespace: web", ""), "", ""},
-		"named after the object":  {beside("till", "", ""), "", ""},
-		"named after the kind":    {beside("configs", "", ""), "", ""},
-		"provides others of them": {beside("snapshots", "", reads("worker", "outside")), "", ""},
-	})
-}
 
-func TestLostParameters(t *testing.T) {
-	bound := func(resource, ref, parameter, spec string) Files {
-		policy := admissionPolicy(resource, "true", "paramKind: {apiVersion: v1, kind: ConfigMap}", "paramRef: {"+ref+"}")
-		return fluxApps(spec, policy+PodOf("Deployment", "server, namespace: web", "")+parameter)
+	type kustomization struct{ name, spec, moreApps string }
+	// besideArtifact adds that Deployment to a cluster with a Kustomization that cannot be built.
+	besideArtifact := func(k kustomization) Files {
+		vendor := strings.Replace(
+			Kustomization{Name: k.name, Path: "./deploy", Spec: "prune: true, " + k.spec}.YAML(),
+			"GitRepository, name: flux-system",
+			"OCIRepository, name: artifact",
+			1,
+		) +
+			Object{
+				APIVersion: "source.toolkit.fluxcd.io/v1",
+				Kind:       "OCIRepository",
+				Name:       "artifact",
+				Namespace:  "flux-system",
+				Body:       "spec: {interval: 1h, url: 'oci://registry.example.com/a'}",
+			}.YAML()
+		return FluxApps{
+			Spec: "prune: true",
+			Manifests: ConfigMap{Name: "till-options", Namespace: "web", Data: "a: b"}.YAML() +
+				Added(deploymentMounting("server", "till-settings")) + k.moreApps,
+		}.Files().With(Files{"clusters/prod/vendor.yaml": vendor})
 	}
-	const (
-		denies, selects = "name: limits, namespace: web, parameterNotFoundAction: Deny", "selector: {matchLabels: {a: b}}, parameterNotFoundAction: Deny"
-		blocked, warned = "error ReferenceMissing", "warning ReferenceMissing"
-	)
-	limits := func(metadata string) string { return InWeb("ConfigMap", "limits"+metadata, "") }
-	labelled := limits(", labels: {a: b}")
-	expectExactly(t, map[string]outcome{
-		"deleted":          {bound("deployments", denies, removed(limits("")), "prune: true"), blocked, "such as those for Deployment web/server"},
-		"selected":         {bound("deployments", selects, removed(labelled), "prune: true"), blocked, "the deletion of ConfigMap web/limits"},
-		"another selected": {bound("deployments", selects, removed(labelled)+InWeb("ConfigMap", "more, labels: {a: b}", ""), "prune: true"), "", ""},
-		"relabelled":       {bound("deployments", selects, limits(", labels: {a: <<b|c>>}"), "prune: true"), warned, "this change of ConfigMap web/limits"},
-		"not pruned":       {bound("deployments", denies, removed(limits("")), "prune: false"), warned, "on a new cluster"},
-		"kept": {
-			bound("deployments", denies, removed(limits(annotations("kustomize.toolkit.fluxcd.io/prune: disabled"))), "prune: true"), "", "",
+
+	RunCases(t, []Case{
+		{
+			Name:         "warns if nothing links the Kustomization to the ConfigMap",
+			Files:        besideArtifact(kustomization{name: "snapshots"}),
+			WantFindings: []string{"warning ReferenceMissing"},
+			WantOutput:   "unless it comes from a part of the cluster that was not built",
 		},
-		"nothing covered": {bound("cronjobs", denies, removed(limits("")), "prune: true"), warned, "denies every request"},
-		"allowed":         {bound("deployments", strings.Replace(denies, "Deny", "Allow", 1), removed(limits("")), "prune: true"), warned, "checks nothing"},
-		"never in Git":    {bound("deployments", denies, added(filler("more")), "prune: true"), "", ""},
+		{
+			Name:         "warns if the Kustomization targets another namespace",
+			Files:        besideArtifact(kustomization{name: "till", spec: "targetNamespace: other"}),
+			WantFindings: []string{"warning ReferenceMissing"},
+			WantOutput:   "cannot start; did you mean",
+		},
+		{
+			Name:  "accepts the change if the Kustomization targets the same namespace",
+			Files: besideArtifact(kustomization{name: "snapshots", spec: "targetNamespace: web"}),
+		},
+		{
+			Name:  "accepts the change if the Kustomization is named after the ConfigMap",
+			Files: besideArtifact(kustomization{name: "till"}),
+		},
+		{
+			Name:  "accepts the change if the Kustomization is named after the kind",
+			Files: besideArtifact(kustomization{name: "configs"}),
+		},
+		{
+			Name:  "accepts the change if other ConfigMaps already come from outside",
+			Files: besideArtifact(kustomization{name: "snapshots", moreApps: deploymentMounting("worker", "outside")}),
+		},
 	})
 }
 
+// The chart stops rendering its own Secret, and mounts one that is made by hand.
 func TestASwitchToAnExistingSecretIsNoLostReference(t *testing.T) {
-	template := onlyIf("not .Values.existing", InWeb("Secret", "own", "stringData: {a: b}")) +
-		PodOf("Deployment", "server, namespace: web", `volumes: [{name: s, secret: {secretName: {{ .Values.existing | default "own" }} }}]`)
-	expectExactly(t, map[string]outcome{"": {ChartInCluster(template, "values: {existing: <<''|by-hand>>}"), "", ""}})
+	t.Parallel()
+
+	template := renderedIf("not .Values.existing", Object{
+		Kind:      "Secret",
+		Name:      "own",
+		Namespace: "web",
+		Body:      "stringData: {a: b}",
+	}.YAML()) +
+		PodOwner{
+			Kind:      "Deployment",
+			Name:      "server",
+			Namespace: "web",
+			PodSpec:   `volumes: [{name: s, secret: {secretName: {{ .Values.existing | default "own" }} }}]`,
+		}.YAML()
+
+	Case{
+		Files: FluxRelease{
+			Template:      template,
+			Spec:          "values: {existing: " + Changed("''", "by-hand") + "}",
+			WithNamespace: true,
+		}.Files(),
+	}.Check(t)
 }

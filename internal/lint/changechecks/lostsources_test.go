@@ -3,53 +3,114 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-// removableChart is a chart in Git with a claim, which the change removes or leaves.
-func removableChart(remove bool) Files {
-	files := Files{}
-	for name, text := range Chart(dataClaim("")) {
-		if files[name] = text; remove {
-			files[name] = removed(text)
-		}
+// A removed owner that nothing prunes keeps running, and fails once its files are gone.
+func TestAnOwnerThatOutlivesItsFilesGetsAWarning(t *testing.T) {
+	removeRelease := func(kustomizationSpec string) Files {
+		return FluxApps{Spec: kustomizationSpec, Manifests: Removed("---\n" + HelmRelease{Name: "web"}.YAML())}.Files()
 	}
-	return files
-}
 
-func TestAResourceThatStaysWithoutItsFiles(t *testing.T) {
-	const stays = "warning SpecNotApplied"
-	release := func(spec string, withChart bool) Files {
-		return fluxApps(spec, removed("---\n"+HelmRelease("web", ""))).With(removableChart(withChart))
-	}
-	runStepCases(t, map[string]outcome{
-		"only root of Flux": {Files{"clusters/<<prod|gone>>/sync.yaml": removed(Cluster("prod") + dataClaim("")), "apps/all.yaml": filler("a")}, stays, "unless the cluster is retired"},
-		"only root of Argo CD": {Files{
-			"<<apps|gone>>/all.yaml": removed(Application("root"+finalizer, "apps", prune) + dataClaim("")), "rest/all.yaml": filler("a"),
-		}, stays, "unless the cluster is retired"},
-		"release that is not pruned": {release("prune: false", true), stays, "no longer finds its chart"},
-		"its chart stays":            {release("prune: false", false), "", ""},
-		"release that is pruned":     {release("prune: true", true), lost, ""},
+	RunCases(t, []Case{
+		{
+			Name: "warns of the removal of the only Flux root",
+			Files: Files{
+				Changed("clusters/prod/sync.yaml", "clusters/gone/sync.yaml"): Removed(
+					FluxBootstrap("prod") + dataClaim,
+				),
+				"apps/all.yaml": EmptyConfigMap("a"),
+			},
+			WantFindings: []string{"warning SpecNotApplied"},
+			WantOutput:   "unless the cluster is retired",
+		},
+		{
+			Name: "warns of the removal of the only Argo CD root",
+			Files: Files{
+				Changed("apps/all.yaml", "gone/all.yaml"): Removed(
+					Application{
+						Name:     "root",
+						Metadata: ResourcesFinalizer,
+						Path:     "apps",
+						Spec:     AutomatedPrune,
+					}.YAML() + dataClaim,
+				),
+				"rest/all.yaml": EmptyConfigMap("a"),
+			},
+			WantFindings: []string{"warning SpecNotApplied"},
+			WantOutput:   "unless the cluster is retired",
+		},
+		{
+			Name:         "warns of an unpruned release whose chart is removed",
+			Files:        removeRelease("prune: false").With(removedFiles(WebChart(dataClaim))),
+			WantFindings: []string{"warning SpecNotApplied"},
+			WantOutput:   "no longer finds its chart",
+		},
+		{
+			Name:  "accepts an unpruned release whose chart stays",
+			Files: removeRelease("prune: false").With(WebChart(dataClaim)),
+		},
+		{
+			Name:         "reports only the loss if the release is pruned",
+			Files:        removeRelease("prune: true").With(removedFiles(WebChart(dataClaim))),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
 	})
 }
 
-func TestChildrenGoOnWhileTheirRootFails(t *testing.T) {
-	moved := func(spec, manifests string) Files {
+// The root no longer finds its folder, but the Kustomization apps still applies every commit.
+func TestChildrenKeepPruningWhileTheirRootFails(t *testing.T) {
+	renameRootFolder := func(appsSpec, manifests string) Files {
 		return Files{
-			"clusters/<<prod|live>>/sync.yaml": Cluster("prod"), "clusters/<<prod|live>>/apps.yaml": Kustomization("apps", "./apps", spec),
-			"apps/all.yaml": filler("apps") + manifests,
+			Changed("clusters/prod/sync.yaml", "clusters/live/sync.yaml"): FluxBootstrap("prod"),
+			Changed("clusters/prod/apps.yaml", "clusters/live/apps.yaml"): Kustomization{
+				Name: "apps",
+				Path: "./apps",
+				Spec: appsSpec,
+			}.YAML(),
+			"apps/all.yaml": EmptyConfigMap("apps") + manifests,
 		}
 	}
-	runStepCases(t, map[string]outcome{
-		"prunes":         {moved("prune: true", removed(dataClaim(""))), lost, `"clusters/prod" not found`},
-		"keeps":          {moved("prune: true", dataClaim("")), "", `"clusters/prod" not found`},
-		"does not prune": {moved("prune: false", removed(dataClaim(""))), "", `"clusters/prod" not found`},
+
+	RunCases(t, []Case{
+		{
+			Name:         "refuses a removed claim",
+			Files:        renameRootFolder("prune: true", Removed(dataClaim)),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "warning NotBuilt"},
+			WantOutput:   `"clusters/prod" not found`,
+		},
+		{
+			Name:         "reports no loss if the claim stays",
+			Files:        renameRootFolder("prune: true", dataClaim),
+			WantExitCode: 2,
+			WantFindings: []string{"warning NotBuilt"},
+			WantOutput:   `"clusters/prod" not found`,
+		},
+		{
+			Name:         "reports no loss if the child does not prune",
+			Files:        renameRootFolder("prune: false", Removed(dataClaim)),
+			WantExitCode: 2,
+			WantFindings: []string{"warning NotBuilt"},
+			WantOutput:   `"clusters/prod" not found`,
+		},
 	})
 }
 
+// The child blog gets the whole repository as its path, and so applies its own parent.
 func TestTwoRootsThatApplyEachOtherPruneNothing(t *testing.T) {
-	files := fluxApps("prune: true", dataClaim("")).With(Files{
-		"clusters/prod/blog.yaml": Kustomization("blog", "./<<blog|>>", "prune: true, targetNamespace: web"), "blog/all.yaml": filler("blog"),
-	})
-	runStepCases(t, map[string]outcome{"a child gets the whole repository": {files, "", ""}})
+	t.Parallel()
+
+	Case{
+		Files: FluxApps{Spec: "prune: true", Manifests: dataClaim}.Files().With(Files{
+			"clusters/prod/blog.yaml": Kustomization{
+				Name: "blog",
+				Path: "./" + Removed("blog"),
+				Spec: "prune: true, targetNamespace: web",
+			}.YAML(),
+			"blog/all.yaml": EmptyConfigMap("blog"),
+		}),
+		WantFindings: []string{"warning OwnerConflict", "warning OwnerConflict", "warning OwnerConflict"},
+	}.Check(t)
 }

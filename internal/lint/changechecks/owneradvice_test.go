@@ -1,61 +1,110 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestAKeptResourceMustNotLoseTheData(t *testing.T) {
-	const alone = "among the manifests that it applies; to accept"
-	argo := func(claim string) Files {
+// Protecting a removed owner does not help if the change also removes the files that it needs.
+func TestAdviceKeepsAnOwnerOnlyIfThatKeepsTheData(t *testing.T) {
+	const adviceWithoutAnnotation = "among the manifests that it applies; to accept"
+	removeRootAbove := func(claim string) Files {
 		return Files{
-			"apps/root.yaml": removed(Application("root"+finalizer, "apps", prune)), "apps/db.yaml": Application("db"+finalizer, "db", prune),
-			"db/all.yaml": filler("db") + claim,
+			"apps/root.yaml": Removed(Application{
+				Name:     "root",
+				Metadata: ResourcesFinalizer,
+				Path:     "apps",
+				Spec:     AutomatedPrune,
+			}.YAML()),
+			"apps/db.yaml": Application{
+				Name:     "db",
+				Metadata: ResourcesFinalizer,
+				Path:     "db",
+				Spec:     AutomatedPrune,
+			}.YAML(),
+			"db/all.yaml": EmptyConfigMap("db") + claim,
 		}
 	}
-	dropped := func(withChart bool) Files {
-		files := fluxApps("prune: true", "---\n"+HelmRelease("web", "")).With(removableChart(withChart))
-		return files.With(Files{"clusters/prod/apps.yaml": removed(files["clusters/prod/apps.yaml"])})
-	}
-	runStepCases(t, map[string]outcome{
-		"only the root goes":     {argo(dataClaim("")), lost, "or first deploy this annotation on Application argocd/root"},
-		"the claim goes too":     {argo(removed(dataClaim(""))), lost, alone},
-		"its source goes too":    {Files{"clusters/prod/sync.yaml": removed(Cluster("prod")), "clusters/prod/data.yaml": dataClaim("")}, lost, alone},
-		"a release stays intact": {dropped(false), lost, "first deploy this annotation on HelmRelease"},
-		"its chart goes too":     {dropped(true), lost, "first deploy this annotation on PersistentVolumeClaim [^;]*: helm.sh/resource-policy: keep"},
+	removedOwnerOfRelease := FluxApps{
+		Spec:      "prune: true",
+		Manifests: "---\n" + HelmRelease{Name: "web"}.YAML(),
+	}.Files().With(Files{
+		"clusters/prod/apps.yaml": Removed(Kustomization{Name: "apps", Path: "./apps", Spec: "prune: true"}.YAML()),
+	})
+
+	RunCases(t, []Case{
+		{
+			Name:         "annotates the root if only the root is removed",
+			Files:        removeRootAbove(dataClaim),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "or first deploy this annotation on Application argocd/root",
+		},
+		{
+			Name:         "offers no annotation if the claim is removed too",
+			Files:        removeRootAbove(Removed(dataClaim)),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   adviceWithoutAnnotation,
+		},
+		{
+			Name: "offers no annotation if the root's source is removed too",
+			Files: Files{
+				"clusters/prod/sync.yaml": Removed(FluxBootstrap("prod")),
+				"clusters/prod/data.yaml": dataClaim,
+			},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   adviceWithoutAnnotation,
+		},
+		{
+			Name:         "annotates a release whose chart stays",
+			Files:        removedOwnerOfRelease.With(WebChart(dataClaim)),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "first deploy this annotation on HelmRelease",
+		},
+		{
+			Name:         "annotates the claim if the chart is removed too",
+			Files:        removedOwnerOfRelease.With(removedFiles(WebChart(dataClaim))),
+			WantExitCode: 1,
+			WantFindings: []string{"error ChartNotFound", "error DataLoss"},
+			WantMatch:    "first deploy this annotation on PersistentVolumeClaim [^;]*: helm.sh/resource-policy: keep",
+		},
 	})
 }
 
-func TestTheSuccessorOfAnApplicationIsSyncedAgain(t *testing.T) {
-	apps := func(db string) Files {
-		return Files{"apps/root.yaml": Application("root", "apps", prune), "apps/db.yaml": db, "db/all.yaml": dataClaim("")}
-	}
-	runStepCases(t, map[string]outcome{
-		"renamed": {apps(Application("<<db|data>>"+finalizer, "db", prune)), lost, `once Application argocd/db is gone: argocd app sync argocd/data --prune;`},
-		"removed": {apps(removed(Application("db"+finalizer, "db", prune))), lost, "on PersistentVolumeClaim web/data: [^;]+; to accept"},
-	})
-}
+// Removing an Application first keeps it from pruning the claim, unless its finalizer then deletes the claim.
+func TestAdviceRemovesAnApplicationFirstOnlyIfThatKeepsTheData(t *testing.T) {
+	removeWithRootAndClaim := func(db Application) Files {
+		root := pruningRootApplication("apps")
 
-func TestAReceiverThatRefusesSharedObjects(t *testing.T) {
-	runStepCases(t, map[string]outcome{"moved": {Files{
-		"apps/all.yaml": Application("root", "apps", prune) + Application("a", "a", prune) +
-			Application("b", "b", "syncPolicy: {automated: {prune: true}, syncOptions: [FailOnSharedResource=true]}"),
-		"a/all.yaml": filler("a") + removed(dataClaim("")), "b/all.yaml": filler("b") + added(dataClaim("")),
-	}, lost, `in a commit of its own, first deploy [^;]+; \(2\) remove FailOnSharedResource=true from Application argocd/b;`}})
-}
-
-func TestRemovingAnApplierFirstMustNotDeleteTheData(t *testing.T) {
-	gone := func(metadata string) Files {
 		return Files{
-			"<<apps|gone>>/all.yaml": removed(Application("root", "apps", prune) + Application("db"+metadata, "db", prune)),
-			"db/all.yaml":            filler("db") + removed(dataClaim("")),
+			Changed("apps/all.yaml", "gone/all.yaml"): Removed(root + db.YAML()),
+			"db/all.yaml": EmptyConfigMap("db") + Removed(dataClaim),
 		}
 	}
-	for metadata, advice := range map[string]string{"": "; remove Application argocd/db in a commit of its own", finalizer: "; to keep it, first deploy this annotation"} {
-		if out, _ := Run(t, gone(metadata).Write(t), "validate"); !strings.Contains(out, advice) {
-			t.Errorf("want %q:\n%s", advice, out)
-		}
-	}
+
+	RunCases(t, []Case{
+		{
+			Name:         "removes an Application without the finalizer first",
+			Files:        removeWithRootAndClaim(Application{Name: "db", Path: "db", Spec: AutomatedPrune}),
+			WantExitCode: 1,
+			WantFindings: []string{"warning SpecNotApplied", "error DataLoss"},
+			WantOutput:   "; remove Application argocd/db in a commit of its own",
+		},
+		{
+			Name: "annotates the claim of an Application with the finalizer",
+			Files: removeWithRootAndClaim(Application{
+				Name:     "db",
+				Metadata: ResourcesFinalizer,
+				Path:     "db",
+				Spec:     AutomatedPrune,
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"warning SpecNotApplied", "error DataLoss"},
+			WantOutput:   "; to keep it, first deploy this annotation",
+		},
+	})
 }

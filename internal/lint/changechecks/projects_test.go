@@ -3,38 +3,149 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
+// Argo CD creates the AppProject default with every permission. A manifest changes only the fields that it has or had.
 func TestTheDefaultProjectKeepsWhatItsManifestOmits(t *testing.T) {
-	const violated = `ProjectViolated`
-	// The Application is new, so that all its findings are reported.
-	project := func(metadata, spec string) Files {
+	type project struct{ name, metadata, spec string }
+	// newApplicationIn adds an Application with a ClusterRole. It is new, so that all its findings are reported.
+	newApplicationIn := func(p project) Files {
 		return Files{
-			"argo/root.yaml":    Application("root", "argo", prune),
-			"argo/project.yaml": Object("argoproj.io/v1alpha1", "AppProject", metadata+", namespace: argocd", "spec: {"+spec+"}"),
-			"argo/web.yaml":     "<<|" + Application("web", "web", prune) + ">>",
-			"web/role.yaml":     "<<|" + Object("rbac.authorization.k8s.io/v1", "ClusterRole", "web", "rules: []") + ">>",
+			"argo/root.yaml": pruningRootApplication("argo"),
+			"argo/project.yaml": Object{
+				APIVersion: "argoproj.io/v1alpha1",
+				Kind:       "AppProject",
+				Name:       p.name,
+				Namespace:  "argocd",
+				Metadata:   p.metadata,
+				Body:       "spec: {" + p.spec + "}",
+			}.YAML(),
+			"argo/web.yaml": Added(Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML()),
+			"web/role.yaml": Added(Object{
+				APIVersion: "rbac.authorization.k8s.io/v1",
+				Kind:       "ClusterRole",
+				Name:       "web",
+				Body:       "rules: []",
+			}.YAML()),
 		}
 	}
-	serverSide := "default" + SyncOptions("ServerSideApply=true")
-	other := project("shop", "").With(Files{"argo/web.yaml": "<<|" + Object("argoproj.io/v1alpha1", "Application", "web, namespace: argocd",
-		"spec: {project: shop, destination: {name: in-cluster}, source: {repoURL: https://git.example.com/fleet.git, path: web}}") + ">>"})
-	for name, v := range map[string]verdict{
-		"an empty spec":            {project("default", ""), 0, "", violated},
-		"only a description":       {project("default", "description: all"), 0, "", violated},
-		"other repositories":       {project("default", "sourceRepos: [other]"), 0, `fleet.git is not permitted`, `(in-cluster|k8s.io) is not permitted`},
-		"no destinations":          {project("default", "destinations: []"), 0, `in-cluster is not permitted`, `(git|k8s.io) is not permitted`},
-		"null for the kinds":       {project("default", "clusterResourceWhitelist: null"), 0, `k8s.io is not permitted`, `(git|in-cluster) is not permitted`},
-		"a blacklist":              {project("default", "clusterResourceBlacklist: [{group: '*', kind: '*'}]"), 0, `k8s.io is not permitted`, ""},
-		"replaced":                 {project("default"+SyncOptions("Replace=true"), ""), 0, `fleet.git is not permitted`, ""},
-		"another project":          {other, 0, `fleet.git is not permitted by AppProject shop`, ""},
-		"a list is removed":        {project("default", "<<sourceRepos: ['*']|>>"), 0, `project.yaml:.*warning: .*loses sourceRepos.*` + violated, ""},
-		"an empty list is removed": {project("default", "<<sourceRepos: []|>>"), 0, `loses sourceRepos`, ""},
-		"removed on the server":    {project(serverSide, "<<sourceRepos: ['https://**']|>>"), 0, `loses sourceRepos`, ""},
-		"still owned by Argo CD":   {project(serverSide, "<<sourceRepos: ['*']|>>"), 0, "", violated},
-		"another field is removed": {project("default", "<<description: all|>>"), 0, "", violated},
-	} {
-		t.Run(name, v.check)
-	}
+
+	RunCases(t, []Case{
+		{
+			Name:        "accepts an empty spec",
+			Files:       newApplicationIn(project{name: "default"}),
+			WantNoMatch: "ProjectViolated",
+		},
+		{
+			Name:        "accepts a spec with only a description",
+			Files:       newApplicationIn(project{name: "default", spec: "description: all"}),
+			WantNoMatch: "ProjectViolated",
+		},
+		{
+			Name:         "warns only of the repository if sourceRepos is set",
+			Files:        newApplicationIn(project{name: "default", spec: "sourceRepos: [other]"}),
+			WantFindings: []string{"warning ProjectViolated", "warning ProjectViolated"},
+			WantOutput:   "fleet.git is not permitted",
+			WantNoMatch:  "(in-cluster|k8s.io) is not permitted",
+		},
+		{
+			Name:  "warns only of the destination if destinations is empty",
+			Files: newApplicationIn(project{name: "default", spec: "destinations: []"}),
+			WantFindings: []string{
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+			},
+			WantOutput:  "in-cluster is not permitted",
+			WantNoMatch: "(git|k8s.io) is not permitted",
+		},
+		{
+			Name:         "warns only of the kind if the whitelist is null",
+			Files:        newApplicationIn(project{name: "default", spec: "clusterResourceWhitelist: null"}),
+			WantFindings: []string{"warning ProjectViolated"},
+			WantOutput:   "k8s.io is not permitted",
+			WantNoMatch:  "(git|in-cluster) is not permitted",
+		},
+		{
+			Name: "warns of a blacklisted kind",
+			Files: newApplicationIn(project{
+				name: "default",
+				spec: "clusterResourceBlacklist: [{group: '*', kind: '*'}]",
+			}),
+			WantFindings: []string{"warning ProjectViolated"},
+			WantOutput:   "k8s.io is not permitted",
+		},
+		{
+			Name: "warns of an empty spec that replaces the project",
+			Files: newApplicationIn(project{
+				name:     "default",
+				metadata: annotations(syncOptions("Replace=true")),
+			}),
+			WantFindings: []string{
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+				"warning ProjectViolated",
+			},
+			WantOutput: "fleet.git is not permitted",
+		},
+		{
+			Name: "warns of an empty spec in another project",
+			Files: newApplicationIn(project{name: "shop"}).With(Files{
+				"argo/web.yaml": Added(Object{
+					APIVersion: "argoproj.io/v1alpha1",
+					Kind:       "Application",
+					Name:       "web",
+					Namespace:  "argocd",
+					Body: "spec: {project: shop, destination: {name: in-cluster}, " +
+						"source: {repoURL: https://git.example.com/fleet.git, path: web}}",
+				}.YAML()),
+			}),
+			WantFindings: []string{"warning ProjectViolated", "warning ProjectViolated", "warning ProjectViolated"},
+			WantOutput:   "fleet.git is not permitted by AppProject shop",
+		},
+		{
+			Name:         "warns of a removed list",
+			Files:        newApplicationIn(project{name: "default", spec: Removed("sourceRepos: ['*']")}),
+			WantFindings: []string{"warning ProjectViolated"},
+			WantMatch:    "project.yaml:.*warning: .*loses sourceRepos.*ProjectViolated",
+		},
+		{
+			Name:         "warns of a removed list that was empty",
+			Files:        newApplicationIn(project{name: "default", spec: Removed("sourceRepos: []")}),
+			WantFindings: []string{"warning ProjectViolated"},
+			WantOutput:   "loses sourceRepos",
+		},
+		{
+			Name: "warns of a list removed with server-side apply",
+			Files: newApplicationIn(project{
+				name:     "default",
+				metadata: annotations(syncOptions("ServerSideApply=true")),
+				spec:     Removed("sourceRepos: ['https://**']"),
+			}),
+			WantFindings: []string{"warning ProjectViolated"},
+			WantOutput:   "loses sourceRepos",
+		},
+		{
+			Name: "accepts a list removed with server-side apply that Argo CD still owns",
+			Files: newApplicationIn(project{
+				name:     "default",
+				metadata: annotations(syncOptions("ServerSideApply=true")),
+				spec:     Removed("sourceRepos: ['*']"),
+			}),
+			WantNoMatch: "ProjectViolated",
+		},
+		{
+			Name:        "accepts a removed description",
+			Files:       newApplicationIn(project{name: "default", spec: Removed("description: all")}),
+			WantNoMatch: "ProjectViolated",
+		},
+	})
 }

@@ -4,53 +4,96 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestRemediation(t *testing.T) {
-	const (
-		loss         = "error DataLoss"
-		mayLose      = "warning DataLoss"
-		refused      = "error UpdateRefused"
-		mayBeRefused = "warning UpdateRefused"
-	)
-	claim := Claim("data", "1Gi", "")
-	selector := Workload("Deployment", "web", "<<a|b>>", "a", "")
-	remediation := func(settings string) string { return "upgrade: {remediation: {" + settings + "}}" }
-	expectOutcomes(t, map[string]outcome{
-		"remediation without retries": {Flux(claim+selector, remediation("strategy: uninstall")), refused, ""},
-		"remediation without data":    {Flux(Claim("data"+keep, "1Gi", "")+selector, remediation("strategy: uninstall, retries: 1")), mayBeRefused, "installs it again"},
-		"last failure remediated":     {Flux(claim+selector, remediation("strategy: uninstall, remediateLastFailure: true")), loss + ", " + refused, ""},
-		"remediation turned on":       {Flux(claim, remediation("strategy: <<rollback|uninstall>>, retries: 1")), mayLose, "apps/web.yaml:7"},
+// With strategy: uninstall, Flux uninstalls a release whose upgrade fails, which deletes its claims.
+func TestRemediationByUninstallTurnsARefusedUpdateIntoDataLoss(t *testing.T) {
+	claim := Claim{Name: "data"}.YAML()
+	changedSelector := Workload{Kind: "Deployment", Name: "web", AppLabel: Changed("a", "b"), Image: "a"}.YAML()
+	remediation := func(settings string) string {
+		return "upgrade: {remediation: {" + settings + "}}"
+	}
+
+	RunCases(t, []Case{
+		{
+			Name: "reports no loss without retries, as nothing is remediated",
+			Files: FluxRelease{
+				Template: claim + changedSelector,
+				Spec:     remediation("strategy: uninstall"),
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error UpdateRefused"},
+		},
+		{
+			Name: "only warns if the claim is kept, as the reinstall gets the update through",
+			Files: FluxRelease{
+				Template: Claim{Name: "data", Annotations: helmKeepPolicy}.YAML() + changedSelector,
+				Spec:     remediation("strategy: uninstall, retries: 1"),
+			}.Files(),
+			WantFindings: []string{"warning UpdateRefused"},
+			WantOutput:   "installs it again",
+		},
+		{
+			Name: "reports the loss if the last failure is remediated",
+			Files: FluxRelease{
+				Template: claim + changedSelector,
+				Spec:     remediation("strategy: uninstall, remediateLastFailure: true"),
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "error UpdateRefused"},
+		},
+		{
+			Name: "warns of a switch to the uninstall strategy",
+			Files: FluxRelease{
+				Template: claim,
+				Spec:     remediation("strategy: " + Changed("rollback", "uninstall") + ", retries: 1"),
+			}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   "apps/web.yaml:7",
+		},
 	})
 }
 
-func TestWhichFailuresAreRemediated(t *testing.T) {
-	const uninstalls = "upgrade: {remediation: {strategy: uninstall, remediateLastFailure: true}}"
-	invalid := func(metadata string) string { return added(strings.Replace(fixedJob(metadata), "Never", "never", 1)) }
-	runStepCases(t, map[string]outcome{
-		"no failure":           {Flux(dataClaim("")+filler("<<a|b>>"), uninstalls), "", ""},
-		"invalid object":       {Flux(dataClaim("")+invalid("j"), uninstalls), lost, "then uninstalls.*portcullis:ignore"},
-		"invalid install hook": {Flux(dataClaim("")+invalid("j"+annotations("helm.sh/hook: pre-install")), uninstalls), "", ""},
-		"uncertain refusal":    {Flux(dataClaim("")+Job("j", "ttlSecondsAfterFinished: 60"), uninstalls), atRisk + ", warning UpdateRefused", "upgrade succeeds"},
-		"refused crds folder": {Flux(dataClaim(""), uninstalls).With(Files{
-			"charts/web/crds/a.yaml": strings.Replace(CRD("example.com", ""), "Namespaced", "<<Namespaced|Cluster>>", 1),
-		}), "warning UpdateRefused", ""},
-		"the upgrade does not render": {Flux(dataClaim("")+invalid("j")+onlyIf(".Release.IsUpgrade", `{{ fail "no" }}`+"\n"), uninstalls), "", ""},
-		"invalid only in an upgrade":  {Flux(dataClaim("")+onlyIf(".Release.IsUpgrade", invalid("j")+"\n"), uninstalls), lost, ""},
-		"beside a crds folder":        {Flux(dataClaim("")+invalid("j"), uninstalls).With(Files{"charts/web/crds/a.yaml": CRD("example.com", "")}), lost, ""},
-		"refused only server-side": {Flux(dataClaim("")+InWeb("ConfigMap", "a", added("extra: 1")), uninstalls).With(Files{
-			".portcullis.yaml": `{version: 1, fluxVersion: "2.9"}`,
-		}), atRisk, "(?s)unless the upgrade succeeds.*before 2.8"},
-		"another error":         {Flux(dataClaim(""), uninstalls+"\n  values: {a: <<1|2>>}").With(Files{"apps/a.yaml": added(HelmRelease("a", ""))}), "", "error: .*OwnerConflict"},
-		"a reinstall fails too": {Flux(invalid("j")+filler("a"), "upgrade: {remediation: {strategy: uninstall, retries: 1}}"), "", "error: .*ObjectInvalid"},
-		"perhaps invalid":       {Flux(dataClaim("")+InWeb("ConfigMap", "a", added("extra: 1")), uninstalls), "", "warning: .*ObjectInvalid"},
-		"refused by the schema": {Flux(dataClaim("")+ConfigMap("a: '{{ .Values.a }}'"), uninstalls+"\n  install: {disableSchemaValidation: true}\n  values: {a: <<1|x>>}").With(Files{
-			"charts/web/values.schema.json": `{"properties": {"a": {"type": "integer"}}}`,
-		}), "error SchemaViolation", ""},
-		"a rollback cures nothing": {Flux(Workload("Deployment", "web", "<<a|b>>", "a", ""), "upgrade: {remediation: {retries: 1}}"), "error UpdateRefused", ""},
-		"a reinstall keeps the CRDs": {Flux(filler("a"), "upgrade: {crds: CreateReplace, remediation: {strategy: uninstall, retries: 1}}").With(Files{
-			"charts/web/crds/a.yaml": strings.Replace(CRD("example.com", ""), "Namespaced", "<<Namespaced|Cluster>>", 1),
-		}), "error UpdateRefused", ""},
+// Remediation excuses a failure only if installing the release again gets past it.
+func TestAnErrorThatRemediationCannotCureStaysAnError(t *testing.T) {
+	const invalidPolicy = "never"
+	crdWithChangedScope := strings.Replace(
+		DiskCRD{Group: "example.com"}.YAML(),
+		"Namespaced",
+		Changed("Namespaced", "Cluster"),
+		1,
+	)
+	newInvalidJob := Added(job{Name: "j", RestartPolicy: invalidPolicy}.YAML())
+
+	RunCases(t, []Case{
+		{
+			Name: "refuses an invalid object, which fails the reinstall too",
+			Files: FluxRelease{
+				Template: newInvalidJob + EmptyConfigMap("a"),
+				Spec:     "upgrade: {remediation: {strategy: uninstall, retries: 1}}",
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error ObjectInvalid"},
+			WantMatch:    "error: .*ObjectInvalid",
+		},
+		{
+			Name: "refuses a changed selector if the remediation is a rollback",
+			Files: FluxRelease{
+				Template: Workload{Kind: "Deployment", Name: "web", AppLabel: Changed("a", "b"), Image: "a"}.YAML(),
+				Spec:     "upgrade: {remediation: {retries: 1}}",
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error UpdateRefused"},
+		},
+		{
+			Name: "refuses a changed CRD scope, as an uninstall keeps the CRDs",
+			Files: FluxRelease{
+				Template: EmptyConfigMap("a"),
+				Spec:     "upgrade: {crds: CreateReplace, remediation: {strategy: uninstall, retries: 1}}",
+			}.Files().With(Files{"charts/web/crds/a.yaml": crdWithChangedScope}),
+			WantExitCode: 1,
+			WantFindings: []string{"error UpdateRefused"},
+		},
 	})
 }

@@ -1,64 +1,164 @@
 package changechecks_test
 
 import (
+	"fmt"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func clusterSecret(name, labels string) string {
-	return Object("v1", "Secret", name+", namespace: argocd, labels: {argocd.argoproj.io/secret-type: cluster, "+labels+"}",
-		"stringData: {name: "+name+", server: 'https://"+name+".example.com'}")
+// An ApplicationSet deletes the Application, and so the claim, of a cluster that its generator no longer selects.
+func TestDeselectingAClusterOfAnApplicationSetIsDataLoss(t *testing.T) {
+	const (
+		selectsProd     = "{clusters: {selector: {matchLabels: {env: prod}}}}"
+		placeholderMark = "⟦"
+	)
+	claim := Claim{Name: "data"}.YAML()
+
+	type fleet struct{ generator, clusters string }
+	shopOn := func(f fleet) Files {
+		return Files{
+			"argocd/set.yaml":      fleetSet{Generator: f.generator, Path: "apps/shop"}.YAML(),
+			"argocd/clusters.yaml": f.clusters,
+			"apps/shop/data.yaml":  claim,
+		}
+	}
+
+	euLeavesProd := clusterSecret("eu", "env: "+Changed("prod", "dev")) + clusterSecret("us", "env: prod")
+	usLeavesProd := clusterSecret("eu", "env: prod") + clusterSecret("us", "env: "+Changed("prod", "dev"))
+
+	RunCases(t, []Case{
+		{
+			Name:         "refuses to deselect the first of two clusters",
+			Files:        shopOn(fleet{generator: selectsProd, clusters: euLeavesProd}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "error: .*shop-eu.*DataLoss",
+			WantNoMatch:  "shop-us|" + placeholderMark,
+		},
+		{
+			Name:         "refuses to deselect the last of two clusters",
+			Files:        shopOn(fleet{generator: selectsProd, clusters: usLeavesProd}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "error: .*shop-us.*DataLoss",
+			WantNoMatch:  "shop-eu|" + placeholderMark,
+		},
+		{
+			Name: "refuses to deselect a cluster that gets an overlay",
+			Files: shopOn(fleet{generator: selectsProd, clusters: usLeavesProd}).With(Files{
+				"apps/shop/kustomization.yaml": "resources: [data.yaml]",
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "error: .*shop-us.*DataLoss",
+			WantNoMatch:  "shop-eu",
+		},
+		{
+			Name: "refuses to deselect a cluster that gets a chart",
+			Files: WebChart(claim).With(Files{
+				"argocd/set.yaml":      fleetSet{Generator: selectsProd, Path: "charts/web"}.YAML(),
+				"argocd/clusters.yaml": euLeavesProd,
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "error: .*shop-eu.*DataLoss",
+			WantNoMatch:  "shop-us",
+		},
+		{
+			Name: "refuses to deselect a cluster by a label that an overlay sets",
+			Files: shopOn(fleet{generator: selectsProd, clusters: clusterSecret("eu", "")}).With(Files{
+				"argocd/kustomization.yaml": "resources: [set.yaml, clusters.yaml]\nlabels: [{pairs: {env: " +
+					Changed("prod", "dev") + "}}]",
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "error: .*shop-eu.*DataLoss",
+		},
+		{
+			Name: "refuses to deselect a cluster whose address is encrypted",
+			Files: shopOn(fleet{
+				generator: selectsProd,
+				clusters: Object{
+					APIVersion: "bitnami.com/v1alpha1",
+					Kind:       "SealedSecret",
+					Name:       "eu",
+					Namespace:  "argocd",
+					Body: "spec: {encryptedData: {name: AgB, server: AgC}, " +
+						"template: {metadata: {labels: {argocd.argoproj.io/secret-type: cluster, env: " +
+						Changed("prod", "dev") + "}}}}",
+				}.YAML(),
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "error: .*name of eu.*DataLoss",
+		},
+		{
+			Name: "refuses to deselect a cluster that the configuration declares",
+			Files: shopOn(fleet{
+				generator: "{clusters: {selector: {matchLabels: {env: " + Changed("prod", "production") + "}}}}",
+			}).With(Files{".portcullis.yaml": "{version: 1, argocd: {clusters: [{name: eu, labels: {env: prod}}]}}"}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "error: .*shop-eu.*DataLoss",
+			WantNoMatch:  "placeholders",
+		},
+		{
+			Name: "accepts the first cluster that is selected",
+			Files: shopOn(fleet{
+				generator: selectsProd,
+				clusters:  clusterSecret("eu", "env: "+Changed("dev", "prod")),
+			}),
+			WantNoMatch: anyFinding,
+		},
+		{
+			Name:        "accepts the first cluster that is registered",
+			Files:       shopOn(fleet{generator: selectsProd, clusters: Added(clusterSecret("eu", "env: prod"))}),
+			WantNoMatch: anyFinding,
+		},
+		{
+			Name: "accepts a cluster that is unregistered",
+			Files: shopOn(fleet{
+				generator: selectsProd,
+				clusters:  Removed(clusterSecret("eu", "env: prod")) + clusterSecret("us", "env: prod"),
+			}),
+			WantNoMatch: "DataLoss",
+		},
+	})
 }
 
-// fleetSet returns an ApplicationSet that applies a folder to the clusters of a generator.
-func fleetSet(generator, path, spec string) string {
-	return Object("argoproj.io/v1alpha1", "ApplicationSet", "fleet, namespace: argocd", "spec:\n  goTemplate: true\n  generators: ["+generator+"]\n  "+spec+`
+// clusterSecret returns the Secret that registers a cluster with Argo CD.
+func clusterSecret(name, labels string) string {
+	return Object{
+		Kind:      "Secret",
+		Name:      name,
+		Namespace: "argocd",
+		Metadata:  "labels: {argocd.argoproj.io/secret-type: cluster, " + labels + "}",
+		Body:      "stringData: {name: " + name + ", server: 'https://" + name + ".example.com'}",
+	}.YAML()
+}
+
+// fleetSet is an ApplicationSet that applies a folder to the clusters of a generator, as shop-CLUSTER.
+type fleetSet struct {
+	Generator string
+	Path      string
+	Spec      string
+}
+
+func (f fleetSet) YAML() string {
+	return fmt.Sprintf(`---
+apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: fleet, namespace: argocd}
+spec:
+  goTemplate: true
+  generators: [%s]
+  %s
   template:
     metadata: {name: 'shop-{{ .name }}'}
-    spec: {project: default, destination: {server: '{{ .server }}', namespace: shop}, source: {repoURL: https://git.example.com/fleet.git, path: `+path+"}}")
-}
-
-func TestClustersOfAnApplicationSet(t *testing.T) {
-	const prod = "{clusters: {selector: {matchLabels: {env: prod}}}}"
-	claim := Claim("data", "1Gi", "")
-	fleet := func(generator, secrets string) Files {
-		return Files{"argocd/set.yaml": fleetSet(generator, "apps/shop", ""), "argocd/clusters.yaml": secrets, "apps/shop/data.yaml": claim}
-	}
-	first := clusterSecret("eu", "env: <<prod|dev>>") + clusterSecret("us", "env: prod")
-	last := clusterSecret("eu", "env: prod") + clusterSecret("us", "env: <<prod|dev>>")
-	expression := func(values string) string {
-		return "{clusters: {selector: {matchExpressions: [{key: env, operator: In, values: [" + values + "]}]}}}"
-	}
-	for name, v := range map[string]verdict{
-		"the first of two is deselected": {fleet(prod, first), 1, `error: .*shop-eu.*DataLoss`, `shop-us|⟦`},
-		"the last of two is deselected":  {fleet(prod, last), 1, `error: .*shop-us.*DataLoss`, `shop-eu|⟦`},
-		"from an overlay":                {fleet(prod, last).With(Files{"apps/shop/kustomization.yaml": "resources: [data.yaml]"}), 1, `error: .*shop-us.*DataLoss`, `shop-eu`},
-		"from a chart": {Chart(claim).With(Files{"argocd/set.yaml": fleetSet(prod, "charts/web", ""), "argocd/clusters.yaml": first}),
-			1, `error: .*shop-eu.*DataLoss`, `shop-us`},
-		"by a label that an overlay sets": {fleet(prod, clusterSecret("eu", "")).With(Files{
-			"argocd/kustomization.yaml": "resources: [set.yaml, clusters.yaml]\nlabels: [{pairs: {env: <<prod|dev>>}}]",
-		}), 1, `error: .*shop-eu.*DataLoss`, ""},
-		"with an encrypted address": {fleet(prod, Object("bitnami.com/v1alpha1", "SealedSecret", "eu, namespace: argocd",
-			"spec: {encryptedData: {name: AgB, server: AgC}, template: {metadata: {labels: {argocd.argoproj.io/secret-type: cluster, env: <<prod|dev>>}}}}")),
-			1, `error: .*name of eu.*DataLoss`, ""},
-		"declared in the configuration": {fleet("{clusters: {selector: {matchLabels: {env: <<prod|production>>}}}}", "").With(Files{
-			".portcullis.yaml": "{version: 1, argocd: {clusters: [{name: eu, labels: {env: prod}}]}}",
-		}), 1, `error: .*shop-eu.*DataLoss`, "placeholders"},
-		"the first cluster is selected":  {fleet(prod, clusterSecret("eu", "env: <<dev|prod>>")), 0, "", anyFinding},
-		"the first cluster is added":     {fleet(prod, "<<|"+clusterSecret("eu", "env: prod")+">>"), 0, "", anyFinding},
-		"a cluster is unregistered":      {fleet(prod, removed(clusterSecret("eu", "env: prod"))+clusterSecret("us", "env: prod")), 0, "", "DataLoss"},
-		"an unknown selection narrows":   {fleet(expression("prod<<, dev|>>"), ""), 0, `(?s)set.yaml:7:.*warning: .*fewer clusters.*data.*DataLoss.*placeholders: 1 \(fleet\).*destination.server`, ""},
-		"an unknown selection widens":    {fleet(expression("prod<<|, dev>>"), ""), 0, "", anyFinding},
-		"a selector is added":            {fleet("{clusters: {}<<|, selector: {matchLabels: {name: eu}}>>}", ""), 0, "warning: .*fewer clusters", ""},
-		"the set deletes no Application": {fleet("", "").With(Files{"argocd/set.yaml": fleetSet(expression("prod<<, dev|>>"), "apps/shop", "syncPolicy: {applicationsSync: create-update}")}), 0, "", anyFinding},
-		"two installations disagree": {fleet(prod, "").With(Files{
-			"a/secret.yaml": clusterSecret("eu", "env: prod, tier: a"), "b/secret.yaml": clusterSecret("eu", "env: <<prod|dev>>"),
-		}), 0, "placeholders", ": error: "},
-		"the local cluster has no labels": {fleet("", clusterSecret("eu", "env: shop")).With(Files{
-			"argocd/set.yaml": fleetSet("{clusters: {values: {<<|env: '{{ index .metadata.labels \"env\" }}'>>}}}", "apps/shop", ""),
-		}), 0, "warning: .*in-cluster has a Secret outside", ": error: "},
-	} {
-		t.Run(name, v.check)
-	}
+    spec:
+      project: default
+      destination: {server: '{{ .server }}', namespace: shop}
+      source: {repoURL: https://git.example.com/fleet.git, path: %s}
+`, f.Generator, f.Spec, f.Path)
 }

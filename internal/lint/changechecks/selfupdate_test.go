@@ -3,18 +3,29 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestRenamedClusterFolder(t *testing.T) {
-	claim := Claim("data, namespace: web", "1Gi", "")
-	expectExactly(t, map[string]outcome{
-		"cluster folder renamed": {Chart(claim).With(Files{"clusters/<<a|b>>/sync.yaml": Cluster("<<a|b>>"), "clusters/<<a|b>>/web.yaml": HelmRelease("web", "")}), "warning SpecNotApplied", ""},
-	})
+// The root no longer finds its old folder, so it fails and does not prune the release with its claim.
+func TestRenamingAClusterFolderLosesNoData(t *testing.T) {
+	t.Parallel()
+
+	Case{
+		Files: WebChart(dataClaim).With(Files{
+			Changed("clusters/a/sync.yaml", "clusters/b/sync.yaml"): FluxBootstrap(Changed("a", "b")),
+			Changed("clusters/a/web.yaml", "clusters/b/web.yaml"):   HelmRelease{Name: "web"}.YAML(),
+		}),
+		WantFindings: []string{"warning SpecNotApplied"},
+	}.Check(t)
 }
 
-func TestRootMovesItsFolder(t *testing.T) {
-	runStepCases(t, map[string]outcome{
-		"root moves its own folder": {Files{"clusters/<<a|b>>/sync.yaml": Cluster("<<a|b>>")}, "warning SpecNotApplied", "spec.path"},
-	})
+// The new spec.path is in the new folder, which the running root does not read.
+func TestARootThatMovesItsOwnFolderNeverGetsItsNewPath(t *testing.T) {
+	t.Parallel()
+
+	Case{
+		Files:        Files{Changed("clusters/a/sync.yaml", "clusters/b/sync.yaml"): FluxBootstrap(Changed("a", "b"))},
+		WantFindings: []string{"warning SpecNotApplied"},
+		WantOutput:   "spec.path",
+	}.Check(t)
 }

@@ -3,19 +3,34 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestStepsThatFail(t *testing.T) {
-	named := Claim("'<<prod|${ENV:=dev}>>', namespace: web", "1Gi", "")
-	namespaceMoves := func(written string) Files {
-		return fluxApps("prune: true<<|, targetNamespace: web>>", Claim("data"+written, "1Gi", "")).With(Files{
-			"apps/kustomization.yaml": "resources: [all.yaml]\n<<namespace: web|>>",
+// A Kustomization may apply the new files before it gets its new spec. That loses no data if the apply fails.
+func TestAnOldSpecThatFailsOnTheNewFilesPrunesNothing(t *testing.T) {
+	moveNamespaceToSpec := func(claim string) Files {
+		return FluxApps{Spec: "prune: true" + Added(", targetNamespace: web"), Manifests: claim}.Files().With(Files{
+			"apps/kustomization.yaml": "resources: [all.yaml]\n" + Removed("namespace: web"),
 		})
 	}
-	runStepCases(t, map[string]outcome{
-		"variable is not replaced":  {fluxApps("prune: true<<|, postBuild: {substitute: {ENV: prod}}>>", named), "", ""},
-		"no namespace in the step":  {namespaceMoves(""), "", ""},
-		"unknown namespace in step": {namespaceMoves(", namespace: other"), atRisk, `"other" does not exist`},
+
+	RunCases(t, []Case{
+		{
+			Name: "accepts the change if the old spec leaves a variable in the claim's name",
+			Files: FluxApps{
+				Spec:      "prune: true" + Added(", postBuild: {substitute: {ENV: prod}}"),
+				Manifests: Claim{Name: "'" + Changed("prod", "${ENV:=dev}") + "'", Namespace: "web"}.YAML(),
+			}.Files(),
+		},
+		{
+			Name:  "accepts the change if the old spec leaves the claim without a namespace",
+			Files: moveNamespaceToSpec(Claim{Name: "data"}.YAML()),
+		},
+		{
+			Name:         "warns if the old spec puts the claim in a namespace that may not exist",
+			Files:        moveNamespaceToSpec(Claim{Name: "data", Namespace: "other"}.YAML()),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   `"other" does not exist`,
+		},
 	})
 }

@@ -3,12 +3,20 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestRefusalAfterAStep(t *testing.T) {
-	runStepCases(t, map[string]outcome{
-		"created with a default": {fluxApps("prune: true, postBuild: {substitute: {A: b<<|, CLASS: fast>>}}",
-			added(Claim("data, namespace: web", "1Gi", "storageClassName: '${CLASS:=slow}'"))), "warning UpdateRefused", "spec.postBuild.substitute first"},
-	})
+// The old spec lacks the variable, and may create the claim with the default class. The class is immutable, so the
+// update under the new spec is then refused.
+func TestANewClaimWhoseClassIsANewVariableGetsAWarning(t *testing.T) {
+	t.Parallel()
+
+	Case{
+		Files: FluxApps{
+			Spec:      "prune: true, postBuild: {substitute: {A: b" + Added(", CLASS: fast") + "}}",
+			Manifests: Added(Claim{Name: "data", Namespace: "web", Spec: "storageClassName: '${CLASS:=slow}'"}.YAML()),
+		}.Files(),
+		WantFindings: []string{"warning UpdateRefused"},
+		WantOutput:   "spec.postBuild.substitute first",
+	}.Check(t)
 }

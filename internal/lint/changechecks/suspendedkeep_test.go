@@ -4,37 +4,112 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
+// An annotation that was committed while its owner was suspended is not on the live object, and protects nothing.
 func TestASuspendedOwnerMayNotHaveAppliedAKeepAnnotation(t *testing.T) {
 	const (
-		noPrune       = "kustomize.toolkit.fluxcd.io/prune: disabled"
-		resumed       = "suspend: <<true|false>>"
-		resumeApps    = "first deploy spec.suspend: false on Kustomization flux-system/apps"
-		resumeRelease = "first deploy spec.suspend: false on HelmRelease web/web"
+		adviceToResumeApps    = "first deploy spec.suspend: false on Kustomization flux-system/apps"
+		adviceToResumeRelease = "first deploy spec.suspend: false on HelmRelease web/web"
 	)
-	claim := dataClaim(annotations(noPrune))
-	release := HelmRelease("web", "")
-	keptRelease := strings.Replace(release, "namespace: web", "namespace: web"+annotations(noPrune), 1)
-
-	resumedApps := func(manifests string) Files { return fluxApps("prune: true, "+resumed, manifests) }
-	uninstall := func(release, template string) Files {
-		return resumedApps(removed("---\n" + release)).With(Chart(template))
+	resumed := "suspend: " + Changed("true", "false")
+	protectedClaim := annotatedClaim(fluxPruneDisabled)
+	release := HelmRelease{Name: "web"}.YAML()
+	protectedRelease := strings.Replace(
+		release,
+		"namespace: web",
+		"namespace: web, annotations: {"+fluxPruneDisabled+"}",
+		1,
+	)
+	resumeAndRemove := func(release, template string) Files {
+		return FluxApps{Spec: "prune: true, " + resumed, Manifests: Removed("---\n" + release)}.Files().With(
+			WebChart(template),
+		)
 	}
 
-	runStepCases(t, map[string]outcome{
-		"annotation":              {resumedApps(removed(claim)), atRisk, resumeApps},
-		"label":                   {resumedApps(removed(dataClaim(", labels: {" + noPrune + "}"))), atRisk, resumeApps},
-		"commonMetadata":          {fluxApps("prune: true, "+resumed+", "+common("annotations", noPrune), removed(dataClaim(""))), atRisk, resumeApps},
-		"stays suspended":         {fluxApps("prune: true, suspend: true", removed(claim)), atRisk, resumeApps},
-		"HelmRelease":             {ChartInCluster(filler("web")+removed(dataClaim(keep)), resumed), atRisk, resumeRelease},
-		"owner of the release":    {uninstall(release, dataClaim(keep)), atRisk, resumeApps},
-		"annotated release":       {uninstall(keptRelease, dataClaim("")), atRisk, resumeApps},
-		"release is handed over":  {uninstall(HelmRelease("web", "suspend: true"), dataClaim(keep)), "", ""},
-		"nothing prunes":          {fluxApps("prune: false, "+resumed, removed(claim)), "", ""},
-		"suspended by the change": {fluxApps("prune: true, suspend: <<false|true>>", removed(claim)), "", ""},
-		"advice, first commit":    {resumedApps(claim), "", ""},
-		"advice, second commit":   {fluxApps("prune: true", removed(claim)), "", ""},
+	RunCases(t, []Case{
+		{
+			Name:         "warns of a removed claim protected by an annotation",
+			Files:        FluxApps{Spec: "prune: true, " + resumed, Manifests: Removed(protectedClaim)}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   adviceToResumeApps,
+		},
+		{
+			Name: "warns of a removed claim protected by a label",
+			Files: FluxApps{
+				Spec: "prune: true, " + resumed,
+				Manifests: Removed(Claim{
+					Name:      "data",
+					Namespace: "web",
+					Metadata:  "labels: {" + fluxPruneDisabled + "}",
+				}.YAML()),
+			}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   adviceToResumeApps,
+		},
+		{
+			Name: "warns of a removed claim protected by commonMetadata",
+			Files: FluxApps{
+				Spec:      "prune: true, " + resumed + ", " + commonMetadata("annotations", fluxPruneDisabled),
+				Manifests: Removed(dataClaim),
+			}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   adviceToResumeApps,
+		},
+		{
+			Name:         "warns if the Kustomization stays suspended",
+			Files:        FluxApps{Spec: "prune: true, suspend: true", Manifests: Removed(protectedClaim)}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   adviceToResumeApps,
+		},
+		{
+			Name: "warns of a kept claim removed from a resumed HelmRelease",
+			Files: FluxRelease{
+				Template:      EmptyConfigMap("web") + Removed(annotatedClaim(helmKeepPolicy)),
+				Spec:          resumed,
+				WithNamespace: true,
+			}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   adviceToResumeRelease,
+		},
+		{
+			Name:         "warns of a removed release with a kept claim",
+			Files:        resumeAndRemove(release, annotatedClaim(helmKeepPolicy)),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   adviceToResumeApps,
+		},
+		{
+			Name:         "warns of a removed release that is itself protected",
+			Files:        resumeAndRemove(protectedRelease, dataClaim),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   adviceToResumeApps,
+		},
+		{
+			Name: "accepts a removed release that is itself suspended",
+			Files: resumeAndRemove(
+				HelmRelease{Name: "web", Spec: "suspend: true"}.YAML(),
+				annotatedClaim(helmKeepPolicy),
+			),
+		},
+		{
+			Name:  "accepts a removal without pruning",
+			Files: FluxApps{Spec: "prune: false, " + resumed, Manifests: Removed(protectedClaim)}.Files(),
+		},
+		{
+			Name: "accepts a removal if the suspension is new",
+			Files: FluxApps{
+				Spec:      "prune: true, suspend: " + Changed("false", "true"),
+				Manifests: Removed(protectedClaim),
+			}.Files(),
+		},
+		{
+			Name:  "accepts a commit that only resumes the Kustomization",
+			Files: FluxApps{Spec: "prune: true, " + resumed, Manifests: protectedClaim}.Files(),
+		},
+		{
+			Name:  "accepts the removal after the resumption",
+			Files: FluxApps{Spec: "prune: true", Manifests: Removed(protectedClaim)}.Files(),
+		},
 	})
 }

@@ -3,40 +3,116 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 )
 
-func TestUnlistedManifests(t *testing.T) {
-	settings := func(name string) string { return Object("v1", "ConfigMap", name+", namespace: web", "") }
-	added := func(text string) string { return "<<|" + text + ">>" }
-	flat := Manifests(Files{"apps/kustomization.yaml": "resources:\n- old-b.yaml\n", "apps/old-b.yaml": settings("a")})
-	nested := Manifests(Files{
-		"apps/kustomization.yaml": "resources:\n- ./a\n", "apps/a/kustomization.yaml": "resources: [all.yaml]\n", "apps/a/all.yaml": settings("a"),
-		"apps/b/kustomization.yaml": added("resources: [all.yaml]\n"), "apps/b/all.yaml": added(settings("b") + settings("c")),
+// A file that its kustomization.yaml does not list is silently never applied.
+func TestANewManifestThatNoKustomizationListsGetsAWarning(t *testing.T) {
+	listsOneFile := FluxCluster(Files{
+		"apps/kustomization.yaml": "resources:\n- old-b.yaml\n",
+		"apps/old-b.yaml":         EmptyConfigMap("a"),
 	})
-	below := func(options string, files Files) Files {
-		return files.With(Files{"root.yaml": Application("web", "apps"+options, ""), "apps/a.yaml": settings("a")})
-	}
-	inSubfolder := Files{"apps/jobs/b.yaml": added(settings("b"))}
-	const unlisted = "warning ManifestNotListed"
-	expectOfChanges(t, map[string]expectation{
-		"file":             {flat.With(Files{"apps/b.yaml": added(settings("b") + settings("c"))}), unlisted, `apps/b.yaml:3:.*kustomization.yaml does not list it`},
-		"file of the base": {flat.With(Files{"apps/b.yaml": settings("<<b|c>>")}), "", ""},
-		"example":          {flat.With(Files{"apps/b.example.yaml": added(settings("b"))}), "", ""},
-		"unrelated folder": {flat.With(Files{"apps/scripts/b.yaml": added(settings("b"))}), "", ""},
-		"folder":           {nested, unlisted, `b is never applied`},
-		"folder listed":    {nested.With(Files{"apps/kustomization.yaml": "resources:\n- ./a\n<<|- ./b/\n>>"}), "", ""},
-		"subfolder":        {below("", inSubfolder), unlisted, `b.yaml is never applied: Application web does not read the subfolders of new/apps`},
-		"Application in a subfolder": {
-			below("", Files{"apps/team/b.yaml": added(Application("b", "other", "")), "other/b.yaml": settings("b")}), unlisted, `does not read the subfolders`,
+	withUnlistedFolder := FluxCluster(Files{
+		"apps/kustomization.yaml":   "resources:\n- ./a\n",
+		"apps/a/kustomization.yaml": "resources: [all.yaml]\n",
+		"apps/a/all.yaml":           EmptyConfigMap("a"),
+		"apps/b/kustomization.yaml": Added("resources: [all.yaml]\n"),
+		"apps/b/all.yaml":           Added(EmptyConfigMap("b") + EmptyConfigMap("c")),
+	})
+
+	RunCases(t, []Case{
+		{
+			Name:         "warns of a new file",
+			Files:        listsOneFile.With(Files{"apps/b.yaml": Added(EmptyConfigMap("b") + EmptyConfigMap("c"))}),
+			WantFindings: []string{"warning ManifestNotListed"},
+			WantMatch:    "apps/b.yaml:3:.*kustomization.yaml does not list it",
 		},
-		"subfolder with recurse":           {below(", directory: {recurse: true}", inSubfolder), "", ""},
-		"excluded subfolder":               {below(", directory: {exclude: 'jobs/*'}", inSubfolder), "", ""},
-		"subfolder of another Application": {below("", inSubfolder.With(Files{"apps/jobs.yaml": added(Application("jobs", "apps/jobs", ""))})), "", ""},
-		"subfolder of examples":            {below("", Files{"apps/examples/b.yaml": added(settings("b"))}), "", ""},
-		"Flux Kustomization": {Manifests(Files{
-			"apps/kustomization.yaml": "resources: [a/ks.yaml]\n", "apps/a/ks.yaml": Kustomization("a", "./apps/a/app", "prune: true"), "apps/a/app/all.yaml": settings("a"),
-			"apps/b/ks.yaml": added(Kustomization("b", "./apps/b/app", "prune: true")), "apps/b/app/all.yaml": added(settings("b")),
-		}), unlisted, `b/ks.yaml is never applied`},
+		{
+			Name:  "accepts an edit of a file that was already unlisted",
+			Files: listsOneFile.With(Files{"apps/b.yaml": EmptyConfigMap(Changed("b", "c"))}),
+		},
+		{
+			Name:  "accepts a file named as an example",
+			Files: listsOneFile.With(Files{"apps/b.example.yaml": Added(EmptyConfigMap("b"))}),
+		},
+		{
+			Name:  "accepts a file in an unrelated folder",
+			Files: listsOneFile.With(Files{"apps/scripts/b.yaml": Added(EmptyConfigMap("b"))}),
+		},
+		{
+			Name:         "warns of a new folder with a kustomization",
+			Files:        withUnlistedFolder,
+			WantFindings: []string{"warning ManifestNotListed"},
+			WantOutput:   "b is never applied",
+		},
+		{
+			Name:  "accepts a new folder that is listed",
+			Files: withUnlistedFolder.With(Files{"apps/kustomization.yaml": "resources:\n- ./a\n" + Added("- ./b/\n")}),
+		},
+		{
+			Name: "warns of a new Flux Kustomization",
+			Files: FluxCluster(Files{
+				"apps/kustomization.yaml": "resources: [a/ks.yaml]\n",
+				"apps/a/ks.yaml":          Kustomization{Name: "a", Path: "./apps/a/app", Spec: "prune: true"}.YAML(),
+				"apps/a/app/all.yaml":     EmptyConfigMap("a"),
+				"apps/b/ks.yaml": Added(Kustomization{
+					Name: "b",
+					Path: "./apps/b/app",
+					Spec: "prune: true",
+				}.YAML()),
+				"apps/b/app/all.yaml": Added(EmptyConfigMap("b")),
+			}),
+			WantFindings: []string{"warning ManifestNotListed"},
+			WantOutput:   "b/ks.yaml is never applied",
+		},
+	})
+}
+
+// An Application reads the subfolders of its path only with directory.recurse.
+func TestANewManifestInASubfolderThatArgoCDDoesNotReadGetsAWarning(t *testing.T) {
+	applicationOfApps := func(sourceOptions string) Files {
+		return Files{
+			"root.yaml":   Application{Name: "web", Path: "apps", Source: sourceOptions}.YAML(),
+			"apps/a.yaml": EmptyConfigMap("a"),
+		}
+	}
+	newFileInSubfolder := Files{"apps/jobs/b.yaml": Added(EmptyConfigMap("b"))}
+
+	RunCases(t, []Case{
+		{
+			Name:         "warns of a new file in a subfolder",
+			Files:        applicationOfApps("").With(newFileInSubfolder),
+			WantFindings: []string{"warning ManifestNotListed"},
+			WantOutput:   "b.yaml is never applied: Application web does not read the subfolders of new/apps",
+		},
+		{
+			Name: "warns of a new Application in a subfolder",
+			Files: applicationOfApps("").With(Files{
+				"apps/team/b.yaml": Added(Application{Name: "b", Path: "other"}.YAML()),
+				"other/b.yaml":     EmptyConfigMap("b"),
+			}),
+			WantFindings: []string{"warning ManifestNotListed"},
+			WantOutput:   "does not read the subfolders",
+		},
+		{
+			Name:  "accepts a subfolder with recurse",
+			Files: applicationOfApps("directory: {recurse: true}").With(newFileInSubfolder),
+		},
+		{
+			Name:  "accepts an excluded subfolder",
+			Files: applicationOfApps("directory: {exclude: 'jobs/*'}").With(newFileInSubfolder),
+		},
+		{
+			Name: "accepts a subfolder that another Application reads",
+			Files: applicationOfApps("").With(
+				newFileInSubfolder.With(Files{
+					"apps/jobs.yaml": Added(Application{Name: "jobs", Path: "apps/jobs"}.YAML()),
+				}),
+			),
+		},
+		{
+			Name:  "accepts a subfolder of examples",
+			Files: applicationOfApps("").With(Files{"apps/examples/b.yaml": Added(EmptyConfigMap("b"))}),
+		},
 	})
 }

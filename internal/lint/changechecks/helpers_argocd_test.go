@@ -1,0 +1,61 @@
+package changechecks_test
+
+import (
+	"cmp"
+	"fmt"
+
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	"github.com/portcullis-operator/portcullis/test/changes"
+)
+
+// syncOptions returns the annotation with Argo CD's options for one object.
+func syncOptions(options string) string {
+	return "argocd.argoproj.io/sync-options: '" + options + "'"
+}
+
+// automatedSyncWith returns the entry of an Application's spec that syncs and prunes with the given options.
+func automatedSyncWith(options string) string {
+	return "syncPolicy: {automated: {prune: true}, syncOptions: [" + options + "]}"
+}
+
+// pruningRootApplication returns the Application root, which syncs and prunes a path by itself.
+func pruningRootApplication(path string) string {
+	return Application{Name: "root", Path: path, Spec: AutomatedPrune}.YAML()
+}
+
+// argoRootWithFolders is a root Application with two folders for its children: web has a claim, and other has none.
+type argoRootWithFolders struct {
+	RootSpec  string
+	Manifests string // What the root applies.
+}
+
+func (a argoRootWithFolders) Files() Files {
+	return Files{
+		"root.yaml":      Application{Name: "root", Path: "apps", Spec: a.RootSpec}.YAML(),
+		"apps/all.yaml":  EmptyConfigMap("root") + a.Manifests,
+		"web/all.yaml":   EmptyConfigMap("web") + dataClaim,
+		"other/all.yaml": EmptyConfigMap("other"),
+	}
+}
+
+// applicationSet generates an Application that syncs and prunes for each element of a list.
+type applicationSet struct {
+	Name     string
+	Elements string // Such as "{id: web}, {id: db}". The id is the name of the Application.
+	Path     string // Defaults to the id.
+	Spec     string // Further entries of the set's spec.
+}
+
+func (a applicationSet) YAML() string {
+	applicationSpec := changes.ApplicationSpec(cmp.Or(a.Path, "'{{id}}'"), AutomatedPrune)
+	generators := "generators: [{list: {elements: [" + a.Elements + "]}}]"
+	template := "template: {metadata: {name: '{{id}}'}, spec: " + applicationSpec + "}"
+
+	return Object{
+		APIVersion: "argoproj.io/v1alpha1",
+		Kind:       "ApplicationSet",
+		Name:       a.Name,
+		Namespace:  "argocd",
+		Body:       fmt.Sprintf("spec: {%s, %s, %s}", generators, template, a.Spec),
+	}.YAML()
+}

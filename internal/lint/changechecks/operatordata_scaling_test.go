@@ -1,0 +1,98 @@
+package changechecks_test
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+)
+
+// With whenScaled: Delete, Kubernetes deletes the claim of each pod that goes away.
+func TestScalingDownAStatefulSetThatDeletesItsClaimsIsDataLoss(t *testing.T) {
+	statefulSet := func(spec string) string {
+		return Database{
+			Name:      "db",
+			Namespace: "web",
+			Image:     "pg",
+			Spec:      "persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}, " + spec,
+		}.YAML()
+	}
+	scaledDown := statefulSet("replicas: " + Changed("3", "1"))
+
+	RunCases(t, []Case{
+		{
+			Name:         "refuses fewer replicas",
+			Files:        FluxApps{Spec: "prune: true", Manifests: scaledDown}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "spec.replicas: .* is scaled down",
+		},
+		{
+			Name:         "refuses fewer replicas in a chart",
+			Files:        FluxRelease{Template: scaledDown}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name:  "accepts more replicas",
+			Files: FluxApps{Spec: "prune: true", Manifests: statefulSet("replicas: " + Changed("1", "3"))}.Files(),
+		},
+		{
+			Name:         "refuses a change from the default to no replicas",
+			Files:        FluxApps{Spec: "prune: true", Manifests: statefulSet(Added("replicas: 0"))}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name:         "warns of a return to the default number",
+			Files:        FluxApps{Spec: "prune: true", Manifests: statefulSet(Removed("replicas: 3"))}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   "autoscaler",
+		},
+		{
+			Name:         "refuses a new first ordinal",
+			Files:        FluxApps{Spec: "prune: true", Manifests: statefulSet(Added("ordinals: {start: 1}"))}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "spec.ordinals",
+		},
+		{
+			Name: "accepts a new first ordinal without pods",
+			Files: FluxApps{
+				Spec:      "prune: true",
+				Manifests: statefulSet("replicas: 0, " + Added("ordinals: {start: 1}")),
+			}.Files(),
+		},
+		{
+			Name: "accepts fewer replicas along with whenScaled: Retain",
+			Files: FluxApps{
+				Spec:      "prune: true",
+				Manifests: strings.Replace(scaledDown, "Delete", Changed("Delete", "Retain"), 1),
+			}.Files(),
+		},
+		{
+			Name: "warns if the class retains the volumes",
+			Files: FluxApps{
+				Spec: "prune: true",
+				Manifests: scaledDown +
+					storageClass{Name: "a", Annotations: isDefaultClass, ReclaimPolicy: "Retain"}.YAML(),
+			}.Files(),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   "as its class says",
+		},
+		{
+			Name: "warns if Argo CD ignores the replicas",
+			Files: Files{
+				"root.yaml": Application{
+					Name: "web",
+					Path: "apps",
+					Spec: AutomatedPrune +
+						", ignoreDifferences: [{group: apps, kind: StatefulSet, jsonPointers: [/spec/replicas]}]",
+				}.YAML(),
+				"apps/all.yaml": scaledDown,
+			},
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   "autoscaler",
+		},
+	})
+}

@@ -1,0 +1,79 @@
+package changechecks_test
+
+import (
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+)
+
+// If the files do not tell which clusters exist, a loss is possible but not certain.
+func TestANarrowerSelectionOfUnknownClustersGetsAWarning(t *testing.T) {
+	const selectsProd = "{clusters: {selector: {matchLabels: {env: prod}}}}"
+	claim := Claim{Name: "data"}.YAML()
+
+	type fleet struct{ generator, clusters string }
+	shopOn := func(f fleet) Files {
+		return Files{
+			"argocd/set.yaml":      fleetSet{Generator: f.generator, Path: "apps/shop"}.YAML(),
+			"argocd/clusters.yaml": f.clusters,
+			"apps/shop/data.yaml":  claim,
+		}
+	}
+
+	selectsEnvIn := func(values string) string {
+		return "{clusters: {selector: {matchExpressions: [{key: env, operator: In, values: [" + values + "]}]}}}"
+	}
+
+	RunCases(t, []Case{
+		{
+			Name:         "warns of a narrower selector",
+			Files:        shopOn(fleet{generator: selectsEnvIn("prod" + Removed(", dev"))}),
+			WantFindings: []string{"warning DataLoss"},
+			WantMatch: `(?s)set.yaml:7:.*warning: .*fewer clusters.*data.*DataLoss.*placeholders: 1 ` +
+				`\(fleet\).*destination.server`,
+		},
+		{
+			Name:        "accepts a wider selector",
+			Files:       shopOn(fleet{generator: selectsEnvIn("prod" + Added(", dev"))}),
+			WantNoMatch: anyFinding,
+		},
+		{
+			Name: "warns of a new selector",
+			Files: shopOn(fleet{
+				generator: "{clusters: {}" + Added(", selector: {matchLabels: {name: eu}}") + "}",
+			}),
+			WantFindings: []string{"warning DataLoss"},
+			WantMatch:    "warning: .*fewer clusters",
+		},
+		{
+			Name: "accepts a narrower selector in a set that deletes no Application",
+			Files: shopOn(fleet{}).With(Files{
+				"argocd/set.yaml": fleetSet{
+					Generator: selectsEnvIn("prod" + Removed(", dev")),
+					Path:      "apps/shop",
+					Spec:      "syncPolicy: {applicationsSync: create-update}",
+				}.YAML(),
+			}),
+			WantNoMatch: anyFinding,
+		},
+		{
+			Name: "does not refuse if two Secrets disagree about a cluster",
+			Files: shopOn(fleet{generator: selectsProd}).With(Files{
+				"a/secret.yaml": clusterSecret("eu", "env: prod, tier: a"),
+				"b/secret.yaml": clusterSecret("eu", "env: "+Changed("prod", "dev")),
+			}),
+			WantOutput:  "placeholders",
+			WantNoMatch: ": error: ",
+		},
+		{
+			Name: "warns of a label that the local cluster may lack",
+			Files: shopOn(fleet{
+				generator: "{clusters: {values: {" + Added(`env: '{{ index .metadata.labels "env" }}'`) + "}}}",
+				clusters:  clusterSecret("eu", "env: shop"),
+			}),
+			WantFindings: []string{"warning ManifestInvalid"},
+			WantMatch:    "warning: .*in-cluster has a Secret outside",
+			WantNoMatch:  ": error: ",
+		},
+	})
+}

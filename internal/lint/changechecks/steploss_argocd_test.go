@@ -1,0 +1,150 @@
+package changechecks_test
+
+import (
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+)
+
+// An automated Application may sync a commit before the root updates or deletes it.
+func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
+	type children struct{ applications, webManifests string }
+	rootWith := func(c children) Files {
+		return Files{
+			"root.yaml":     pruningRootApplication("apps"),
+			"apps/all.yaml": EmptyConfigMap("root") + c.applications,
+			"web/all.yaml":  EmptyConfigMap("web") + c.webManifests,
+		}
+	}
+
+	webStopsPruning := Application{
+		Name: "web",
+		Path: "web",
+		Spec: "syncPolicy: {automated: {prune: " + Changed("true", "false") + "}}",
+	}.YAML()
+	moveClaimTo := func(newOwner string) Files {
+		return rootWith(children{
+			applications: Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML() + newOwner,
+			webManifests: Removed(dataClaim),
+		}).With(Files{"db/all.yaml": EmptyConfigMap("db") + Added(dataClaim)})
+	}
+
+	type set struct{ spec, webManifests string }
+	generatedBy := func(s set) Files {
+		return rootWith(children{
+			applications: applicationSet{Name: "all", Elements: "{id: web}, {id: db}", Spec: s.spec}.YAML(),
+		}).With(Files{
+			"web/all.yaml":  s.webManifests,
+			"web/README.md": "web",
+			"db/all.yaml":   EmptyConfigMap("db"),
+		})
+	}
+
+	RunCases(t, []Case{
+		{
+			Name: "warns of a grandchild that is left running without its folder",
+			Files: rootWith(children{
+				applications: Removed(Application{Name: "team", Path: "team", Spec: AutomatedPrune}.YAML()),
+			}).With(Files{
+				Changed("team/all.yaml", "a/all.yaml"): Removed(Application{
+					Name: "db",
+					Path: "db",
+					Spec: AutomatedPrune,
+				}.YAML()),
+				Changed("db/all.yaml", "b/all.yaml"): Removed(EmptyConfigMap("db")),
+			}),
+			WantFindings: []string{"warning SpecNotApplied"},
+			WantOutput:   "argocd/db is removed from the repository",
+		},
+		{
+			Name:         "warns of a generated Application that becomes empty",
+			Files:        generatedBy(set{webManifests: Removed(dataClaim)}),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   "allowEmpty",
+		},
+		{
+			Name: "refuses a removed claim below a create-only set",
+			Files: generatedBy(set{
+				spec:         "syncPolicy: {applicationsSync: create-only}",
+				webManifests: EmptyConfigMap("web") + Removed(dataClaim),
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name:         "refuses a removed claim if the same commit turns pruning off",
+			Files:        rootWith(children{applications: webStopsPruning, webManifests: Removed(dataClaim)}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "spec.syncPolicy.automated first",
+		},
+		{
+			Name: "accepts a removed claim with a new Prune=false under manual sync",
+			Files: rootWith(children{
+				applications: Application{
+					Name: "web",
+					Path: "web",
+					Spec: Added("syncPolicy: {syncOptions: [Prune=false]}"),
+				}.YAML(),
+				webManifests: Removed(dataClaim),
+			}),
+		},
+		{
+			Name: "warns if pruning is turned off in an Application that is applied by hand",
+			Files: Files{
+				"app.yaml":     webStopsPruning,
+				"web/all.yaml": EmptyConfigMap("web") + Removed(dataClaim),
+			},
+			WantFindings: []string{"warning DataLoss"},
+		},
+		{
+			Name: "accepts a new path if the old folder becomes empty",
+			Files: rootWith(children{
+				applications: Application{Name: "web", Path: Changed("web", "db"), Spec: AutomatedPrune}.YAML(),
+			}).With(Files{
+				"web/all.yaml":  Removed(dataClaim),
+				"web/README.md": "moved",
+				"db/all.yaml":   Added(dataClaim),
+			}),
+		},
+		{
+			Name: "refuses a new path if the old folder becomes empty under allowEmpty",
+			Files: rootWith(children{
+				applications: Application{
+					Name: "web",
+					Path: Changed("web", "db"),
+					Spec: "syncPolicy: {automated: {prune: true, allowEmpty: true}}",
+				}.YAML(),
+			}).With(Files{
+				"web/all.yaml":  Removed(dataClaim),
+				"web/README.md": "moved",
+				"db/all.yaml":   Added(dataClaim),
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name: "accepts an Application that is removed with its folder",
+			Files: rootWith(children{
+				applications: Removed(Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML()),
+			}).With(Files{
+				"web/all.yaml": "",
+				Changed("web/claim.yaml", "other/claim.yaml"): Removed(EmptyConfigMap("web") + dataClaim),
+			}),
+		},
+		{
+			Name:         "refuses a claim that moves to a sibling",
+			Files:        moveClaimTo(Application{Name: "db", Path: "db", Spec: AutomatedPrune}.YAML()),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "takes it over first",
+		},
+		{
+			Name:         "refuses a claim that moves to a new Application",
+			Files:        moveClaimTo(Added(Application{Name: "db", Path: "db", Spec: AutomatedPrune}.YAML())),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "does not exist yet",
+		},
+	})
+}

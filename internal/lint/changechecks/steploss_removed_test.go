@@ -1,0 +1,69 @@
+package changechecks_test
+
+import (
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+)
+
+// A Kustomization may or may not apply the commit before its parent deletes it.
+func TestARemovedKustomizationDeletesItsClaimUnlessBothRevisionsProtectIt(t *testing.T) {
+	RunCases(t, []Case{
+		{
+			Name: "refuses the removal even if another Kustomization is not built",
+			Files: FluxApps{Manifests: dataClaim}.Files().With(Files{
+				"clusters/prod/apps.yaml": Removed(Kustomization{
+					Name: "apps",
+					Path: "./apps",
+					Spec: "prune: true",
+				}.YAML()),
+				"clusters/prod/blog.yaml": Kustomization{
+					Name: "blog",
+					Path: "./blog",
+					Spec: "prune: true",
+				}.YAML(),
+				Changed("blog/all.yaml", "moved/all.yaml"): EmptyConfigMap("blog"),
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "warning NotBuilt"},
+		},
+		{
+			Name: "refuses the removal if the claim loses its annotation in the same commit",
+			Files: FluxApps{
+				Manifests: Claim{
+					Name:      "data",
+					Namespace: "web",
+					Metadata:  Removed(annotations(fluxPruneDisabled)),
+				}.YAML(),
+			}.Files().With(Files{
+				"clusters/prod/apps.yaml": Removed(Kustomization{
+					Name: "apps",
+					Path: "./apps",
+					Spec: "prune: true",
+				}.YAML()),
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "removes the setting",
+		},
+		{
+			Name: "refuses the removal if the claim gets its annotation in the same commit",
+			Files: FluxApps{
+				Manifests: Claim{
+					Name:      "data",
+					Namespace: "web",
+					Metadata:  Added(annotations(fluxPruneDisabled)),
+				}.YAML(),
+			}.Files().With(Files{
+				"clusters/prod/apps.yaml": Removed(Kustomization{
+					Name: "apps",
+					Path: "./apps",
+					Spec: "prune: true",
+				}.YAML()),
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "nothing ensures that .* applies the new setting",
+		},
+	})
+}

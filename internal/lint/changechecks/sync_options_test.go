@@ -1,0 +1,129 @@
+package changechecks_test
+
+import (
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+)
+
+// Argo CD recreates a hook, and an object with Force=true and Replace=true, in each sync that applies it.
+func TestASyncDeletesAClaimWhoseOptionsChangeWithIt(t *testing.T) {
+	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	appliesOutOfSyncOnly := automatedSyncWith("ApplyOutOfSyncOnly=true")
+	getsReplace := automatedSyncWith(Added("Replace=true"))
+
+	RunCases(t, []Case{
+		{
+			Name: "refuses a forced claim that is itself out of sync",
+			Files: ArgoRelease{
+				Template: Claim{
+					Name:        "data",
+					Namespace:   "web",
+					Annotations: forceAndReplace,
+					Metadata:    Added("labels: {a: b}"),
+				}.YAML(),
+				Spec: appliesOutOfSyncOnly,
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "Force=true with Replace=true",
+		},
+		{
+			Name: "refuses a hook that becomes a forced claim",
+			Files: ArgoRelease{
+				Template: Claim{
+					Name:      "data",
+					Namespace: "web",
+					Metadata:  Changed(annotations("argocd.argoproj.io/hook: Sync"), annotations(forceAndReplace)),
+				}.YAML(),
+				Spec: appliesOutOfSyncOnly,
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "Force=true with Replace=true",
+		},
+		{
+			Name: "accepts a forced claim that becomes a hook that no sync runs",
+			Files: ArgoRelease{
+				Template: Claim{
+					Name:      "data",
+					Namespace: "web",
+					Metadata: Changed(
+						annotations(syncOptions("Prune=false")),
+						annotations(
+							"argocd.argoproj.io/hook: PostDelete, "+
+								"argocd.argoproj.io/sync-options: 'Force=true,Replace=true'",
+						),
+					),
+				}.YAML() + editedConfigMap,
+				Spec: AutomatedPrune,
+			}.Files(),
+		},
+		{
+			Name: "refuses a forced claim whose Application gets Replace",
+			Files: ArgoRelease{
+				Template: annotatedClaim(syncOptions("Force=true")) + editedConfigMap,
+				Spec:     getsReplace,
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name: "blames the hook, and not the Application's new Replace",
+			Files: ArgoRelease{
+				Template: annotatedClaim("argocd.argoproj.io/hook: Sync") + editedConfigMap,
+				Spec:     getsReplace,
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "it is a hook",
+		},
+		{
+			Name: "refuses a forced claim whose Application is renamed",
+			Files: ArgoRelease{
+				Template: annotatedClaim(forceAndReplace) + editedConfigMap,
+				Name:     Changed("web", "shop"),
+				Spec:     AutomatedPrune,
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "Force=true with Replace=true",
+		},
+	})
+}
+
+// Each render gives the claim another name, so the live claim is no longer among the manifests.
+func TestASyncPrunesAClaimWithARandomName(t *testing.T) {
+	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+
+	RunCases(t, []Case{
+		{
+			Name: "refuses a random name",
+			Files: ArgoRelease{
+				Template: Claim{Name: "'data-{{ randNumeric 9 }}'"}.YAML() + editedConfigMap,
+				Spec:     AutomatedPrune,
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "differs in every render",
+		},
+		{
+			Name: "accepts a random name with Prune=false",
+			Files: ArgoRelease{
+				Template: Claim{Name: "'data-{{ randNumeric 9 }}'", Annotations: syncOptions("Prune=false")}.YAML() +
+					editedConfigMap,
+				Spec: AutomatedPrune,
+			}.Files(),
+		},
+		{
+			Name: "accepts a random name of a hook",
+			Files: ArgoRelease{
+				Template: Claim{
+					Name:        "'data-{{ randNumeric 9 }}'",
+					Annotations: "argocd.argoproj.io/hook: Sync",
+				}.YAML() + editedConfigMap,
+				Spec: AutomatedPrune,
+			}.Files(),
+		},
+	})
+}

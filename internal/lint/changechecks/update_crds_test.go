@@ -1,0 +1,68 @@
+package changechecks_test
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+)
+
+// The API server refuses both updates. Recreating the CRD by force deletes all its resources.
+func TestACRDCannotChangeItsScopeOrDropItsStoredVersion(t *testing.T) {
+	crdWithChangedScope := strings.Replace(
+		DiskCRD{Group: "example.com"}.YAML(),
+		"Namespaced",
+		Changed("Namespaced", "Cluster"),
+		1,
+	)
+
+	RunCases(t, []Case{
+		{
+			Name: "refuses a new scope in the crds folder",
+			Files: FluxRelease{}.Files().With(Files{
+				"charts/web/crds/a.yaml": crdWithChangedScope,
+				".portcullis.yaml":       "{version: 1, fluxVersion: '2.9'}",
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error UpdateRefused"},
+		},
+		{
+			Name: "accepts a new scope in a crds folder that upgrades skip",
+			Files: FluxRelease{Spec: "upgrade: {crds: Skip}"}.Files().With(Files{
+				"charts/web/crds/a.yaml": crdWithChangedScope,
+			}),
+		},
+		{
+			Name:         "refuses a new scope in a template",
+			Files:        FluxRelease{Template: crdWithChangedScope}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error UpdateRefused"},
+			WantOutput:   "spec.scope",
+		},
+		{
+			Name: "reports a loss for a new scope under force",
+			Files: fluxManifest{
+				Manifest:          crdWithChangedScope,
+				KustomizationSpec: "prune: true, force: true",
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "spec.scope",
+		},
+		{
+			Name: "refuses a renamed storage version",
+			Files: ArgoRelease{
+				Template: strings.Replace(
+					DiskCRD{Group: "example.com"}.YAML(),
+					"name: v1,",
+					"name: "+Changed("v1", "v2")+",",
+					1,
+				),
+				Spec: AutomatedPrune,
+			}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error UpdateRefused"},
+			WantOutput:   "v1",
+		},
+	})
+}
