@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	"github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // A template from which the sync files are generated looks like a cluster that follows an unknown branch.

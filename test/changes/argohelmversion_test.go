@@ -3,7 +3,7 @@ package changes_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Argo CD renders with Helm 3 up to 3.4, and with Helm 4 from 3.5. Only Helm 4 reads a second document of values.

@@ -7,7 +7,7 @@ import (
 
 // The builders take fragments of YAML flow maps. A metadata argument is a name and any further entries, such as
 // "web, namespace: shop". A source argument is a path and any further entries. Tests use the builders through
-// internal/testing/fixture, which names these arguments.
+// test/changes/fixture, which names these arguments.
 
 // Manifests returns a cluster whose Kustomization apps applies some files.
 func Manifests(files Files) Files {

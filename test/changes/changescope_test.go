@@ -3,7 +3,7 @@ package changes_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The change does not reach the cluster of the broken release, whose render would count as an existing finding.

@@ -3,7 +3,7 @@ package changes_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The maximum of spec.asn does not fit into int32. From Kubernetes 1.36, no resource can set such a field.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")

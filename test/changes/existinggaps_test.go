@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // A gap that the base already has blocks no other change. An edit inside the gap must not pass as if it had no effect.

@@ -7,8 +7,8 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // What Flux refuses in a rendered chart depends on its version. From 2.8 it installs with server-side apply.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Both checkouts have the ignored claim. If only the base counted it, it would seem to be removed.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Kustomize transforms the objects of helmCharts like any others, so an edit of an overlay can rename a chart's claim.

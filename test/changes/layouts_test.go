@@ -14,7 +14,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 var layoutSeeds = flag.Uint64("layouts", 4, "number of seeds for each case in the tests of random layouts")

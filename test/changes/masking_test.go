@@ -13,7 +13,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 var maskingSeeds = flag.Int("masking-seeds", 3, "how many repositories the tests of masking generate")

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The real kustomize decides each case: both must refuse the patch, or both must build the same objects.

@@ -10,7 +10,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // minorValue is a key that the chart does not read. A plain "validate ." only counts its warning as "left out".

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 	"github.com/portcullis-operator/portcullis/test/flux"
 	"github.com/portcullis-operator/portcullis/test/judge"
 	"github.com/portcullis-operator/portcullis/test/judge/seeded"

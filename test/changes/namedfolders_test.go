@@ -15,7 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // A named overlay stands for all that it builds, and not for its siblings or for the overlays that include it.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Without the list of clusters, it is unknown which folder an ApplicationSet deploys where.

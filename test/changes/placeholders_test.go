@@ -9,7 +9,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 	"github.com/portcullis-operator/portcullis/test/flux"
 	"github.com/portcullis-operator/portcullis/test/judge/seeded"
 )

@@ -19,8 +19,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 var buildSeeds = flag.Uint64("builds", 12, "number of seeds for each Kustomize in TestChartsAreBuiltAsByKustomize")

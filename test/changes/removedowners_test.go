@@ -6,8 +6,8 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The finalizers pass the deletion on from team to settings, and from there to the ConfigMap that web still uses.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // referencePair is an object, and another that refers to it. The tests in resolving_test.go replace NAME in both,

@@ -12,8 +12,8 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 var resolvingSeeds = flag.Int("resolving-seeds", 1, "number of repositories for each kind of provider and each edit")

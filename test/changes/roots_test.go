@@ -3,7 +3,7 @@ package changes_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // No file says which chart or Application was installed by hand. The checker guesses, and names what it left apart.

@@ -3,7 +3,7 @@ package changes_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // kubernetesReference is a schema that the CLI can check in full, and that Helm refuses.

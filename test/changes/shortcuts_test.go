@@ -14,7 +14,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/lint/diskcache"
 	"github.com/portcullis-operator/portcullis/internal/memo"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // A cache, shards, named files and --base all skip work. On random changes, each must report what a full run does.

@@ -3,7 +3,7 @@ package changes_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The chart requires api.key. An encrypted Secret sets only the value that its targetPath names.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Jsonnet, plugins and unavailable charts are not evaluated. An edit of their inputs exits with 2, and others pass.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // part is a Kustomization of a cluster with the folder that it applies. Its name is that of its namespace.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 var fleets = flag.Int("fleets", 4, "how many random repositories have an input broken")

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // A Deployment has a misspelt reference (old-setings) and a misspelt field (imagePulPolicy). The field is always

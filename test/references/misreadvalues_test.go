@@ -3,7 +3,7 @@ package references_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The template prints the map guests as text. The map ingress has the same content, and is read correctly.

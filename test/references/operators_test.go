@@ -3,7 +3,7 @@ package references_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Secrets are often created in the cluster, so the name of the database beside the release makes no difference.

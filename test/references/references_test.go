@@ -20,9 +20,9 @@ import (
 	"testing"
 	"testing/fstest"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 var seed = flag.Uint64("seed", 1, "seed of the mutations")

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // report is the JSON output of validate, with its exit code.

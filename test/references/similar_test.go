@@ -3,7 +3,7 @@ package references_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The Secret db-auth may exist only in the cluster. It is taken for a mistake only when the change writes that name

@@ -7,7 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/lint/admissionpolicy"
 	"github.com/portcullis-operator/portcullis/internal/memo"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Clusters with the same objects share their evaluations, and a later run repeats only the denials.

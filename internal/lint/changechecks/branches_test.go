@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // A cluster whose own source follows a feature branch no longer gets what is merged.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The controller decrypts a SealedSecret with a label made from its scope, namespace and name. A random move gets a

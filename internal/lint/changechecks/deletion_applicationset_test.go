@@ -3,7 +3,7 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The Applications of a set are deleted with it. In each case, the folder web has a claim.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // A ResourceSet of the Flux operator prunes and forces its objects as a Kustomization does, with annotations of its

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // An object that is applied before its CRD, Namespace or ServiceAccount gets a warning only if the change causes that.

@@ -3,8 +3,8 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // By default Flux packages a chart only when its version changes. New values and a new chart arrive in either order.

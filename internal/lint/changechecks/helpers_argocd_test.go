@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // syncOptions returns the annotation with Argo CD's options for one object.

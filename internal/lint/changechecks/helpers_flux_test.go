@@ -3,7 +3,7 @@ package changechecks_test
 import (
 	"strings"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // fluxManifest is a cluster whose Kustomization apps applies apps/plain.yaml beside a release of an empty chart.

@@ -16,7 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // runAfterCommits commits all revisions but the last, which is the work tree, and runs a command with --base HEAD.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // This file adds the builders that only this package needs to those of package fixture.

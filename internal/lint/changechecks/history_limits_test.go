@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Only the part that fails in the base is compared with an earlier commit, and only if that commit can be read.

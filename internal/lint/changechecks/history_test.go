@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The cluster runs the last commit that works, so a repair gets the verdict that it would get right after that commit.

@@ -3,7 +3,7 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // A claim that moves survives only if its new owner adopts it before the old owner deletes it.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Two things here could start a trial render for each value: the new chart names ".global" once less, and a text block

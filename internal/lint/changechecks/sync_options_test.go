@@ -3,7 +3,7 @@ package changechecks_test
 import (
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Argo CD recreates a hook, and an object with Force=true and Replace=true, in each sync that applies it.

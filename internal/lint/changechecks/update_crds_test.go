@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // The API server refuses both updates. Recreating the CRD by force deletes all its resources.

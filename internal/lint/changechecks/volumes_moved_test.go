@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/portcullis-operator/portcullis/internal/testing/fixture"
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // A workload under a new name, namespace, cluster or kind starts without its data, even if the old claim is kept.
