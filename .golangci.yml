@@ -167,10 +167,8 @@ linters:
       # The scheme builder is the one package variable every Kubernetes API package has.
       - path: ^api/
         linters: [gochecknoglobals]
-      # The width of 120 columns is for the product. Tests keep one row of a table on one line, and api is the source of the CRDs.
-      - path-except: ^(cmd|internal|webhooks|webhooktest)/
-        linters: [golines]
-      - path: (^internal/testing/|_test\.go$)
+      # The comments in api are the source of the CRDs.
+      - path: ^api/
         linters: [golines]
 formatters:
   enable: [gofmt, gci, golines]

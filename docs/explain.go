@@ -25,7 +25,9 @@ func Reasons() []Reason {
 		for _, section := range strings.Split(page.text, "\n## ")[1:] {
 			title, _, _ := strings.Cut(section, "\n")
 			for _, found := range reasonsIn(section) {
-				found.Text = page.product + ", " + strings.ToLower(title) + ": " + withoutMarkdown(linksFromRoot(found.Text, page.path)) + "\nManual: docs/" + page.path
+				subject := page.product + ", " + strings.ToLower(title)
+				explanation := withoutMarkdown(linksFromRoot(found.Text, page.path))
+				found.Text = subject + ": " + explanation + "\nManual: docs/" + page.path
 				if i := slices.IndexFunc(out, func(r Reason) bool { return r.Name == found.Name }); i >= 0 {
 					out[i].Text += "\n\n" + found.Text
 				} else {
