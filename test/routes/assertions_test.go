@@ -28,7 +28,16 @@ func expectNoFindings(t *testing.T, faults []finding.Fault) {
 	}
 }
 
-// expectFindingText requires that the findings contain a text.
+// expectMessage requires a finding whose message, as the user reads it, contains a text.
+func expectMessage(t *testing.T, faults []finding.Fault, want string) {
+	t.Helper()
+
+	if !slices.ContainsFunc(faults, func(fault finding.Fault) bool { return strings.Contains(fault.Text(), want) }) {
+		t.Errorf("findings = %v, want one whose message contains %q", faults, want)
+	}
+}
+
+// expectFindingText requires a text in any field of the findings.
 func expectFindingText(t *testing.T, faults []finding.Fault, want string) {
 	t.Helper()
 

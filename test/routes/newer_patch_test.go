@@ -67,7 +67,7 @@ func TestReviewWarnsOfANewerPatchWhenAnOldOneIsChosen(t *testing.T) {
 
 			warnings := withCode(review.Verdict.Warnings(), finding.NewerPatch)
 			if tt.wantWarning {
-				expectFindingText(t, warnings, "10.2.4 (GitLab 19.2.3)")
+				expectMessage(t, warnings, "10.2.4 (GitLab 19.2.3)")
 			} else {
 				expectNoFindings(t, warnings)
 			}

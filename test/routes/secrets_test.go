@@ -124,6 +124,6 @@ chart:
 		review := reviewCreate(t, reviewer, gitLabCore(t, "10.4.1", fmt.Sprintf(specWithGenerator, "dice")))
 
 		invalid := withCode(review.Verdict.Errors(), finding.ObjectInvalid)
-		expectFindingText(t, invalid, "spec.secrets[0].generators[0].type")
+		expectMessage(t, invalid, "spec.secrets[0].generators[0].type")
 	})
 }
