@@ -9,6 +9,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/importer"
@@ -20,8 +21,20 @@ var _ = Describe("On any Harbor, a connection", func() {
 
 	BeforeEach(func(ctx context.Context) { env = open(ctx) })
 
-	It("gets an answer to its ping", func(ctx context.Context) {
-		Expect(env.asAdmin().Ping(ctx)).To(Succeed())
+	It("without credentials finds it reachable", func(ctx context.Context) {
+		anonymous := &v1alpha1.HarborConnection{ObjectMeta: env.at("anonymous")}
+		anonymous.Spec.BaseURL = env.harbor.URL
+		create(ctx, anonymous)
+
+		env.checkConnection(ctx, anonymous)
+
+		Expect(anonymous.Status.Conditions).To(ContainElement(And(
+			HaveField("Type", "Ready"),
+			HaveField("Status", metav1.ConditionTrue),
+			HaveField("Reason", v1alpha1.ReasonReachable),
+		)))
+		Expect(anonymous.Status.Authenticated).To(BeFalse(), "status.authenticated")
+		Expect(env.harbor.Requests()).To(ContainElement("GET /ping"))
 	})
 
 	It("passes a proxy with a bearer token and headers, also in an import", func(ctx context.Context) {
