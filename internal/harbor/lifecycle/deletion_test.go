@@ -126,8 +126,8 @@ func TestADeletedProjectLeavesWhatAnotherHasAdopted(t *testing.T) {
 // staleCache lists Projects without the status of those in the namespace new.
 type staleCache struct{ client.Reader }
 
-func (tt staleCache) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	err := tt.Reader.List(ctx, list, options...)
+func (c staleCache) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	err := c.Reader.List(ctx, list, options...)
 	if projects, ok := list.(*v1alpha1.ProjectList); ok {
 		for i := range projects.Items {
 			if projects.Items[i].Namespace == newNamespace {

@@ -10,7 +10,7 @@ import (
 
 // A team moves to another namespace, whose resources adopt. In any order of the reconciles, what a Ready resource
 // manages exists, and images keep their immutable tag rule.
-func TestMoveToAnotherNamespaceLosesNothingInAnyOrderOfReconciles(t *testing.T) {
+func TestMoveToAnotherNamespaceKeepsManagedObjectsAndImageProtection(t *testing.T) {
 	kinds := []string{"Project", "ImmutableTagRule", "Label"}
 	for seed := range *seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -136,6 +136,7 @@ func TestAnUpdateThatKeepsLessGetsAWarning(t *testing.T) {
 			},
 		},
 
+		// This update keeps less, but is too costly to check.
 		{
 			name:   "a pattern with too many alternatives is not compared",
 			before: []rule{{template: "always", tags: strings.Repeat("{a,b}", 200)}},

@@ -23,11 +23,11 @@ var _ = Describe("On any Harbor, with random commits,", Label("slow"), func() {
 			Expect(repo.planWithoutCluster(ctx)).To(HaveEach(BeElementOf("unchanged", "adopt")))
 
 			By("pushing images for the retention policy to delete")
-			repo.push(ctx, image{repository: "web", tags: "v1", pushed: 3 * day}, image{
-				repository: "web",
-				tags:       "pr-1",
-				pushed:     2 * day,
-			}, image{repository: "web", tags: "pr-2", pushed: day})
+			repo.push(ctx,
+				image{repository: "web", tags: "v1", pushed: 3 * day},
+				image{repository: "web", tags: "pr-1", pushed: 2 * day},
+				image{repository: "web", tags: "pr-2", pushed: day},
+			)
 
 			for range 3 {
 				By("renaming random resources")
