@@ -156,7 +156,7 @@ func TestRenderTimeoutAdmitsAWriteAndRefusesADryRun(t *testing.T) {
 		t.Errorf("write: %+v, want it allowed with RenderSkipped", got.AdmissionResponse)
 	}
 
-	// Both webhooks refuse the dry run, although they remember the verdict of the write.
+	// Both webhooks refuse the dry run, although the validating one remembers the verdict of the write.
 	for _, webhook := range []*Handler{mutating, validating} {
 		got = webhook.Handle(t.Context(), dryRunBy("kubectl", write))
 		if want := "webhooks.admitUncheckedDryRuns"; !refusesWith(got, want) {

@@ -57,7 +57,11 @@ func TestStoredDigestsAreThoseOfTheRelease(t *testing.T) {
 			Data:        map[string]string{"values.yaml": input.Secret},
 		}
 
-		review := mustReview(t, reviewer, input.request(t))
+		// For -record-digests, this file is copied into the release, which does not have helpers_test.go.
+		review, err := reviewer.Review(t.Context(), input.request(t))
+		if err != nil {
+			t.Fatalf("%s: Review() error = %v", input.Name, err)
+		}
 		if review.Plan.Rendered == nil {
 			t.Errorf("%s is not rendered, so nothing would be stored; errors: %v", input.Name, review.Verdict.Errors())
 			continue

@@ -5,8 +5,8 @@ import (
 )
 
 // The first format of the record has less detail, such as no Sentinels and no DATABASE_URL. An update of the operator
-// must not take the added detail for a change. Unless a case wants a change, its record was written for its config.
-func TestRecordOfTheFirstFormatDiffersOnlyIfTheConfigurationChanged(t *testing.T) {
+// must not take the added detail for a change. Unless a case wants a change, its data has stayed in the same place.
+func TestRecordOfTheFirstFormatDiffersOnlyIfTheDataHasMoved(t *testing.T) {
 	tests := []struct {
 		name        string
 		record      map[string]string

@@ -23,7 +23,7 @@ func TestToYAMLAgreesWithHelmOnExtremeValues(t *testing.T) {
 		deep = map[string]any{"a": []any{deep}}
 	}
 
-	var engine Engine
+	var engine Engine // Shared, so that an error must not affect the next value.
 	tests := []struct {
 		name  string
 		value any
@@ -31,6 +31,7 @@ func TestToYAMLAgreesWithHelmOnExtremeValues(t *testing.T) {
 		{name: "a map that contains itself", value: circular},
 		{name: "nesting beyond the deepest indentation", value: deep},
 		{name: "a number that JSON cannot encode", value: []any{"a", math.NaN()}},
+		{name: "a valid value after that error", value: []any{"a", 1.5, "two\nlines"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
