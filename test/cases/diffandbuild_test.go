@@ -3,6 +3,7 @@
 package cases_test
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -44,27 +45,41 @@ const (
 	renderedAsUpgrade = "diff renders an upgrade, and build an install"
 )
 
+// incomparableCases are the changes of the default sample with a revision that does not build. They are listed, so
+// that a fault which makes a build fail cannot take another case out of the test.
+var incomparableCases = []string{
+	"changed-files/gap-blocks-a-file-it-cannot-read-ok",
+	"changed-files/namespace-edit-hides-a-loss",
+	"changes/unread-values-file-edited-helmignore",
+	"unknown-inputs/override-in-unknown-repository",
+}
+
 // Where both revisions build, diff names exactly the objects that differ between the outputs of build.
 func TestDiffNamesWhatDiffersBetweenBuilds(t *testing.T) {
-	t.Parallel()
-
-	// Only a run tells whether a case builds, so the selection keeps its results.
-	comparisons := map[string]*diffAndBuilds{}
 	names := selectCases(t, selection{
-		appliesTo: func(c storedCase) bool {
-			if c.isChange() {
-				comparisons[c.name] = runDiffAndBuilds(t, c.name)
-			}
-			return comparisons[c.name] != nil
-		},
+		appliesTo:    func(c storedCase) bool { return c.isChange() && !slices.Contains(incomparableCases, c.name) },
 		alwaysSample: []string{"skipped-crds", "cluster-scoped"},
 		atLeast:      8,
 	})
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
-			got := comparisons[name]
-			disagreements := got.diff.disagreements(got.before, got.after)
+			t.Parallel()
+			work := filepath.Join(t.TempDir(), "case")
+			c := checkout(t, name, work)
 
+			text, exitCode := output(t, inProcess, work, "diff", "-o", "json", "--base", "old", "new")
+			before := c.build(t, filepath.Join(work, "old"))
+			after := c.build(t, filepath.Join(work, "new"))
+
+			if exitCode != 0 {
+				if slices.Equal(c.Exit, []int{0}) {
+					t.Fatal("both revisions build and the change passes, but the diff is incomplete")
+				}
+				stopAsIncomparable(t, "the diff says that it is incomplete")
+			}
+			var diff diffOutput
+			must(t, json.Unmarshal(text, &diff))
+			disagreements := diff.disagreements(before, after)
 			reason, isException := intendedDisagreements[name]
 			if !isException && len(disagreements) > 0 {
 				t.Errorf("diff and build disagree: %q", disagreements)
@@ -76,36 +91,13 @@ func TestDiffNamesWhatDiffersBetweenBuilds(t *testing.T) {
 	}
 }
 
-// diffAndBuilds has the diff of a change, and the builds of its two revisions.
-type diffAndBuilds struct {
-	diff          diffOutput
-	before, after builtObjects
-}
-
-// runDiffAndBuilds returns nil if a revision does not build, or if the diff says that it is incomplete.
-// Where both revisions build, only a change that is blocked may have an incomplete diff.
-func runDiffAndBuilds(t *testing.T, name string) *diffAndBuilds {
+// stopAsIncomparable fails a case of the default sample. In another sample it skips, as that has unlisted cases.
+func stopAsIncomparable(t *testing.T, reason string) {
 	t.Helper()
-
-	work := filepath.Join(t.TempDir(), "case")
-	c := checkout(t, name, work)
-	text, exitCode := output(t, inProcess, work, "diff", "-o", "json", "--base", "old", "new")
-	got := &diffAndBuilds{
-		before: c.build(t, filepath.Join(work, "old")),
-		after:  c.build(t, filepath.Join(work, "new")),
+	if *every == defaultEvery && *seed == defaultSeed {
+		t.Fatalf("%s; if the case intends that, add it to incomparableCases", reason)
 	}
-	if got.before == nil || got.after == nil {
-		return nil
-	}
-	if exitCode != 0 {
-		if slices.Equal(c.Exit, []int{0}) {
-			t.Errorf("%s: both revisions build and the change passes, but the diff is incomplete", name)
-		}
-		return nil
-	}
-
-	must(t, json.Unmarshal(text, &got.diff))
-	return got
+	t.Skip(reason)
 }
 
 type objectName struct{ kind, namespace, name string }
@@ -149,21 +141,23 @@ func (d diffOutput) disagreements(before, after builtObjects) []string {
 var ownerMark = regexp.MustCompile(`(fluxcd\.io|controlplane\.io)/name(space)?$|^meta\.helm\.sh/|` +
 	`/tracking-id$|^app\.kubernetes\.io/(managed-by|instance)$`)
 
-// build returns the objects of a revision without the marks of their owners, or nil if it does not build.
+// build returns the objects of a revision without the marks of their owners.
 func (c testCase) build(t *testing.T, dir string) builtObjects {
 	t.Helper()
 
 	c.initRevision(t, dir)
-	text, exitCode := output(t, inProcess, dir, "build", "-o", "json", "--show-secrets", ".")
+	var text, problems bytes.Buffer
+	exitCode := inProcess(t, dir, &text, &problems, []string{"build", "-o", "json", "--show-secrets", "."})
 	if exitCode != 0 {
-		return nil
+		t.Logf("%s: %s", filepath.Base(dir), &problems)
+		stopAsIncomparable(t, "a revision of the case does not build")
 	}
 
 	var found struct {
 		Objects []struct{ Object map[string]any }
 	}
 
-	must(t, json.Unmarshal(text, &found))
+	must(t, json.Unmarshal(text.Bytes(), &found))
 	out := builtObjects{}
 	for _, o := range found.Objects {
 		object := unstructured.Unstructured{Object: o.Object}

@@ -62,7 +62,7 @@ func TestInstallersAgreeOnCases(t *testing.T) {
 	names := selectCases(t, selection{
 		appliesTo:    storedCase.hasOneGitLabCore,
 		alwaysSample: []string{"gitlab/"},
-		atLeast:      60,
+		atLeast:      80,
 	})
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {

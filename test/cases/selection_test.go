@@ -16,9 +16,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/casefile"
 )
 
+const (
+	defaultEvery = 25
+	defaultSeed  = 1
+)
+
 var (
-	every = flag.Int("every", 25, "test the properties on one in this many cases")
-	seed  = flag.Uint64("seed", 1, "chooses those cases, and the edits of their files")
+	every = flag.Int("every", defaultEvery, "test the properties on one in this many cases")
+	seed  = flag.Uint64("seed", defaultSeed, "chooses those cases, and the edits of their files")
 )
 
 // storedCase is a case that has not been checked out.
@@ -31,7 +36,7 @@ type storedCase struct {
 
 // selection chooses the cases on which a property is tested.
 type selection struct {
-	// appliesTo reports whether the property says anything about a case.
+	// appliesTo reports whether the property says anything about a case. It must not run the command.
 	appliesTo func(storedCase) bool
 	// alwaysSample has parts of names. Of the cases with other names, only one in -every is considered.
 	alwaysSample []string
