@@ -166,10 +166,11 @@ func TestProjectPermitsObjectsAccordingToItsResourceLists(t *testing.T) {
 		ClusterResourceWhitelist:   []ResourcePattern{{Kind: "Namespace", Name: "shop-*"}},
 		NamespaceResourceBlacklist: []ResourcePattern{{Group: "*", Kind: "ResourceQuota"}},
 	}
-	allButSystem := projectWithSpec(t, `
+	// The lists of one scope must not affect objects of the other.
+	bothScopes := projectWithSpec(t, `
+		namespaceResourceWhitelist: [{group: apps, kind: '*'}],
 		clusterResourceWhitelist: [{kind: '*'}],
 		clusterResourceBlacklist: [{kind: Namespace, name: kube-*}]`)
-	onlyApps := projectWithSpec(t, "namespaceResourceWhitelist: [{group: apps, kind: '*'}]")
 
 	tests := []struct {
 		name       string
@@ -208,20 +209,20 @@ func TestProjectPermitsObjectsAccordingToItsResourceLists(t *testing.T) {
 		},
 		{
 			name:       "permits a name that is not on the blacklist",
-			project:    allButSystem,
+			project:    bothScopes,
 			kind:       schema.GroupKind{Kind: "Namespace"},
 			objectName: "shop",
 			want:       true,
 		},
 		{
 			name:       "refuses a name on the blacklist",
-			project:    allButSystem,
+			project:    bothScopes,
 			kind:       schema.GroupKind{Kind: "Namespace"},
 			objectName: "kube-system",
 		},
 		{
 			name:       "permits a group on the whitelist",
-			project:    onlyApps,
+			project:    bothScopes,
 			kind:       schema.GroupKind{Group: "apps", Kind: "Deployment"},
 			objectName: "a",
 			namespaced: true,
@@ -229,7 +230,7 @@ func TestProjectPermitsObjectsAccordingToItsResourceLists(t *testing.T) {
 		},
 		{
 			name:       "refuses a group that is not on the whitelist",
-			project:    onlyApps,
+			project:    bothScopes,
 			kind:       schema.GroupKind{Kind: "Service"},
 			objectName: "a",
 			namespaced: true,
