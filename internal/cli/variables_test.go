@@ -6,7 +6,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
-// The cluster e2e applies a file with ${role}, and does not set it. Flux 2.8 substitutes nothing, and 2.9 fails. The
+// The cluster e2e applies a file with ${role}, and does not set it. Flux 2.8 leaves it empty, and 2.9 fails. The
 // one finding accounts for the cluster prod too.
 func TestAnUndefinedVariableInSeveralClusters(t *testing.T) {
 	const (
