@@ -3,15 +3,13 @@
 package ci_test
 
 import (
-	"os"
-	"regexp"
 	"testing"
 )
 
-// pullRequest follows shop. It makes a server with a pull request from a fork, which deletes the claim.
-// The function checkout fetches one commit of that server, as actions/checkout does by default.
-const pullRequest = `
-start; git rm -q shop/data.yaml; commit
+// pullRequestScript continues shopScript. It makes a server with a pull request from a fork, which deletes the claim.
+// Its function checkout fetches one commit of that server, as actions/checkout does by default.
+const pullRequestScript = `
+start_topic; git rm -q shop/data.yaml; commit
 git update-ref refs/pull/7/head HEAD
 export PORTCULLIS_PULL_REQUEST_HEAD=$(git rev-parse HEAD)
 git switch -q main; echo text >README.md; commit
@@ -20,6 +18,7 @@ git switch -q --detach main; git -c user.name=test -c user.email=test@example.co
 git update-ref refs/pull/7/merge HEAD
 git switch -q main; git branch -qD topic
 server=$PWD
+
 checkout() {
   git init -q ../job; cd ../job
   git remote add origin "file://$server"
@@ -27,47 +26,116 @@ checkout() {
   git fetch -q --no-tags --depth 1 origin "$1"; git checkout -q --detach FETCH_HEAD
   export GITHUB_SHA=$(git rev-parse HEAD)
 }
+
 platform=github
 export GITHUB_BASE_REF=main RUNNER_TEMP=.. GITHUB_STEP_SUMMARY=../summary
 export CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git rev-parse main~)
 `
 
-func TestTheJobComparesOrSaysThatItDidNot(t *testing.T) {
-	const (
-		lost     = `DataLoss(?s:.*)exit 1`
-		lacking  = `::error::The checkout lacks the pull request.*\nexit 2`
-		warned   = `::warning::The checkout has no merge base(?s:.*)exit 0`
-		merge    = "checkout refs/pull/7/merge; "
-		onTarget = "export GITHUB_EVENT_NAME=pull_request_target; "
-	)
+// Whatever a job has checked out, review.sh finds the deleted claim or says that it could not compare.
+func TestReviewScriptOnAShallowCheckout(t *testing.T) {
+	const lacksPullRequest = `::error::The checkout lacks the pull request.*\n$`
 	programs := buildPrograms(t)
 
-	for name, c := range map[string]struct{ setup, want string }{
-		"merge commit":          {merge, lost},
-		"outdated merge commit": {merge + `git -C "$server" update-ref -d refs/pull/7/merge`, lost},
-		"commit of the job":     {merge + "echo job >README.md; commit", lost},
-		"explicit base":         {merge + "export BASE=origin/main", lost},
-		"server is gone":        {merge + `mv "$server" ../gone`, warned},
-		"GitLab":                {"checkout refs/pull/7/head; platform=gitlab", lost},
-		"only the base":         {"checkout main", lacking},
-		"head is not known":     {"unset PORTCULLIS_PULL_REQUEST_HEAD; checkout main; touch downloaded", lacking},
-		"default branch":        {onTarget + "checkout develop", lacking},
-		"advice is followed":    {"export GITHUB_EVENT_NAME=pull_request; " + merge, lost},
-		"ref of the request":    {onTarget + merge + `GITHUB_SHA=$(git -C "$server" rev-parse main)`, lost},
-		"files over the base":   {onTarget + "checkout main; rm shop/data.yaml", lost},
-		"merged already":        {"git merge -q refs/pull/7/merge; checkout refs/pull/7/head", `exit 0`},
-		"no comparison wanted":  {"checkout main; export BASE=none", `exit 0`},
-	} {
-		t.Run(name, func(t *testing.T) {
+	tests := []struct {
+		name       string
+		setup      []string // Shell commands that follow pullRequestScript.
+		wantOutput string   // A regular expression.
+		wantExit   int
+	}{
+		{
+			name:       "finds the loss in the merge commit",
+			setup:      []string{"checkout refs/pull/7/merge"},
+			wantOutput: "DataLoss",
+			wantExit:   1,
+		},
+		{
+			name:       "finds the loss in a merge commit that the server has dropped",
+			setup:      []string{"checkout refs/pull/7/merge", `git -C "$server" update-ref -d refs/pull/7/merge`},
+			wantOutput: "DataLoss",
+			wantExit:   1,
+		},
+		{
+			name:       "finds the loss after the job has made a commit",
+			setup:      []string{"checkout refs/pull/7/merge", "echo job >README.md", "commit"},
+			wantOutput: "DataLoss",
+			wantExit:   1,
+		},
+		{
+			name:       "finds the loss against an explicit base",
+			setup:      []string{"checkout refs/pull/7/merge", "export BASE=origin/main"},
+			wantOutput: "DataLoss",
+			wantExit:   1,
+		},
+		{
+			name:       "warns if the server is gone",
+			setup:      []string{"checkout refs/pull/7/merge", `mv "$server" ../gone`},
+			wantOutput: "::warning::The checkout has no merge base",
+		},
+		{
+			name:       "finds the loss on GitLab",
+			setup:      []string{"checkout refs/pull/7/head", "platform=gitlab"},
+			wantOutput: "DataLoss",
+			wantExit:   1,
+		},
+		{
+			name:       "fails on a checkout of the base",
+			setup:      []string{"checkout main"},
+			wantOutput: lacksPullRequest,
+			wantExit:   2,
+		},
+		{
+			name:       "fails on the base with an untracked file if the head is unknown",
+			setup:      []string{"unset PORTCULLIS_PULL_REQUEST_HEAD", "checkout main", "touch downloaded"},
+			wantOutput: lacksPullRequest,
+			wantExit:   2,
+		},
+		{
+			name:       "fails on the default branch under pull_request_target",
+			setup:      []string{"export GITHUB_EVENT_NAME=pull_request_target", "checkout develop"},
+			wantOutput: lacksPullRequest,
+			wantExit:   2,
+		},
+		{
+			name:       "finds the loss under pull_request",
+			setup:      []string{"export GITHUB_EVENT_NAME=pull_request", "checkout refs/pull/7/merge"},
+			wantOutput: "DataLoss",
+			wantExit:   1,
+		},
+		{
+			name: "finds the loss in the merge commit under pull_request_target",
+			setup: []string{
+				"export GITHUB_EVENT_NAME=pull_request_target",
+				"checkout refs/pull/7/merge",
+				`GITHUB_SHA=$(git -C "$server" rev-parse main)`,
+			},
+			wantOutput: "DataLoss",
+			wantExit:   1,
+		},
+		{
+			name:       "finds the loss in files laid over the base under pull_request_target",
+			setup:      []string{"export GITHUB_EVENT_NAME=pull_request_target", "checkout main", "rm shop/data.yaml"},
+			wantOutput: "DataLoss",
+			wantExit:   1,
+		},
+		{
+			name:  "passes a pull request that is already merged",
+			setup: []string{"git merge -q refs/pull/7/merge", "checkout refs/pull/7/head"},
+		},
+		{
+			name:  "passes the base if comparing is turned off",
+			setup: []string{"checkout main", "export BASE=none"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			r := newRepository(t, programs)
-
-			script := "set -e\n" + shop + pullRequest + c.setup + "\n" + `set +e; bash "$REVIEW" $platform; echo "exit $?"`
-			out, _ := r.sh(t, script,
-				"PATH="+programs+":"+os.Getenv("PATH"), "HOME="+r.dir, "XDG_CACHE_HOME="+r.dir, "REVIEW="+r.root+"/ci/review.sh")
-			if !regexp.MustCompile(c.want).MatchString(out) {
-				t.Errorf("want %s in:\n%s", c.want, out)
-			}
+			shopCase{
+				setup:      append([]string{pullRequestScript}, tt.setup...),
+				command:    `bash "$REVIEW" $platform`,
+				wantOutput: tt.wantOutput,
+				wantExit:   tt.wantExit,
+			}.check(t, programs)
 		})
 	}
 }

@@ -3,116 +3,337 @@
 package ci_test
 
 import (
-	"os"
 	"os/exec"
-	"regexp"
 	"testing"
 )
 
-// shop writes an Application with a claim and a ConfigMap. The functions are the steps of the scenarios below.
-const shop = `
-commit() { git add -A; git -c user.name=test -c user.email=test@example.com commit -qm change; }
-application() {
-  cat >app.yaml <<END
-apiVersion: argoproj.io/v1alpha1
-kind: Application
-metadata: {name: shop, namespace: argocd}
-spec:
-  project: default
-  destination: {server: "https://kubernetes.default.svc", namespace: shop}
-  source: {repoURL: "https://git.example.com/fleet.git", $1}
-  syncPolicy: {automated: {prune: true}, syncOptions: [CreateNamespace=true]}
-END
-}
-start() { git init -qb main "$@"; git remote add origin https://git.example.com/fleet.git; commit; git switch -qc topic; }
-spoil() { echo 'data: {a: 1}' >>shop/settings.yaml; }
-submodule() {
-  mv shop ../shop; (cd ../shop; git init -qb main; commit)
-  git init -qb main; git -c protocol.file.allow=always submodule add -q "file://$PWD/../shop" shop; start
-  (cd ../shop; git rm -q data.yaml; commit); git -C shop -c protocol.file.allow=always pull -q; commit
-}
-clone() { git clone -q . ../clone; cd ../clone; git branch main origin/main; git remote set-url origin https://git.example.com/fleet.git; }
-# in_lfs commits a pointer for the claim, and leaves the file in the work tree, as Git LFS does.
-in_lfs() {
-  cp shop/data.yaml ../content; digest=$({ sha256sum || shasum -a 256; } <../content 2>/dev/null | cut -d' ' -f1)
-  printf 'version https://git-lfs.github.com/spec/v1\noid sha256:%s\nsize %s\n' "$digest" "$(($(wc -c <../content)))" >shop/data.yaml
-  start; cp ../content shop/data.yaml
-}
-downloaded() { store=.git/lfs/objects/${digest:0:2}/${digest:2:2}; mkdir -p "$store"; cp ../content "$store/$digest"; }
-mkdir -p repository/shop; cd repository
-application 'path: shop, targetRevision: main'
-printf 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n' >shop/settings.yaml
-printf 'apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: data}\n' >shop/data.yaml
-echo 'spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}' >>shop/data.yaml
-`
+// Regular expressions for the output of a command.
+const (
+	claimIsLost = `error: .*data.*\[DataLoss\]`
+	noFinding   = `^[^\[]*$` // A finding has its code in brackets.
+)
 
-func TestGitAsPipelinesHaveIt(t *testing.T) {
-	const (
-		base     = "portcullis validate --base main ."
-		lost     = `error: .*data.*\[DataLoss\](?s:.*)exit 1`
-		spoilt   = `settings.yaml:4:.*FieldInvalid(?s:.*)exit 1`
-		passed   = `^[^\[]*exit 0`
-		shallow  = "submodule; clone; git -c protocol.file.allow=always submodule update -q --init --depth 1"
-		excluded = "printf 'version: 1\nexclude: [shop]\n' >.portcullis.yaml; "
-		elsewise = "mkdir other; cp shop/settings.yaml other; start; "
-		queue    = `GITHUB_REF_NAME=gh-readonly-queue/release/next/pr-1-abc RUNNER_TEMP=.. GITHUB_STEP_SUMMARY=../summary bash "$REVIEW" github`
-		queued   = "application 'path: shop, targetRevision: release/next'; spoil; start; git update-ref refs/remotes/origin/release/next main; "
-		quality  = `CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git rev-parse main) bash "$REVIEW" gitlab >../log; echo "job $?"; grep check_name gl-code-quality-report.json`
-	)
+// Each case starts with an Argo CD Application that applies a PersistentVolumeClaim (shop/data.yaml) and a ConfigMap
+// (shop/settings.yaml). Steps such as start_topic are shell functions of shopScript.
+func TestComparisonWithGitHistory(t *testing.T) {
 	programs := buildPrograms(t)
-	for name, c := range map[string]struct{ setup, run, want string }{
-		"submodule bump":                 {"submodule", base, lost},
-		"shallow submodule":              {shallow, base, `\.gitmodules:1.*shop is not compared.*git fetch origin [0-9a-f]{40}(?s:.*)exit 2`},
-		"shallow submodule in the diff":  {shallow, "portcullis diff --base main", `shop is not compared(?s:.*)exit 2`},
-		"submodule not checked out":      {"submodule; clone", base, `git submodule update --init(?s:.*)exit 2`},
-		"submodule left behind":          {"submodule; git -C shop checkout -q HEAD~", base, `git submodule update --init(?s:.*)exit 2`},
-		"excluded and applied submodule": {excluded + shallow, base, `shop is not compared(?s:.*)exit 2`},
-		"excluded submodule":             {excluded + "cp -r shop other; application 'path: other, targetRevision: main'; " + shallow, base, passed},
-		"unchanged file in LFS":          {"in_lfs", base, passed},
-		"removed file in LFS":            {"in_lfs; downloaded; rm shop/data.yaml", base, lost},
-		"file in LFS not downloaded":     {"in_lfs; rm shop/data.yaml", base, `data.yaml is not compared.*git lfs(?s:.*)exit 2`},
-		"pointer in the work tree":       {"in_lfs; downloaded; git checkout -q .", base, `data.yaml is not compared.*git lfs(?s:.*)exit 2`},
-		"chart archive as a pointer": {
-			"in_lfs; mkdir shop/charts; git show main:shop/data.yaml >shop/charts/db-1.0.0.tgz; printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' >shop/Chart.yaml",
-			"portcullis validate .", `warning: .*pointer of Git LFS.*git lfs pull(?s:.*)exit 2`,
+
+	t.Run("submodules", func(t *testing.T) { checkSubmodules(t, programs) })
+	t.Run("LFS", func(t *testing.T) { checkLFS(t, programs) })
+	t.Run("sparse checkouts", func(t *testing.T) { checkSparseCheckouts(t, programs) })
+	t.Run("reftable", func(t *testing.T) { checkReftable(t, programs) })
+	t.Run("target revisions", func(t *testing.T) { checkTargetRevisions(t, programs) })
+	t.Run("pipelines", func(t *testing.T) { checkPipelines(t, programs) })
+}
+
+// A submodule is compared if both of its commits are there. Otherwise the command says what to fetch.
+func checkSubmodules(t *testing.T, programs string) {
+	t.Helper()
+	checkShopCases(t, programs, []shopCase{
+		{
+			name:       "a bump that deletes the claim is a loss",
+			setup:      []string{"delete_claim_in_submodule"},
+			command:    "portcullis validate --base main .",
+			wantOutput: claimIsLost,
+			wantExit:   1,
 		},
-		"sparse checkout":           {elsewise + "git sparse-checkout set other", base, passed},
-		"loss in a sparse checkout": {elsewise + "git sparse-checkout set shop; rm shop/data.yaml", base, lost},
-		"move out of a sparse checkout": {
-			elsewise + "mv shop/data.yaml other; commit; git sparse-checkout set shop", base,
-			`(?s)other/data.yaml is not compared.*warning: .*unless it moved to other/data.yaml.*exit 2`,
+		{
+			name:       "a shallow submodule is not compared",
+			setup:      []string{"delete_claim_in_submodule", "clone_with_shallow_submodule"},
+			command:    "portcullis validate --base main .",
+			wantOutput: `\.gitmodules:1.*shop is not compared.*git fetch origin [0-9a-f]{40}`,
+			wantExit:   2,
 		},
-		"reftable":             {"application 'path: shop, targetRevision: topic'; start --ref-format=reftable; spoil", "portcullis validate .", spoilt},
-		"base branch":          {"application 'path: shop, targetRevision: develop'; start; git branch develop; rm shop/data.yaml", "portcullis validate --base develop .", lost},
-		"base branch, remote":  {"application 'path: shop, targetRevision: a/b'; start; git update-ref refs/remotes/up/a/b main; rm shop/data.yaml", "portcullis validate --base up/a/b .", lost},
-		"base tag stays fixed": {"application 'path: shop, targetRevision: stable'; start; git tag stable; rm shop/data.yaml", "portcullis validate --base stable .", `exit 0`},
-		"tag prefix": {
-			"application 'path: shop, targetRevision: 1.0.*, tagPrefix: shop/'; start; git tag shop/1.0.0; spoil; commit; git tag 1.0.7", "portcullis validate .", passed,
+		{
+			name:       "diff does not compare a shallow submodule either",
+			setup:      []string{"delete_claim_in_submodule", "clone_with_shallow_submodule"},
+			command:    "portcullis diff --base main",
+			wantOutput: "shop is not compared",
+			wantExit:   2,
 		},
-		"newest tag with the prefix": {
-			"application 'path: shop, targetRevision: 1.0.*, tagPrefix: shop/'; start; git tag shop/1.0.2; spoil; commit; git tag shop/1.0.10; git switch -q main",
-			"portcullis validate .", `FieldInvalid(?s:.*)exit 1`,
+		{
+			name:       "a submodule that is not checked out needs an update",
+			setup:      []string{"delete_claim_in_submodule", "clone_without_submodule"},
+			command:    "portcullis validate --base main .",
+			wantOutput: "git submodule update --init",
+			wantExit:   2,
 		},
-		"tag prefix with a version": {
-			"application 'path: shop, targetRevision: 1.0.0, tagPrefix: shop/'; start; git tag shop/1.0.0; spoil; commit; git tag 1.0.0", "portcullis validate .", passed,
+		{
+			name:       "a submodule at its old commit needs an update",
+			setup:      []string{"delete_claim_in_submodule", "git -C shop checkout -q HEAD~"},
+			command:    "portcullis validate --base main .",
+			wantOutput: "git submodule update --init",
+			wantExit:   2,
 		},
-		"old finding in a merge queue": {queued + ":", queue, `exit 0`},
-		"loss in a merge queue":        {queued + "rm shop/data.yaml; commit", queue, `title=DataLoss(?s:.*)exit 1`},
-		"Code Quality keeps the old":   {"spoil; start", quality, `^job 0\n.*FieldInvalid.*\nexit 0`},
-		"Code Quality adds the new":    {"spoil; start; rm shop/data.yaml", quality, `^job 1\n.*FieldInvalid.*\n.*DataLoss.*\nexit 0`},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			if name == "reftable" && exec.CommandContext(t.Context(), "git", "init", "-q", "--ref-format=reftable", t.TempDir()).Run() != nil {
-				t.Skip("needs Git 2.45 or later")
-			}
-			r := newRepository(t, programs)
-			script := "set -e; exec 3>&1 >setup.log 2>&1; trap 'cat \"$HOME/setup.log\" >&3' ERR\n" + shop + c.setup +
-				"\ntrap - ERR; set +e; exec >&3 2>&3\n" + c.run + "\necho \"exit $?\""
-			out, _ := r.sh(t, script, "PATH="+programs+":"+os.Getenv("PATH"), "HOME="+r.dir, "XDG_CACHE_HOME="+r.dir, "REVIEW="+r.root+"/ci/review.sh")
-			if !regexp.MustCompile(c.want).MatchString(out) {
-				t.Errorf("want %s in:\n%s", c.want, out)
-			}
-		})
+		{
+			name: "an excluded submodule is reported if it is applied",
+			setup: []string{
+				"printf 'version: 1\nexclude: [shop]\n' >.portcullis.yaml",
+				"delete_claim_in_submodule",
+				"clone_with_shallow_submodule",
+			},
+			command:    "portcullis validate --base main .",
+			wantOutput: "shop is not compared",
+			wantExit:   2,
+		},
+		{
+			name: "an excluded submodule passes if it is not applied",
+			setup: []string{
+				"printf 'version: 1\nexclude: [shop]\n' >.portcullis.yaml",
+				"cp -r shop other",
+				"set_source 'path: other, targetRevision: main'",
+				"delete_claim_in_submodule",
+				"clone_with_shallow_submodule",
+			},
+			command:    "portcullis validate --base main .",
+			wantOutput: noFinding,
+		},
+	})
+}
+
+// A pointer of Git LFS is never taken for the content of its file.
+func checkLFS(t *testing.T, programs string) {
+	t.Helper()
+	checkShopCases(t, programs, []shopCase{
+		{
+			name:       "an unchanged file passes",
+			setup:      []string{"commit_claim_to_lfs"},
+			command:    "portcullis validate --base main .",
+			wantOutput: noFinding,
+		},
+		{
+			name:       "a removed claim is a loss",
+			setup:      []string{"commit_claim_to_lfs", "download_lfs_object", "rm shop/data.yaml"},
+			command:    "portcullis validate --base main .",
+			wantOutput: claimIsLost,
+			wantExit:   1,
+		},
+		{
+			name:       "a removed file that was never downloaded is not compared",
+			setup:      []string{"commit_claim_to_lfs", "rm shop/data.yaml"},
+			command:    "portcullis validate --base main .",
+			wantOutput: `data.yaml is not compared.*git lfs`,
+			wantExit:   2,
+		},
+		{
+			name:       "a pointer in the work tree is not compared",
+			setup:      []string{"commit_claim_to_lfs", "download_lfs_object", "git checkout -q ."},
+			command:    "portcullis validate --base main .",
+			wantOutput: `data.yaml is not compared.*git lfs`,
+			wantExit:   2,
+		},
+		{
+			name: "a pointer in place of a chart archive needs a pull",
+			setup: []string{
+				"commit_claim_to_lfs",
+				"mkdir shop/charts",
+				"git show main:shop/data.yaml >shop/charts/db-1.0.0.tgz",
+				"printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' >shop/Chart.yaml",
+			},
+			command:    "portcullis validate .",
+			wantOutput: `warning: .*pointer of Git LFS.*git lfs pull`,
+			wantExit:   2,
+		},
+	})
+}
+
+// A file outside a sparse checkout does not count as deleted.
+func checkSparseCheckouts(t *testing.T, programs string) {
+	t.Helper()
+	checkShopCases(t, programs, []shopCase{
+		{
+			name: "a claim outside the checkout passes",
+			setup: []string{
+				"mkdir other",
+				"cp shop/settings.yaml other",
+				"start_topic",
+				"git sparse-checkout set other",
+			},
+			command:    "portcullis validate --base main .",
+			wantOutput: noFinding,
+		},
+		{
+			name: "a removed claim inside the checkout is a loss",
+			setup: []string{
+				"mkdir other",
+				"cp shop/settings.yaml other",
+				"start_topic",
+				"git sparse-checkout set shop",
+				"rm shop/data.yaml",
+			},
+			command:    "portcullis validate --base main .",
+			wantOutput: claimIsLost,
+			wantExit:   1,
+		},
+		{
+			name: "a claim that moved out of the checkout gets a warning",
+			setup: []string{
+				"mkdir other",
+				"cp shop/settings.yaml other",
+				"start_topic",
+				"mv shop/data.yaml other",
+				"commit",
+				"git sparse-checkout set shop",
+			},
+			command:    "portcullis validate --base main .",
+			wantOutput: `(?s)other/data.yaml is not compared.*warning: .*unless it moved to other/data.yaml`,
+			wantExit:   2,
+		},
+	})
+}
+
+// The current branch is known in a repository that keeps its refs in a reftable.
+func checkReftable(t *testing.T, programs string) {
+	t.Helper()
+	probe := exec.CommandContext(t.Context(), "git", "init", "-q", "--ref-format=reftable", t.TempDir())
+	if probe.Run() != nil {
+		t.Skip("needs Git 2.45 or later")
 	}
+
+	checkShopCases(t, programs, []shopCase{
+		{
+			name: "an uncommitted mistake on the target branch is found",
+			setup: []string{
+				"set_source 'path: shop, targetRevision: topic'",
+				"start_topic --ref-format=reftable",
+				"break_configmap",
+			},
+			command:    "portcullis validate .",
+			wantOutput: `settings.yaml:4:.*FieldInvalid`,
+			wantExit:   1,
+		},
+	})
+}
+
+// An Application that follows the base branch gets the change. One that follows a tag gets the files of that tag.
+func checkTargetRevisions(t *testing.T, programs string) {
+	t.Helper()
+	checkShopCases(t, programs, []shopCase{
+		{
+			name: "a local base branch gets the loss",
+			setup: []string{
+				"set_source 'path: shop, targetRevision: develop'",
+				"start_topic",
+				"git branch develop",
+				"rm shop/data.yaml",
+			},
+			command:    "portcullis validate --base develop .",
+			wantOutput: claimIsLost,
+			wantExit:   1,
+		},
+		{
+			name: "a remote base branch gets the loss",
+			setup: []string{
+				"set_source 'path: shop, targetRevision: a/b'",
+				"start_topic",
+				"git update-ref refs/remotes/up/a/b main",
+				"rm shop/data.yaml",
+			},
+			command:    "portcullis validate --base up/a/b .",
+			wantOutput: claimIsLost,
+			wantExit:   1,
+		},
+		{
+			name: "a base tag does not get the loss",
+			setup: []string{
+				"set_source 'path: shop, targetRevision: stable'",
+				"start_topic",
+				"git tag stable",
+				"rm shop/data.yaml",
+			},
+			command: "portcullis validate --base stable .",
+		},
+		{
+			name: "a range ignores a tag without the prefix",
+			setup: []string{
+				"set_source 'path: shop, targetRevision: 1.0.*, tagPrefix: shop/'",
+				"start_topic",
+				"git tag shop/1.0.0",
+				"break_configmap",
+				"commit",
+				"git tag 1.0.7",
+			},
+			command:    "portcullis validate .",
+			wantOutput: noFinding,
+		},
+		{
+			name: "a range takes the newest tag with the prefix",
+			setup: []string{
+				"set_source 'path: shop, targetRevision: 1.0.*, tagPrefix: shop/'",
+				"start_topic",
+				"git tag shop/1.0.2",
+				"break_configmap",
+				"commit",
+				"git tag shop/1.0.10",
+				"git switch -q main",
+			},
+			command:    "portcullis validate .",
+			wantOutput: "FieldInvalid",
+			wantExit:   1,
+		},
+		{
+			name: "an exact version ignores a tag without the prefix",
+			setup: []string{
+				"set_source 'path: shop, targetRevision: 1.0.0, tagPrefix: shop/'",
+				"start_topic",
+				"git tag shop/1.0.0",
+				"break_configmap",
+				"commit",
+				"git tag 1.0.0",
+			},
+			command:    "portcullis validate .",
+			wantOutput: noFinding,
+		},
+	})
+}
+
+// Only a new finding fails a job, but GitLab's Code Quality report lists the old ones too.
+func checkPipelines(t *testing.T, programs string) {
+	t.Helper()
+	const mergeQueueJob = `
+export GITHUB_REF_NAME=gh-readonly-queue/release/next/pr-1-abc RUNNER_TEMP=.. GITHUB_STEP_SUMMARY=../summary
+bash "$REVIEW" github`
+	const codeQualityJob = `
+CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git rev-parse main) bash "$REVIEW" gitlab >../log
+echo "job $?"
+grep check_name gl-code-quality-report.json`
+
+	checkShopCases(t, programs, []shopCase{
+		{
+			name: "a merge queue passes an old finding",
+			setup: []string{
+				"set_source 'path: shop, targetRevision: release/next'",
+				"break_configmap",
+				"start_topic",
+				"git update-ref refs/remotes/origin/release/next main",
+			},
+			command: mergeQueueJob,
+		},
+		{
+			name: "a merge queue fails on a loss",
+			setup: []string{
+				"set_source 'path: shop, targetRevision: release/next'",
+				"break_configmap",
+				"start_topic",
+				"git update-ref refs/remotes/origin/release/next main",
+				"rm shop/data.yaml",
+				"commit",
+			},
+			command:    mergeQueueJob,
+			wantOutput: "title=DataLoss",
+			wantExit:   1,
+		},
+		{
+			name:       "Code Quality keeps an old finding",
+			setup:      []string{"break_configmap", "start_topic"},
+			command:    codeQualityJob,
+			wantOutput: `^job 0\n.*FieldInvalid.*\n$`,
+		},
+		{
+			name:       "Code Quality adds a new finding",
+			setup:      []string{"break_configmap", "start_topic", "rm shop/data.yaml"},
+			command:    codeQualityJob,
+			wantOutput: `^job 1\n.*FieldInvalid.*\n.*DataLoss.*\n$`,
+		},
+	})
 }

@@ -14,8 +14,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
+// commit is a shell command that commits the whole work tree.
 const commit = "git add -A && git -c user.name=test -c user.email=test@example.com commit -qm change"
 
+// must runs a shell command that must succeed, and returns its trimmed output.
 func (r repository) must(t *testing.T, line string) string {
 	t.Helper()
 	out, failed := r.sh(t, line)
@@ -26,7 +28,12 @@ func (r repository) must(t *testing.T, line string) string {
 }
 
 // action runs the shell steps of action.yml with the given expressions. Binaries left in temp count as a cache hit.
-func (r repository) action(t *testing.T, temp string, expressions map[string]string, env ...string) (output string, failed bool) {
+func (r repository) action(
+	t *testing.T,
+	temp string,
+	expressions map[string]string,
+	env ...string,
+) (output string, failed bool) {
 	t.Helper()
 	var action struct {
 		Inputs map[string]struct{ Default string }
@@ -38,13 +45,24 @@ func (r repository) action(t *testing.T, temp string, expressions map[string]str
 		}
 	}
 	decode(t, testfile.Text(t, "../action.yml"), &action)
-	env = append(env, "GITHUB_ACTION_PATH="+r.root, "RUNNER_TEMP="+temp, "GITHUB_OUTPUT="+temp+"/output", "GITHUB_STEP_SUMMARY="+temp+"/summary")
-	_, notCached := os.Stat(filepath.Join(temp, "portcullis-bin"))
+
+	env = append(env,
+		"GITHUB_ACTION_PATH="+r.root,
+		"RUNNER_TEMP="+temp,
+		"GITHUB_OUTPUT="+temp+"/output",
+		"GITHUB_STEP_SUMMARY="+temp+"/summary",
+	)
+	_, err := os.Stat(filepath.Join(temp, "portcullis-bin"))
+	isCached := err == nil
+
 	for _, step := range action.Runs.Steps {
-		if failed || step.Run == "" || step.If != "" && notCached == nil {
+		onlyOnCacheMiss := step.If != ""
+		if failed || step.Run == "" || (onlyOnCacheMiss && isCached) {
 			continue
 		}
+
 		for name, value := range step.Env {
+			// The default of an input can be an expression too.
 			for strings.HasPrefix(value, "${{") {
 				key := strings.Trim(value, "${} ")
 				value = cmp.Or(expressions[key], action.Inputs[strings.TrimPrefix(key, "inputs.")].Default)
@@ -56,8 +74,8 @@ func (r repository) action(t *testing.T, temp string, expressions map[string]str
 	return output, failed
 }
 
-// goStandIn checks that the packages of "go build -C DIR -tags bridge -o OUT PACKAGE..." are programs of this module, and links to the
-// ones that are already built.
+// goStandIn checks that the packages of "go build -C DIR -tags bridge -o OUT PACKAGE..." are programs of this module,
+// and links to the ones that are already built.
 const goStandIn = `#!/bin/sh
 set -eu
 echo building
@@ -73,15 +91,18 @@ for package; do
 done
 `
 
-// newRepository returns an empty repository, whose scripts find a stand-in for go. Programs is a folder with the built ones.
+// newRepository returns an empty repository, whose scripts find a stand-in for go. Programs is a folder with the built
+// ones.
 func newRepository(t *testing.T, programs string) repository {
 	t.Helper()
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := repository{dir: t.TempDir(), root: root, tools: t.TempDir(), programs: programs}
-	if err := os.WriteFile(filepath.Join(r.tools, "go"), fmt.Appendf(nil, goStandIn, root, programs), 0o700); err != nil {
+	script := fmt.Appendf(nil, goStandIn, root, programs)
+	if err := os.WriteFile(filepath.Join(r.tools, "go"), script, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	return r
@@ -93,6 +114,7 @@ func buildPrograms(t *testing.T) string {
 	if testing.Short() {
 		t.Skip("builds the command")
 	}
+
 	dir := filepath.Dir(program.Build(t, "cmd/portcullis-comment", "bridge"))
 	if err := os.Symlink(program.Command(t), filepath.Join(dir, "portcullis")); err != nil {
 		t.Fatal(err)
@@ -112,7 +134,12 @@ func (r repository) mirror(t *testing.T) repository {
 }
 
 // component runs the script of the GitLab component.
-func (r repository) component(t *testing.T, mirror repository, inputs map[string]string, env ...string) (output string, failed bool) {
+func (r repository) component(
+	t *testing.T,
+	mirror repository,
+	inputs map[string]string,
+	env ...string,
+) (output string, failed bool) {
 	t.Helper()
 	head, body, _ := strings.Cut(testfile.Text(t, "../templates/validate.yml"), "\n---\n")
 	var component struct {
@@ -121,13 +148,16 @@ func (r repository) component(t *testing.T, mirror repository, inputs map[string
 		}
 	}
 	decode(t, head, &component)
+
 	body = strings.ReplaceAll(body, "$[[ inputs.repository ]]", "file://"+mirror.dir)
 	for name, input := range component.Spec.Inputs {
-		body = strings.ReplaceAll(body, "$[[ inputs."+name+" ]]", cmp.Or(inputs[name], fmt.Sprint(input.Default)))
+		value := cmp.Or(inputs[name], fmt.Sprint(input.Default))
+		body = strings.ReplaceAll(body, "$[[ inputs."+name+" ]]", value)
 	}
 	if strings.Contains(body, "$[[") {
 		t.Errorf("the job uses an undeclared input:\n%s", body)
 	}
+
 	var jobs map[string]struct{ Script []string }
 	decode(t, body, &jobs)
 	env = append(env, "TMPDIR="+t.TempDir())

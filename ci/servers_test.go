@@ -3,160 +3,193 @@
 package ci_test
 
 import (
-	"fmt"
-	"net/http"
-	"net/http/cgi"
-	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
 )
 
-// published makes two versions of an application, as chart archives and as Git tags. Only 1.0.0 has a claim.
-const published = `
-set -e
-git init -qb main; mkdir -p web/templates
-printf 'apiVersion: v1\nentries:\n  web:\n' >index.yaml
-echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: web, namespace: web} }' >settings
-cat - settings >web/templates/all.yaml <<END
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: {name: data, namespace: web}
-spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi} } }
----
-END
-echo 'resources: [templates/all.yaml]' >web/kustomization.yaml
-for version in 1.0.0 2.0.0; do
-  echo "{apiVersion: v2, name: web, version: $version}" >web/Chart.yaml
-  COPYFILE_DISABLE=1 tar czf $version.tgz web
-  echo "  - {name: web, version: $version, urls: [$version.tgz]}" >>index.yaml
-  ` + commit + `; git tag $version
-  cp settings web/templates/all.yaml
-done
+// In the manifests, SERVER stands for the URL of the publisher, and VERSION for the installed version.
+const (
+	helmRepository = `---
+apiVersion: source.toolkit.fluxcd.io/v1
+kind: HelmRepository
+metadata: {name: web, namespace: web}
+spec:
+  interval: 1m
+  url: 'SERVER'
 `
+	gitRepositoryAtTag = `---
+apiVersion: source.toolkit.fluxcd.io/v1
+kind: GitRepository
+metadata: {name: web, namespace: web}
+spec:
+  interval: 1m
+  url: 'SERVER/vendor/web.git'
+  ref: {tag: VERSION}
+`
+	applicationWithSource = `---
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: web, namespace: web}
+spec:
+  project: default
+  destination: {name: in-cluster, namespace: web}
+  syncPolicy: {automated: {prune: true}}
+  source: `
+)
 
-// publisher serves a chart repository at its root, and a Git repository at /vendor/web.git.
-type publisher struct {
-	repository
-	url string
-	// down makes every request fail.
-	down atomic.Bool
-}
-
-func newPublisher(t *testing.T, programs string) *publisher {
-	t.Helper()
-	p := &publisher{repository: newRepository(t, programs)}
-	p.must(t, published)
-
-	mux := http.NewServeMux()
-	mux.Handle("/", http.FileServer(http.Dir(p.dir)))
-	mux.Handle("/vendor/web.git/", &cgi.Handler{
-		Root: "/vendor/web.git",
-		Path: filepath.Join(p.must(t, "git --exec-path"), "git-http-backend"),
-		Env:  []string{"GIT_PROJECT_ROOT=" + p.dir + "/.git", "GIT_HTTP_EXPORT_ALL=1"},
-	})
-
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if p.down.Load() {
-			w.Header().Set("Retry-After", "0")
-			w.WriteHeader(http.StatusServiceUnavailable)
-			return
-		}
-		mux.ServeHTTP(w, r)
-	}))
-	t.Cleanup(server.Close)
-	p.url = server.URL
-
-	return p
-}
-
-// installations returns the ways to install VERSION of the application from SERVER.
-func installations() map[string]changes.Files {
-	const gitURL = "SERVER/vendor/web.git"
-	resource := func(apiVersion, kind, spec string) string {
-		return changes.Object(apiVersion, kind, "web, namespace: web", "spec: {interval: 1m, "+spec+"}")
-	}
-	release := func(chart string) string {
-		return resource("helm.toolkit.fluxcd.io/v2", "HelmRelease", "chart: {spec: {"+chart+"}}")
-	}
-	application := func(source string) string {
-		return changes.Object("argoproj.io/v1alpha1", "Application", "web, namespace: web",
-			"spec: {project: default, destination: {name: in-cluster, namespace: web}, "+
-				"syncPolicy: {automated: {prune: true}}, source: {targetRevision: VERSION, "+source+"}}")
-	}
-	charts := resource("source.toolkit.fluxcd.io/v1", "HelmRepository", "url: 'SERVER'")
-	tag := resource("source.toolkit.fluxcd.io/v1", "GitRepository", "url: '"+gitURL+"', ref: {tag: VERSION}")
-	const fromTag = "sourceRef: {kind: GitRepository, name: web}"
-
-	return map[string]changes.Files{
-		"chart": {
-			"apps/web.yaml": charts + release("chart: web, version: VERSION, sourceRef: {kind: HelmRepository, name: web}"),
-		},
-		"dependency": {
-			"apps/web.yaml": changes.HelmRelease("web", ""),
-			"charts/web/Chart.yaml": "{apiVersion: v2, name: parent, version: VERSION, " +
-				"dependencies: [{name: web, version: VERSION, repository: 'SERVER'}]}",
-		},
-		"chart at a tag": {"apps/web.yaml": tag + release("chart: ./web, "+fromTag)},
-		"folder at a tag": {
-			"apps/web.yaml": tag + resource("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "path: web, prune: true, "+fromTag),
-		},
-		"remote base":             {"apps/kustomization.yaml": "resources: [namespace.yaml, '" + gitURL + "//web?ref=VERSION']"},
-		"Argo CD chart":           {"apps/web.yaml": application("repoURL: 'SERVER', chart: web")},
-		"Argo CD folder at a tag": {"apps/web.yaml": application("repoURL: '" + gitURL + "', path: web/templates")},
-	}
-}
-
-// The cluster runs 1.0.0, whatever its server says later. So the upgrade that deletes the claim never passes by itself.
-func TestAFailingServerOrAWithdrawnVersionHidesNoLoss(t *testing.T) {
+// Version 2.0.0 drops the claim of 1.0.0. The cluster runs 1.0.0 whatever its server says later, so that upgrade must
+// never pass by itself.
+func TestUpgradeThatDeletesAClaimFailsEvenIfTheOldVersionIsUnavailable(t *testing.T) {
 	programs := buildPrograms(t)
 
-	for name, files := range installations() {
-		t.Run(name, func(t *testing.T) {
+	tests := []struct {
+		name  string
+		files fixture.Files
+	}{
+		{
+			name: "chart",
+			files: fixture.Files{"apps/web.yaml": helmRepository + `---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: web, namespace: web}
+spec:
+  interval: 1m
+  chart: {spec: {chart: web, version: VERSION, sourceRef: {kind: HelmRepository, name: web}}}
+`},
+		},
+		{
+			name: "dependency",
+			files: fixture.Files{
+				"apps/web.yaml": fixture.HelmRelease{Name: "web"}.YAML(),
+				"charts/web/Chart.yaml": `
+apiVersion: v2
+name: parent
+version: VERSION
+dependencies: [{name: web, version: VERSION, repository: 'SERVER'}]
+`,
+			},
+		},
+		{
+			name: "chart at a tag",
+			files: fixture.Files{"apps/web.yaml": gitRepositoryAtTag + `---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: web, namespace: web}
+spec:
+  interval: 1m
+  chart: {spec: {chart: ./web, sourceRef: {kind: GitRepository, name: web}}}
+`},
+		},
+		{
+			name: "folder at a tag",
+			files: fixture.Files{"apps/web.yaml": gitRepositoryAtTag + `---
+apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: web, namespace: web}
+spec:
+  interval: 1m
+  path: web
+  prune: true
+  sourceRef: {kind: GitRepository, name: web}
+`},
+		},
+		{
+			name: "remote base",
+			files: fixture.Files{
+				"apps/kustomization.yaml": "resources: [namespace.yaml, 'SERVER/vendor/web.git//web?ref=VERSION']",
+			},
+		},
+		{
+			name: "Argo CD chart",
+			files: fixture.Files{
+				"apps/web.yaml": applicationWithSource + "{targetRevision: VERSION, repoURL: 'SERVER', chart: web}",
+			},
+		},
+		{
+			name: "Argo CD folder at a tag",
+			files: fixture.Files{
+				"apps/web.yaml": applicationWithSource +
+					"{targetRevision: VERSION, repoURL: 'SERVER/vendor/web.git', path: web/templates}",
+			},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			server := newPublisher(t, programs)
-			fleet := newRepository(t, programs)
-			home := t.TempDir()
+			repo := newFleet(t, programs)
+			repo.install(t, tt.files, server.url, "1.0.0")
+			repo.must(t, commit)
 
-			install := func(version string) {
-				for file, text := range files {
-					fleet.write(t, file, strings.NewReplacer("SERVER", server.url, "VERSION", version).Replace(text))
-				}
-			}
-			expect := func(pattern string) []string {
-				t.Helper()
-				out, _ := fleet.sh(t, `portcullis validate --pull --plain-http --base main .; echo "exit $?"`,
-					"PATH="+programs+":"+os.Getenv("PATH"), "HOME="+home, "XDG_CACHE_HOME="+home, "no_proxy=127.0.0.1")
-				match := regexp.MustCompile("(?s)" + pattern).FindStringSubmatch(out)
-				if match == nil {
-					t.Fatalf("want %s in:\n%s", pattern, out)
-				}
-				return match
-			}
+			t.Log("upgrading while the server works")
+			repo.install(t, tt.files, server.url, "2.0.0")
+			repo.validate(t, validation{wantExit: 1, wantOutput: "DataLoss"})
 
-			fleet.write(t, "clusters/prod/sync.yaml", changes.Cluster("prod")+changes.Kustomization("apps", "./apps", "prune: true"))
-			fleet.write(t, "apps/namespace.yaml", changes.Object("v1", "Namespace", "web", ""))
-			fleet.must(t, "git init -qb main && git remote add origin https://git.example.com/fleet.git && "+commit)
-			install("1.0.0")
-			fleet.must(t, commit)
-
-			install("2.0.0")
-			expect(`DataLoss.*exit 1`)
-
+			t.Log("taking the server down")
 			server.down.Store(true)
-			expect(`warning: using cached.*DataLoss.*exit 1`)
+			repo.validate(t, validation{wantExit: 1, wantOutput: "warning: using cached.*DataLoss"})
 			server.down.Store(false)
 
+			t.Log("withdrawing version 1.0.0")
 			server.must(t, "git tag -d 1.0.0 && git show HEAD:index.yaml | grep -v 1.0.0 >index.yaml")
-			ignore := expect(`may still run.*?(\{code: NotCompared.*?\}).*exit 2`)[1]
+			match := repo.validate(t, validation{wantExit: 2, wantOutput: `may still run.*?(\{code: NotCompared.*?\})`})
 
-			fleet.write(t, ".portcullis.yaml", fmt.Sprintf("version: 1\nignores: [%s]\n", strings.Replace(ignore, "REASON", "reviewed", 1)))
-			expect(`exit 0`)
+			t.Log("adding the ignore rule that the output suggests")
+			rule := strings.Replace(match[1], "REASON", "reviewed", 1)
+			repo.write(t, ".portcullis.yaml", "version: 1\nignores: ["+rule+"]\n")
+			repo.validate(t, validation{wantExit: 0})
 		})
 	}
+}
+
+// fleet is a Flux repository, with a home folder that keeps the command's cache between runs.
+type fleet struct {
+	repository
+	home string
+}
+
+// newFleet commits a cluster that applies and prunes the folder apps.
+func newFleet(t *testing.T, programs string) fleet {
+	t.Helper()
+	repo := newRepository(t, programs)
+	apps := fixture.Kustomization{Name: "apps", Path: "./apps", Spec: "prune: true"}
+	repo.write(t, "clusters/prod/sync.yaml", changes.Cluster("prod")+apps.YAML())
+	repo.write(t, "apps/namespace.yaml", fixture.Namespace("web"))
+	repo.must(t, "git init -qb main && git remote add origin https://git.example.com/fleet.git && "+commit)
+	return fleet{repository: repo, home: t.TempDir()}
+}
+
+// install writes the files with SERVER and VERSION filled in.
+func (f fleet) install(t *testing.T, files fixture.Files, server, version string) {
+	t.Helper()
+	for file, text := range files {
+		f.write(t, file, strings.NewReplacer("SERVER", server, "VERSION", version).Replace(text))
+	}
+}
+
+type validation struct {
+	wantExit   int
+	wantOutput string // A regular expression, in which a dot also matches a line break.
+}
+
+// validate compares the work tree with main, and returns the submatches of wantOutput.
+func (f fleet) validate(t *testing.T, v validation) []string {
+	t.Helper()
+	output, _ := f.sh(t, `portcullis validate --pull --plain-http --base main .; printf "exit $?"`,
+		"PATH="+f.programs+":"+os.Getenv("PATH"), "HOME="+f.home, "XDG_CACHE_HOME="+f.home, "no_proxy=127.0.0.1")
+	if !strings.HasSuffix(output, "exit "+strconv.Itoa(v.wantExit)) {
+		t.Fatalf("want exit code %d, got:\n%s", v.wantExit, output)
+	}
+
+	match := regexp.MustCompile("(?s)" + v.wantOutput).FindStringSubmatch(output)
+	if match == nil {
+		t.Fatalf("output does not match %#q:\n%s", v.wantOutput, output)
+	}
+	return match
 }
