@@ -49,16 +49,7 @@ var foreignMessages = []string{
 // TestQuotedMessagesAreInTheProduct covers the messages that the guides quote within a sentence or on a single line.
 // It compares their words with the source. The tests that run a page compare its longer outputs.
 func TestQuotedMessagesAreInTheProduct(t *testing.T) {
-	var product strings.Builder
-	for _, text := range sourcetext.Texts(t, "..") {
-		product.WriteString(text.Template + "\n")
-	}
-	eachSource(t, func(file, text string) {
-		if filepath.Ext(file) != ".go" {
-			product.WriteString(text)
-		}
-	})
-
+	product := productTexts(t)
 	pages, err := filepath.Glob("*/*.md")
 	if err != nil {
 		t.Fatal(err)
@@ -72,19 +63,19 @@ func TestQuotedMessagesAreInTheProduct(t *testing.T) {
 		for _, quotation := range quotedMessages(testfile.Text(t, page)) {
 			count++
 			for _, words := range variablePart.Split(quotation, -1) {
-				if !strings.Contains(product.String(), strings.TrimSpace(words)) {
+				if !strings.Contains(product, strings.TrimSpace(words)) {
 					t.Errorf("%s quotes %q, but no message has the words %q", page, quotation, words)
 				}
 			}
 		}
 	}
 
-	t.Logf("checked %d quotations", count)
 	if count < 10 {
-		t.Error("the search has missed quotations")
+		t.Errorf("found %d quotations, want at least 10", count)
 	}
 }
 
+// quotedMessages returns the code spans and one-line text blocks of a page that look like our messages.
 func quotedMessages(page string) []string {
 	inSentences := codeSpan.FindAllStringSubmatch(codeBlock.ReplaceAllString(page, ""), -1)
 	inBlocks := oneLineText.FindAllStringSubmatch(page, -1)
@@ -97,4 +88,20 @@ func quotedMessages(page string) []string {
 		}
 	}
 	return messages
+}
+
+// productTexts joins the messages of the Go code with the text of charts, manifests and scripts.
+func productTexts(t *testing.T) string {
+	t.Helper()
+	var product strings.Builder
+	for _, text := range sourcetext.Texts(t, "..") {
+		product.WriteString(text.Template + "\n")
+	}
+	for file, text := range productFiles(t) {
+		if filepath.Ext(file) != ".go" {
+			product.WriteString(text)
+		}
+	}
+
+	return product.String()
 }

@@ -33,6 +33,27 @@ func TestNoTwoNavigationEntriesShareATitle(t *testing.T) {
 	}
 }
 
+func TestTheTestGuideNamesEveryFolder(t *testing.T) {
+	guide := testfile.Text(t, "../test/README.md")
+
+	entries, err := os.ReadDir("../test")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, entry := range entries {
+		isHidden := strings.HasPrefix(entry.Name(), ".")
+		if !entry.IsDir() || isHidden {
+			continue
+		}
+
+		folderLink := "[`" + entry.Name() + "`](" + entry.Name() + ")"
+		if !strings.Contains(guide, folderLink) {
+			t.Errorf("the table of folders in test/README.md lacks %s", folderLink)
+		}
+	}
+}
+
 // navigationTitles returns the titles of the sections and pages in a list of entries, at every depth.
 // An entry is either "Title: target" or the path of a page, whose first heading is then the title.
 func navigationTitles(t *testing.T, entries *yaml.Node) []string {
@@ -57,6 +78,7 @@ func isSectionIndex(page string) bool {
 	return name == "README.md" || name == "index.md"
 }
 
+// firstHeading returns the title of a page.
 func firstHeading(t *testing.T, page string) string {
 	t.Helper()
 
@@ -65,25 +87,4 @@ func firstHeading(t *testing.T, page string) string {
 		t.Fatalf("%s has no heading", page)
 	}
 	return match[1]
-}
-
-func TestTheTestGuideNamesEveryFolder(t *testing.T) {
-	guide := testfile.Text(t, "../test/README.md")
-
-	entries, err := os.ReadDir("../test")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	for _, entry := range entries {
-		isHidden := strings.HasPrefix(entry.Name(), ".")
-		if !entry.IsDir() || isHidden {
-			continue
-		}
-
-		folderLink := "[`" + entry.Name() + "`](" + entry.Name() + ")"
-		if !strings.Contains(guide, folderLink) {
-			t.Errorf("the table of folders in test/README.md lacks %s", folderLink)
-		}
-	}
 }

@@ -14,24 +14,93 @@ import (
 )
 
 var (
-	pagePath     = regexp.MustCompile(`docs/([\w/-]+\.md)(?:#([\w-]+))?`)
-	metadataKey  = regexp.MustCompile(`"((?:[a-z]+\.)*(?:operator\.gitlab\.com|apps\.gitlab\.com|portcullis\.dev|harbor-operator\.io)/[a-z][a-z-]*[a-z])"`)
-	webhookEntry = regexp.MustCompile(`(?m)^ +name: ((?:mutate|validate)\.\S+)$`)
+	// pagePath matches docs/PAGE.md or docs/PAGE.md#ANCHOR.
+	pagePath = regexp.MustCompile(`docs/([\w/-]+\.md)(?:#([\w-]+))?`)
+	// metadataKey matches a quoted label or annotation in one of our domains.
+	metadataKey = regexp.MustCompile(`"((?:[a-z]+\.)*(?:` + ownDomains + `)/[a-z][a-z-]*[a-z])"`)
+	webhookName = regexp.MustCompile(`(?m)^ +name: ((?:mutate|validate)\.\S+)$`)
 )
 
-// eachSource calls visit with the text of each file of the product that can hold a message, which leaves out tests and their data.
-func eachSource(t *testing.T, visit func(file, text string)) {
+const ownDomains = `operator\.gitlab\.com|apps\.gitlab\.com|portcullis\.dev|harbor-operator\.io`
+
+func TestEveryPageThatTheProductNamesExists(t *testing.T) {
+	sources := productFiles(t)
+	for _, code := range docs.Codes() {
+		sources["explain "+code] = docs.Entry(code)
+	}
+
+	count := 0
+	for source, text := range sources {
+		for _, match := range pagePath.FindAllStringSubmatch(text, -1) {
+			count++
+			page, anchor := match[1], match[2]
+			if _, err := os.Stat(page); err != nil {
+				t.Errorf("%s names docs/%s, which does not exist", source, page)
+			} else if anchor != "" && !anchors(t, page)[anchor] {
+				t.Errorf("%s names docs/%s#%s, but no heading has this anchor", source, page, anchor)
+			}
+		}
+	}
+	if count < 100 {
+		t.Errorf("found %d references to pages, want at least 100", count)
+	}
+}
+
+func TestEveryLabelAndAnnotationIsListed(t *testing.T) {
+	page := testfile.Text(t, "reference/labels.md")
+
+	count := 0
+	for file, text := range productFiles(t) {
+		if filepath.Ext(file) != ".go" {
+			continue
+		}
+		for _, match := range metadataKey.FindAllStringSubmatch(text, -1) {
+			count++
+			if key := match[1]; !strings.Contains(page, "`"+key+"`") {
+				t.Errorf("reference/labels.md does not list %s of %s", key, file)
+			}
+		}
+	}
+	if count == 0 {
+		t.Error("found no label or annotation in the Go code")
+	}
+}
+
+func TestEveryWebhookIsListed(t *testing.T) {
+	page := testfile.Text(t, "operator/admission.md")
+
+	count := 0
+	for _, file := range []string{"webhooks.yaml", "configmap-webhook.yaml", "release-webhook.yaml"} {
+		manifest := testfile.Text(t, "../charts/portcullis/files/"+file)
+		for _, match := range webhookName.FindAllStringSubmatch(manifest, -1) {
+			count++
+			if name := match[1]; !strings.Contains(page, "`"+name+"`") {
+				t.Errorf("operator/admission.md does not list %s of %s", name, file)
+			}
+		}
+	}
+	if count < 9 {
+		t.Errorf("found %d webhooks, want at least 9", count)
+	}
+}
+
+// productFiles returns the text of each file that can hold a message, by path. It leaves out tests and their data.
+func productFiles(t *testing.T) map[string]string {
 	t.Helper()
-	for _, folder := range []string{"api", "charts", "ci", "cmd", "config", "internal", "scripts", "templates", "webhooks"} {
-		err := filepath.WalkDir("../"+folder, func(file string, d fs.DirEntry, err error) error {
+	folders := []string{"api", "charts", "ci", "cmd", "config", "internal", "scripts", "templates", "webhooks"}
+	extensions := []string{".go", ".yaml", ".yml", ".tpl", ".txt", ".sh"}
+
+	texts := map[string]string{}
+	for _, folder := range folders {
+		err := filepath.WalkDir("../"+folder, func(file string, entry fs.DirEntry, err error) error {
 			if err != nil {
 				return err
 			}
-			if d.Name() == "testdata" {
+			if entry.Name() == "testdata" {
 				return filepath.SkipDir
 			}
-			if slices.Contains([]string{".go", ".yaml", ".yml", ".tpl", ".txt", ".sh"}, filepath.Ext(file)) && !strings.HasSuffix(file, "_test.go") {
-				visit(file, testfile.Text(t, file))
+			if slices.Contains(extensions, filepath.Ext(file)) && !strings.HasSuffix(file, "_test.go") {
+				texts[file] = testfile.Text(t, file)
 			}
 			return nil
 		})
@@ -39,48 +108,5 @@ func eachSource(t *testing.T, visit func(file, text string)) {
 			t.Fatal(err)
 		}
 	}
-}
-
-func TestEveryPageThatTheProductNamesExists(t *testing.T) {
-	named := 0
-	check := func(source, text string) {
-		for _, m := range pagePath.FindAllStringSubmatch(text, -1) {
-			named++
-			if _, err := os.Stat(m[1]); err != nil || m[2] != "" && !anchors(t, m[1])[m[2]] {
-				t.Errorf("%s names %s, which does not exist", source, m[0])
-			}
-		}
-	}
-	eachSource(t, check)
-	for _, code := range docs.Codes() {
-		check("explain "+code, docs.Entry(code))
-	}
-	if named < 100 {
-		t.Errorf("found only %d pages", named)
-	}
-}
-
-func TestEveryLabelAndAnnotationIsListed(t *testing.T) {
-	page := testfile.Text(t, "reference/labels.md")
-	eachSource(t, func(file, text string) {
-		for _, m := range metadataKey.FindAllStringSubmatch(text, -1) {
-			if filepath.Ext(file) == ".go" && !strings.Contains(page, "`"+m[1]+"`") {
-				t.Errorf("reference/labels.md does not list %s of %s", m[1], file)
-			}
-		}
-	})
-}
-
-func TestEveryWebhookIsListed(t *testing.T) {
-	page, entries := testfile.Text(t, "operator/admission.md"), 0
-	for _, file := range []string{"webhooks", "configmap-webhook", "release-webhook"} {
-		for _, m := range webhookEntry.FindAllStringSubmatch(testfile.Text(t, "../charts/portcullis/files/"+file+".yaml"), -1) {
-			if entries++; !strings.Contains(page, "`"+m[1]+"`") {
-				t.Errorf("operator/admission.md does not list %s", m[1])
-			}
-		}
-	}
-	if entries < 9 {
-		t.Errorf("found only %d entries", entries)
-	}
+	return texts
 }
