@@ -35,8 +35,21 @@ func run(files []string) error {
 		kind := crd.Spec.Names.Kind
 		for _, version := range crd.Spec.Versions {
 			schema := version.Schema.OpenAPIV3Schema
-			fmt.Fprintf(&index, "| [%s](#%s) | `%s/%s` | %s |\n", kind, strings.ToLower(kind), crd.Spec.Group, version.Name, crd.Spec.Scope)
-			fmt.Fprintf(&kinds, "\n## %s\n\n%s\n\n| Field | Type | Description |\n| --- | --- | --- |\n", kind, escape(schema.Description))
+			fmt.Fprintf(
+				&index,
+				"| [%s](#%s) | `%s/%s` | %s |\n",
+				kind,
+				strings.ToLower(kind),
+				crd.Spec.Group,
+				version.Name,
+				crd.Spec.Scope,
+			)
+			fmt.Fprintf(
+				&kinds,
+				"\n## %s\n\n%s\n\n| Field | Type | Description |\n| --- | --- | --- |\n",
+				kind,
+				escape(schema.Description),
+			)
 			table{kind: kind, listedUnder: listedUnder}.writeFields(&kinds, "", *schema)
 		}
 	}
@@ -48,7 +61,8 @@ func run(files []string) error {
 // table writes the fields of one kind.
 type table struct {
 	kind string
-	// listedUnder maps the rows below a field of the status to the first kind that has them. Later kinds link to that kind.
+	// listedUnder maps the rows below a field of the status to the first kind that has them. Later kinds link to that
+	// kind.
 	listedUnder map[string]string
 }
 
@@ -130,5 +144,6 @@ func describe(field apiextensionsv1.JSONSchemaProps) string {
 
 // escape makes a string plain text in a table cell.
 func escape(text string) string {
-	return strings.NewReplacer("|", `\|`, "*", `\*`, "<", "&lt;", "](", `]\(`).Replace(strings.Join(strings.Fields(text), " "))
+	return strings.NewReplacer("|", `\|`, "*", `\*`, "<", "&lt;", "](", `]\(`).
+		Replace(strings.Join(strings.Fields(text), " "))
 }

@@ -25,7 +25,8 @@ type addresses struct {
 	registry string
 }
 
-// parseAddresses checks the addresses before the build, because a wrong one would otherwise show only in a user's cluster.
+// parseAddresses checks the addresses before the build, because a wrong one would otherwise show only in a user's
+// cluster.
 func parseAddresses(repository, registry string) (addresses, error) {
 	parsed, err := url.Parse(repository)
 	if err != nil || parsed.Scheme == "" || parsed.Host == "" || parsed.User != nil {
@@ -34,7 +35,12 @@ func parseAddresses(repository, registry string) (addresses, error) {
 	}
 	registry = strings.TrimSuffix(registry, "/")
 	if _, err := reference.ParseNormalizedNamed(registry + "/portcullis"); err != nil {
-		return addresses{}, fmt.Errorf("-registry must be a host and a path in lower case, such as %s, and is %q: %w", defaultRegistry, registry, err)
+		return addresses{}, fmt.Errorf(
+			"-registry must be a host and a path in lower case, such as %s, and is %q: %w",
+			defaultRegistry,
+			registry,
+			err,
+		)
 	}
 	return addresses{repository: strings.TrimSuffix(repository, "/"), registry: registry}, nil
 }

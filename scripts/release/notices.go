@@ -26,12 +26,15 @@ An image also holds Mozilla's list of certificate authorities, which is under th
 `
 
 // noticeFile matches the files in which a module has its licence and what that asks to be passed on.
-var noticeFile = regexp.MustCompile(`(?i)^(un)?(licen[cs]e|copying|copyright|notice|patents)([._-](md|txt|rst|mit|apache.*|bsd.*|libyaml|docs|code))?$`)
+var noticeFile = regexp.MustCompile(
+	`(?i)^(un)?(licen[cs]e|copying|copyright|notice|patents)([._-](md|txt|rst|mit|apache.*|bsd.*|libyaml|docs|code))?$`,
+)
 
 // errNoLicence says that it is not known whether a module may be distributed.
 var errNoLicence = errors.New("it has no licence file")
 
-// legal returns the files that go with a program: the notices of its dependencies, and the project's licence once it has one.
+// legal returns the files that go with a program: the notices of its dependencies, and the project's licence once it
+// has one.
 func (r release) legal(ctx context.Context, program, folder string) ([]entry, error) {
 	text, err := notices(ctx, program)
 	if err != nil {
@@ -48,7 +51,8 @@ func (r release) legal(ctx context.Context, program, folder string) ([]entry, er
 	return append(files, entry{folder + "LICENSE", 0o644, own}), nil
 }
 
-// makeNoticesOf writes the files that go with a program that is built already. The Dockerfiles copy them into their images.
+// makeNoticesOf writes the files that go with a program that is built already. The Dockerfiles copy them into their
+// images.
 func (r release) makeNoticesOf(ctx context.Context, program string) error {
 	files, err := r.legal(ctx, program, "")
 	if err != nil {

@@ -19,7 +19,8 @@ func (r release) checkPatches(ctx context.Context, repository *pull.Repository) 
 	if strings.HasSuffix(r.version, "-snapshot") {
 		return nil
 	}
-	catalogue, _ := chart.OpenCatalogue(os.DirFS(r.charts), chart.DefaultLimits()) // task release:check reports an archive that is no chart.
+	// task release:check reports an archive that is no chart.
+	catalogue, _ := chart.OpenCatalogue(os.DirFS(r.charts), chart.DefaultLimits())
 	bundled, _ := catalogue.Versions(pull.PulledChart)
 	if len(bundled) == 0 {
 		return nil

@@ -26,6 +26,7 @@ git branch "$(grep -Eo '"[0-9a-f]{7,40}"' test/compatibility/compatibility_test.
 commit first
 `
 
+// usePreviousRelease runs the script under test, and prints the commits of the manager and chart that it provides.
 const usePreviousRelease = `
 variables=$(bash scripts/previous_release.sh ../previous)
 export $variables
@@ -34,30 +35,69 @@ export $variables
 
 func TestThePreviousReleaseIsNeverTheOneBeingReleased(t *testing.T) {
 	const (
-		listed = "manager listed\nchart listed"
-		first  = "manager first\nchart first"
+		listedCommit = "manager listed\nchart listed"
+		firstCommit  = "manager first\nchart first"
 	)
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	for name, c := range map[string]struct{ setup, want string }{
-		"before the first tag":    {"", listed},
-		"at the first tag":        {"git tag v0.1.0", listed},
-		"after a candidate":       {"git tag v0.1.0-rc.1; commit second; git tag v0.1.0", listed},
-		"after the first tag":     {"git tag v0.1.0; commit second", first},
-		"at a later tag":          {"git tag v0.9.0 HEAD~; git tag v0.10.0; commit second; git tag v0.11.0", first},
-		"patch of an older minor": {"git tag v0.1.0; commit second; git tag v0.2.0; git checkout -q v0.1.0; commit patch", first},
-		"shallow clone":           {`git clone -q --depth 1 "file://$PWD" ../shallow; cd ../shallow`, "fetch the whole history"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			cmd := exec.CommandContext(t.Context(), "bash", "-c", history+c.setup+usePreviousRelease)
+	tests := []struct {
+		name       string
+		setup      string // Shell commands that start at the commit "first".
+		wantOutput string
+		wantError  bool
+	}{
+		{
+			name:       "takes the listed commit before the first tag",
+			wantOutput: listedCommit,
+		},
+		{
+			name:       "takes the listed commit at the first tag",
+			setup:      "git tag v0.1.0",
+			wantOutput: listedCommit,
+		},
+		{
+			name:       "passes over a release candidate",
+			setup:      "git tag v0.1.0-rc.1; commit second; git tag v0.1.0",
+			wantOutput: listedCommit,
+		},
+		{
+			name:       "takes the tag of an earlier commit",
+			setup:      "git tag v0.1.0; commit second",
+			wantOutput: firstCommit,
+		},
+		{
+			name:       "takes the highest earlier version at a later tag",
+			setup:      "git tag v0.9.0 HEAD~; git tag v0.10.0; commit second; git tag v0.11.0",
+			wantOutput: firstCommit,
+		},
+		{
+			name:       "ignores a newer minor for a patch of an older one",
+			setup:      "git tag v0.1.0; commit second; git tag v0.2.0; git checkout -q v0.1.0; commit patch",
+			wantOutput: firstCommit,
+		},
+		{
+			name:       "fails in a shallow clone",
+			setup:      `git clone -q --depth 1 "file://$PWD" ../shallow; cd ../shallow`,
+			wantOutput: "fetch the whole history",
+			wantError:  true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cmd := exec.CommandContext(t.Context(), "bash", "-c", history+tt.setup+usePreviousRelease)
 			cmd.Dir = t.TempDir()
 			cmd.Env = append(os.Environ(), "ROOT="+root, "GIT_CONFIG_GLOBAL="+os.DevNull)
 
-			if output, err := cmd.CombinedOutput(); !strings.Contains(string(output), c.want) {
-				t.Errorf("want %q, got %v and:\n%s", c.want, err, output)
+			output, err := cmd.CombinedOutput()
+
+			if (err != nil) != tt.wantError {
+				t.Errorf("error = %v, want an error: %t; output:\n%s", err, tt.wantError, output)
+			}
+			if !strings.Contains(string(output), tt.wantOutput) {
+				t.Errorf("output lacks %q:\n%s", tt.wantOutput, output)
 			}
 		})
 	}

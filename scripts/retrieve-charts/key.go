@@ -13,8 +13,8 @@ import (
 // defaultKeyserver is where GitLab publishes its signing key.
 const defaultKeyserver = "https://keys.openpgp.org"
 
-// retrieveKey writes the pinned key beside the charts. The server is asked even if the key is there, since a key can be renewed or
-// revoked; the one that is there only counts while the server does not answer.
+// retrieveKey writes the pinned key beside the charts. The server is asked even if the key is there, since a key can be
+// renewed or revoked; the one that is there only counts while the server does not answer.
 func (r retrieval) retrieveKey(ctx context.Context) error {
 	if r.keyserver == "" {
 		return nil
@@ -28,7 +28,12 @@ func (r retrieval) retrieveKey(ctx context.Context) error {
 			r.say(fmt.Sprintf("%s is there already, and was not refreshed: %v", target, err))
 			return nil
 		}
-		return fmt.Errorf("download the signing key: %w; set CHART_KEYSERVER to another key server, or run: gpg --export %s > %s", err, r.fingerprint, target)
+		return fmt.Errorf(
+			"download the signing key: %w; set CHART_KEYSERVER to another key server, or run: gpg --export %s > %s",
+			err,
+			r.fingerprint,
+			target,
+		)
 	}
 	keyring, err := pull.PinnedKey(text, r.fingerprint, time.Now())
 	if err != nil {

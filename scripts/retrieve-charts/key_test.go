@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,73 +18,98 @@ import (
 	"github.com/ProtonMail/go-crypto/openpgp/packet"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// signingKey is a key that was made two days ago and lives for the given seconds, 0 for ever.
-func signingKey(t *testing.T, life uint32) *openpgp.Entity {
-	t.Helper()
-	key, err := openpgp.NewEntity("Charts", "", "charts@example.com", &packet.Config{
-		Algorithm: packet.PubKeyAlgoEdDSA, KeyLifetimeSecs: life, Time: func() time.Time { return time.Now().Add(-48 * time.Hour) },
-	})
-	must(t, err)
-	return key
-}
-
-func exported(t *testing.T, key *openpgp.Entity) (binary, armored []byte) {
-	t.Helper()
-	var raw, text bytes.Buffer
-	w, err := armor.Encode(&text, openpgp.PublicKeyType, nil)
-	must(t, err)
-	must(t, key.Serialize(io.MultiWriter(&raw, w)))
-	must(t, w.Close())
-	return raw.Bytes(), append(text.Bytes(), '\n')
-}
-
 func TestOnlyThePinnedKeyIsWritten(t *testing.T) {
-	key, expired := signingKey(t, 0), signingKey(t, 3600)
-	pinned, pinnedText := exported(t, key)
-	other, otherText := exported(t, signingKey(t, 0))
-	_, expiredText := exported(t, expired)
+	key := signingKey(t, neverExpires)
+	binaryKey, armoredKey := exportKey(t, key)
 	must(t, key.RevokeKey(packet.KeyCompromised, "", nil))
-	_, revokedText := exported(t, key)
-	for name, c := range map[string]struct {
-		pin *openpgp.Entity
-		// served is the answer, nil for a server without the key. present is in the folder before, want afterwards.
-		served, present, want []byte
+	_, armoredRevoked := exportKey(t, key)
+
+	binaryOther, armoredOther := exportKey(t, signingKey(t, neverExpires))
+	expired := signingKey(t, time.Hour)
+	_, armoredExpired := exportKey(t, expired)
+
+	tests := []struct {
+		name        string
+		pinned      *openpgp.Entity
+		served      []byte // The keyserver's answer, or nil for 404.
+		oldKeyring  []byte // The file from an earlier run.
+		wantKeyring []byte
+		wantError   bool
 	}{
-		"the pinned key":                    {key, pinnedText, nil, pinned},
-		"the pinned key among others":       {key, slices.Concat(otherText, pinnedText), other, pinned},
-		"another key":                       {key, otherText, nil, nil},
-		"a web page":                        {key, []byte("<html>"), nil, nil},
-		"a key that has expired":            {expired, expiredText, nil, nil},
-		"a key that was revoked since":      {key, revokedText, pinned, nil},
-		"no answer":                         {key, nil, nil, nil},
-		"no answer, and the key from a run": {key, nil, pinned, pinned},
-	} {
-		t.Run(name, func(t *testing.T) {
-			fingerprint := fmt.Sprintf("%X", c.pin.PrimaryKey.Fingerprint)
-			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				if c.served == nil || r.URL.String() != "/pks/lookup?op=get&options=mr&search=0x"+fingerprint {
-					http.NotFound(w, r)
-					return
-				}
-				_, _ = w.Write(c.served)
-			}))
-			defer server.Close()
-			r := retrieval{folder: t.TempDir(), keyserver: server.URL, fingerprint: fingerprint, onlyKey: true, allowHTTP: true, log: io.Discard}
-			file := filepath.Join(r.folder, "keyring.gpg")
-			if c.present != nil {
-				must(t, os.WriteFile(file, c.present, 0o600))
+		{
+			name:        "writes the pinned key",
+			pinned:      key,
+			served:      armoredKey,
+			wantKeyring: binaryKey,
+		},
+		{
+			name:        "picks the pinned key from several, and replaces the old keyring",
+			pinned:      key,
+			served:      slices.Concat(armoredOther, armoredKey),
+			oldKeyring:  binaryOther,
+			wantKeyring: binaryKey,
+		},
+		{
+			name:      "refuses another key",
+			pinned:    key,
+			served:    armoredOther,
+			wantError: true,
+		},
+		{
+			name:      "refuses a web page",
+			pinned:    key,
+			served:    []byte("<html>"),
+			wantError: true,
+		},
+		{
+			name:      "refuses an expired key",
+			pinned:    expired,
+			served:    armoredExpired,
+			wantError: true,
+		},
+		{
+			name:       "removes a key that was revoked since the last run",
+			pinned:     key,
+			served:     armoredRevoked,
+			oldKeyring: binaryKey,
+			wantError:  true,
+		},
+		{
+			name:      "fails if the server lacks the key",
+			pinned:    key,
+			wantError: true,
+		},
+		{
+			name:        "keeps the old keyring if the server lacks the key",
+			pinned:      key,
+			oldKeyring:  binaryKey,
+			wantKeyring: binaryKey,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			fingerprint := fmt.Sprintf("%X", tt.pinned.PrimaryKey.Fingerprint)
+			r := retrieval{
+				folder:      t.TempDir(),
+				keyserver:   serveKey(t, fingerprint, tt.served),
+				fingerprint: fingerprint,
+				onlyKey:     true,
+				allowHTTP:   true,
+				log:         io.Discard,
 			}
+			keyring := filepath.Join(r.folder, "keyring.gpg")
+			if tt.oldKeyring != nil {
+				must(t, os.WriteFile(keyring, tt.oldKeyring, 0o600))
+			}
+
 			err := r.run(t.Context())
-			got, _ := os.ReadFile(file)
-			if (err == nil) != (c.want != nil) || !bytes.Equal(got, c.want) {
-				t.Errorf("error %v, and the file has %d bytes, want %d", err, len(got), len(c.want))
+
+			if (err != nil) != tt.wantError {
+				t.Errorf("run() error = %v, want an error: %t", err, tt.wantError)
+			}
+			got, _ := os.ReadFile(keyring) // A missing file counts as empty.
+			if !bytes.Equal(got, tt.wantKeyring) {
+				t.Errorf("keyring.gpg = [%x], want [%x]", got, tt.wantKeyring)
 			}
 		})
 	}
@@ -94,15 +120,86 @@ func TestOnlyTheRetrievalForAReleaseFailsWithoutTheKey(t *testing.T) {
 	address := repository(t, archive) // It has no keys.
 	list := filepath.Join(t.TempDir(), "versions")
 	must(t, os.WriteFile(list, []byte("10.4.1\n10.4.1 sha256:"+digest(archive)+"\n"), 0o600))
-	for _, release := range []bool{false, true} {
-		var log bytes.Buffer
-		r := retrieval{
-			repository: address, keyserver: address, fingerprint: "00", versionsFile: list, folder: t.TempDir(),
-			allowHTTP: true, onlyPinned: release, out: io.Discard, log: &log,
+
+	tests := []struct {
+		name        string
+		forRelease  bool
+		wantWarning bool
+		wantError   bool
+	}{
+		{name: "an ordinary retrieval warns", wantWarning: true},
+		{name: "the retrieval for a release fails", forRelease: true, wantError: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var log strings.Builder
+			r := retrieval{
+				repository:   address,
+				keyserver:    address,
+				fingerprint:  "00",
+				versionsFile: list,
+				folder:       t.TempDir(),
+				allowHTTP:    true,
+				onlyPinned:   tt.forRelease,
+				out:          io.Discard,
+				log:          &log,
+			}
+
+			err := r.run(t.Context())
+
+			if (err != nil) != tt.wantError {
+				t.Errorf("run() error = %v, want an error: %t", err, tt.wantError)
+			}
+			if got := strings.Contains(log.String(), "warning: download the signing key"); got != tt.wantWarning {
+				t.Errorf("warned of the key = %t, want %t; log:\n%s", got, tt.wantWarning, &log)
+			}
+		})
+	}
+}
+
+// serveKey starts a keyserver that answers the lookup of one fingerprint, and returns its URL.
+func serveKey(t *testing.T, fingerprint string, answer []byte) string {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if answer == nil || r.URL.String() != "/pks/lookup?op=get&options=mr&search=0x"+fingerprint {
+			http.NotFound(w, r)
+			return
 		}
-		err := r.run(t.Context())
-		if warned := bytes.Contains(log.Bytes(), []byte("warning: download the signing key")); (err != nil) != release || warned == release {
-			t.Errorf("for a release: %t; error %v, log %s", release, err, &log)
-		}
+		_, _ = w.Write(answer)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+const neverExpires time.Duration = 0
+
+// signingKey returns a key that was made two days ago.
+func signingKey(t *testing.T, lifetime time.Duration) *openpgp.Entity {
+	t.Helper()
+	key, err := openpgp.NewEntity("Charts", "", "charts@example.com", &packet.Config{
+		Algorithm:       packet.PubKeyAlgoEdDSA,
+		KeyLifetimeSecs: uint32(lifetime.Seconds()),
+		Time:            func() time.Time { return time.Now().Add(-48 * time.Hour) },
+	})
+	must(t, err)
+	return key
+}
+
+// exportKey returns a public key as a keyring stores it, and as a keyserver sends it.
+func exportKey(t *testing.T, key *openpgp.Entity) (binary, armored []byte) {
+	t.Helper()
+	var raw, text bytes.Buffer
+	w, err := armor.Encode(&text, openpgp.PublicKeyType, nil)
+	must(t, err)
+	must(t, key.Serialize(io.MultiWriter(&raw, w)))
+	must(t, w.Close())
+	return raw.Bytes(), append(text.Bytes(), '\n')
+}
+
+// must stops the test at an error.
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
-// printNewest prints the list of versions with the newest patch of each minor of the GitLab chart in place of an older one, without
-// a pin.
+// printNewest prints the list of versions with the newest patch of each minor of the GitLab chart in place of an older
+// one, without a pin.
 func (r retrieval) printNewest(ctx context.Context) error {
 	if _, err := readVersions(r.versionsFile); err != nil {
 		return err

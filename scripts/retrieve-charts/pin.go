@@ -27,8 +27,13 @@ func (w wanted) checkFiles(archive []byte) error {
 		return err
 	}
 	if got != w.files {
-		return fmt.Errorf("%w: its files have the digest %s, not %s; to check this archive and pin it, remove the pin and run: task pin-charts",
-			errNotPinned, got, w.files)
+		return fmt.Errorf(
+			"%w: its files have the digest %s, not %s; "+
+				"to check this archive and pin it, remove the pin and run: task pin-charts",
+			errNotPinned,
+			got,
+			w.files,
+		)
 	}
 	return nil
 }
@@ -48,7 +53,8 @@ func filesDigest(archive []byte) (string, error) {
 	return digest(listing), nil
 }
 
-// keepPinned leaves out the charts without a pin. It fails if the folder has another archive, since the image takes the whole folder.
+// keepPinned leaves out the charts without a pin. It fails if the folder has another archive, since the image takes the
+// whole folder.
 func (r retrieval) keepPinned(versions []wanted) ([]wanted, error) {
 	others, err := filepath.Glob(filepath.Join(r.folder, "*.tgz"))
 	if err != nil {

@@ -1,5 +1,5 @@
-// Command test-summary counts the results that go test -json wrote into the files of a folder. It names the failed tests, counts the
-// skipped ones by reason, and lists those in the folder's skipped.txt.
+// Command test-summary counts the results that go test -json wrote into the files of a folder. It names the failed
+// tests, counts the skipped ones by reason, and lists those in the folder's skipped.txt.
 package main
 
 import (

@@ -85,7 +85,14 @@ func (r *results) countSkipped(reasons []string) int {
 func (r *results) summary(list string) string {
 	var text strings.Builder
 	reasons := r.reasons()
-	fmt.Fprintf(&text, "== %d tests passed, %d failed, %d skipped (named in %s)\n", r.passed, len(r.failed), r.countSkipped(reasons), list)
+	fmt.Fprintf(
+		&text,
+		"== %d tests passed, %d failed, %d skipped (named in %s)\n",
+		r.passed,
+		len(r.failed),
+		r.countSkipped(reasons),
+		list,
+	)
 	for _, reason := range reasons[:min(len(reasons), maxRows)] {
 		fmt.Fprintf(&text, "%5d skipped: %s\n", len(r.skipped[reason]), reason)
 	}

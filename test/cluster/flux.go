@@ -14,8 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/test/cluster/internal/pins"
 )
 
-// fluxPrograms returns Flux's controllers. They have a cache folder of their own, so that another version of Flux does not
-// build Kubernetes again.
+// fluxPrograms returns Flux's controllers. They have a cache folder of their own, so that another version of Flux does
+// not build Kubernetes again.
 func fluxPrograms(place workplace) (folders.Cache, []build.Target, error) {
 	goMod, err := os.ReadFile(filepath.Join(place.sources.Flux, "go.mod"))
 	if err != nil {

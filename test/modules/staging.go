@@ -1,7 +1,7 @@
 //go:build tools
 
-// Package modules keeps the staging modules of k8s.io/kubernetes in go.mod. Kubernetes requires them at v0.0.0, which does not exist,
-// and go mod tidy removes a requirement that no file imports. No build compiles this file.
+// Package modules keeps the staging modules of k8s.io/kubernetes in go.mod. Kubernetes requires them at v0.0.0, which
+// does not exist, and go mod tidy removes a requirement that no file imports. No build compiles this file.
 package modules
 
 import (

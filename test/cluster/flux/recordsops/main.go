@@ -1,5 +1,5 @@
-// Command recordsops encrypts seeded manifests with the SOPS of kustomize-controller, edits them as a person might, and prints one line of
-// JSON for each, with whether SOPS still decrypts it. Like Flux, it does not compare the checksum.
+// Command recordsops encrypts seeded manifests with the SOPS of kustomize-controller, edits them as a person might, and
+// prints one line of JSON for each, with whether SOPS still decrypts it. Like Flux, it does not compare the checksum.
 //
 //	go run -C test/cluster/flux ./recordsops > internal/deploy/flux/testdata/sops.jsonl
 package main
@@ -28,7 +28,11 @@ func main() {
 			{"encrypted_regex": "^(data|list)$"}, {"encrypted_regex": "^a"}, {"unencrypted_regex": "^(kind|b_x)$"},
 			{"encrypted_suffix": "_x"}, {"unencrypted_suffix": "_x"},
 		}[random.IntN(5)]
-		before := run(object{"kind": "Secret", "data": object{"a": "one", "b_x": 2}, "list": []any{object{"a": true}}}, setting, sops.Tree.Encrypt)
+		before := run(
+			object{"kind": "Secret", "data": object{"a": "one", "b_x": 2}, "list": []any{object{"a": true}}},
+			setting,
+			sops.Tree.Encrypt,
+		)
 		after := must(decode(must(json.Marshal(before))))
 		edit(random, after)
 		decrypts := run(after, setting, sops.Tree.Decrypt) != nil

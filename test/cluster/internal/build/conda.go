@@ -15,8 +15,8 @@ import (
 
 var errNoInstaller = errors.New("none of micromamba, mamba and conda is on the PATH")
 
-// installFromConda installs Kubernetes from conda-forge into the cache. It links to every program of the packages, not only to
-// the targets, so that a whole cluster needs no second installation after an API server.
+// installFromConda installs Kubernetes from conda-forge into the cache. It links to every program of the packages, not
+// only to the targets, so that a whole cluster needs no second installation after an API server.
 func installFromConda(ctx context.Context, cache folders.Cache, targets []Target) error {
 	installer, err := findInstaller()
 	if err != nil {
@@ -40,15 +40,30 @@ func installFromConda(ctx context.Context, cache folders.Cache, targets []Target
 
 	prefix := filepath.Join(cache.Conda, "environment")
 	version := strings.TrimPrefix(targets[0].Version, "v")
-	cmd := exec.CommandContext(ctx, installer, "create", "--yes", "--prefix", prefix, "--override-channels", "--channel", "conda-forge",
-		"kubernetes-server="+version, "kubernetes-client="+version)
+	cmd := exec.CommandContext(
+		ctx,
+		installer,
+		"create",
+		"--yes",
+		"--prefix",
+		prefix,
+		"--override-channels",
+		"--channel",
+		"conda-forge",
+		"kubernetes-server="+version,
+		"kubernetes-client="+version,
+	)
 	// Without these, the installer keeps its downloads, its locks and a list of environments in the user's home.
 	home := filepath.Join(cache.Conda, "home")
 	if err := makeHome(home); err != nil {
 		return err
 	}
-	cmd.Env = append(os.Environ(), "CONDA_PKGS_DIRS="+filepath.Join(cache.Conda, "packages"), "MAMBA_ROOT_PREFIX="+cache.Conda,
-		"HOME="+home, "XDG_CACHE_HOME="+filepath.Join(home, ".cache"))
+	cmd.Env = append(os.Environ(),
+		"CONDA_PKGS_DIRS="+filepath.Join(cache.Conda, "packages"),
+		"MAMBA_ROOT_PREFIX="+cache.Conda,
+		"HOME="+home,
+		"XDG_CACHE_HOME="+filepath.Join(home, ".cache"),
+	)
 	cmd.Stdout = logFile
 	cmd.Stderr = logFile
 	if err := cmd.Run(); err != nil {
@@ -63,9 +78,12 @@ func installFromConda(ctx context.Context, cache folders.Cache, targets []Target
 	return nil
 }
 
-// makeHome makes a home folder for the installer, with links to the user's settings, which may name a proxy or a mirror.
+// makeHome makes a home folder for the installer, with links to the user's settings, which may name a proxy or a
+// mirror.
 func makeHome(home string) error {
-	for _, name := range []string{".condarc", ".conda/.condarc", ".conda/condarc", ".mambarc", ".mamba/auth", ".netrc", ".config"} {
+	for _, name := range []string{
+		".condarc", ".conda/.condarc", ".conda/condarc", ".mambarc", ".mamba/auth", ".netrc", ".config",
+	} {
 		link := filepath.Join(home, name)
 		if err := os.MkdirAll(filepath.Dir(link), 0o755); err != nil {
 			return fmt.Errorf("make a home folder for the installer: %w", err)
@@ -90,8 +108,8 @@ func findInstaller() (string, error) {
 	return "", errNoInstaller
 }
 
-// linkPrograms makes the programs of Kubernetes in one folder appear in another. They stay in place because they may load
-// libraries by a relative path.
+// linkPrograms makes the programs of Kubernetes in one folder appear in another. They stay in place because they may
+// load libraries by a relative path.
 func linkPrograms(from, to string) error {
 	programs, err := os.ReadDir(from)
 	if err != nil {

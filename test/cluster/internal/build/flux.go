@@ -18,7 +18,10 @@ import (
 func Flux(src folders.Sources, controllers pins.Flux) []Target {
 	targets := make([]Target, 0, len(controllers))
 	for _, m := range controllers {
-		targets = append(targets, Target{Name: path.Base(m.Path), Version: m.Version, Module: src.Flux, Package: m.Path, Flags: "-s -w"})
+		targets = append(
+			targets,
+			Target{Name: path.Base(m.Path), Version: m.Version, Module: src.Flux, Package: m.Path, Flags: "-s -w"},
+		)
 	}
 	return targets
 }

@@ -14,8 +14,8 @@ import (
 
 var errNoVersion = errors.New("kube-apiserver --version printed no version")
 
-// NamedVersion returns the version of the Kubernetes in a folder of the user. The folder must have every program of Kubernetes
-// among the targets, because programs of different versions may not work together.
+// NamedVersion returns the version of the Kubernetes in a folder of the user. The folder must have every program of
+// Kubernetes among the targets, because programs of different versions may not work together.
 func NamedVersion(ctx context.Context, folder string, targets []Target) (string, error) {
 	for _, t := range (Set{Targets: targets}).kubernetes() {
 		if _, err := os.Stat(filepath.Join(folder, t.Name)); err != nil {
@@ -33,7 +33,8 @@ func NamedVersion(ctx context.Context, folder string, targets []Target) (string,
 	return version, nil
 }
 
-// linkNamed links the cache to the targets that a folder has. It replaces earlier links, which may lead to another folder.
+// linkNamed links the cache to the targets that a folder has. It replaces earlier links, which may lead to another
+// folder.
 func linkNamed(folder string, cache folders.Cache, targets []Target) error {
 	if err := os.MkdirAll(cache.Bin, 0o755); err != nil {
 		return fmt.Errorf("make the folder for programs: %w", err)

@@ -51,15 +51,19 @@ func (c Choices) Cached() (Set, bool) {
 	return c.Pinned, false
 }
 
-// Obtain returns a set whose programs are all in its cache. Kubernetes comes from the first source that has it: the user's
-// folder, the cache, the official downloads, conda-forge, a build. Progress goes to out.
+// Obtain returns a set whose programs are all in its cache. Kubernetes comes from the first source that has it: the
+// user's folder, the cache, the official downloads, conda-forge, a build. Progress goes to out.
 func (c Choices) Obtain(ctx context.Context, out io.Writer) (Set, error) {
 	set, _, err := c.Fetch(ctx, out)
 	if err != nil {
 		return set, err
 	}
 	if !Has(set.Cache, set.kubernetes()) {
-		_, _ = fmt.Fprintf(out, "building Kubernetes %s from its Go modules, which takes about ten minutes on two cores\n", set.Versions.Kubernetes)
+		_, _ = fmt.Fprintf(
+			out,
+			"building Kubernetes %s from its Go modules, which takes about ten minutes on two cores\n",
+			set.Versions.Kubernetes,
+		)
 	}
 	return set, Ensure(ctx, out, set.Cache, set.Targets)
 }
@@ -101,9 +105,15 @@ func (s Set) DownloadModules(ctx context.Context) error {
 // source puts targets into a cache.
 type source func(context.Context, folders.Cache, []Target) error
 
-// fetchFrom reports whether the source gave the programs of Kubernetes. A failure is only printed, because another source follows.
+// fetchFrom reports whether the source gave the programs of Kubernetes. A failure is only printed, because another
+// source follows.
 func (s Set) fetchFrom(ctx context.Context, out io.Writer, name string, get source) bool {
-	_, _ = fmt.Fprintf(out, "getting Kubernetes %s from %s, which usually takes under a minute ...\n", s.Versions.Kubernetes, name)
+	_, _ = fmt.Fprintf(
+		out,
+		"getting Kubernetes %s from %s, which usually takes under a minute ...\n",
+		s.Versions.Kubernetes,
+		name,
+	)
 	start := time.Now()
 	lock, err := lockCache(ctx, out, s.Cache)
 	if err == nil {

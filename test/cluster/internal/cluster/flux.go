@@ -16,7 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/test/cluster/internal/state"
 )
 
-// UpFlux installs the CRDs of some folders into a cluster that runs, and starts those of Flux's controllers that do not run.
+// UpFlux installs the CRDs of some folders into a cluster that runs, and starts those of Flux's controllers that do not
+// run.
 func (c *Cluster) UpFlux(ctx context.Context, bin string, definitions []string) error {
 	lock, err := c.lock(ctx)
 	if err != nil {
@@ -56,7 +57,10 @@ func (c *Cluster) install(ctx context.Context, definitions []string) error {
 	for _, folder := range definitions {
 		files = append(files, "--filename="+folder)
 	}
-	for _, verb := range [][]string{{"apply", "--server-side"}, {"wait", "--for=condition=Established", "--timeout=" + c.Timeout.String()}} {
+	for _, verb := range [][]string{
+		{"apply", "--server-side"},
+		{"wait", "--for=condition=Established", "--timeout=" + c.Timeout.String()},
+	} {
 		args := slices.Concat([]string{"--kubeconfig", c.Run.Kubeconfig}, verb, files)
 		if out, err := exec.CommandContext(ctx, filepath.Join(c.Bin, "kubectl"), args...).CombinedOutput(); err != nil {
 			return fmt.Errorf("install the CRDs: kubectl %s: %w: %s", verb[0], err, out)

@@ -30,9 +30,14 @@ func Flux(name, bin string, run folders.Run, ports FluxPorts) Spec {
 	}
 	if name == SourceController {
 		storage := fmt.Sprintf("127.0.0.1:%d", ports.Storage)
-		args = append(args, "--storage-path="+filepath.Join(run.Folder, "artifacts"), "--storage-addr="+storage, "--storage-adv-addr="+storage)
+		args = append(args,
+			"--storage-path="+filepath.Join(run.Folder, "artifacts"),
+			"--storage-addr="+storage,
+			"--storage-adv-addr="+storage,
+		)
 	}
-	// The controllers have no flag for a kubeconfig, and ignore what follows their flags. This marks them as this cluster's.
+	// The controllers have no flag for a kubeconfig, and ignore what follows their flags. This marks them as this
+	// cluster's.
 	args = append(args, "--", "cluster="+run.Folder+"/")
 	return Spec{Name: name, Binary: filepath.Join(bin, name), Args: args, Env: []string{"KUBECONFIG=" + run.Kubeconfig}}
 }
