@@ -2,7 +2,6 @@ package manual_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -25,12 +24,20 @@ func TestTheExamplesOfSiphonAndOrbitGetNoFinding(t *testing.T) {
 	must(t, charts.Orbit().WriteArchives(chartFolder, "4.1.0"))
 
 	// Only the stand-in has a Role for webservice.
-	const onStandIn = `spec: {version: {minor: "10.4"}, chart: {values: {gitlab: {webservice: {rbac: {create: false}}}}}}`
-	const withClickHouse = `spec: {clickhouse: {url: "https://clickhouse.example.com:8443", username: gitlab,
-  database: gitlab_clickhouse_main_production, passwordSecretRef: {name: gitlab-postgresql, key: password}}}`
+	const onStandIn = `
+spec:
+  version: {minor: "10.4"}
+  chart: {values: {gitlab: {webservice: {rbac: {create: false}}}}}`
+	const withClickHouse = `
+spec:
+  clickhouse:
+    url: https://clickhouse.example.com:8443
+    username: gitlab
+    database: gitlab_clickhouse_main_production
+    passwordSecretRef: {name: gitlab-postgresql, key: password}`
 	connection := exampleWith(t, addOnsPage, "orbitRef")
-	core := withPatches(t, read(t, exampleInstance), inNamespace, onStandIn, withClickHouse, connection)
-	secrets := createdSecrets(t, read(t, runPage)+read(t, addOnsPage))
+	core := withPatches(t, readFile(t, exampleInstance), inNamespace, onStandIn, withClickHouse, connection)
+	secrets := createdSecrets(t, readFile(t, runPage)+readFile(t, addOnsPage))
 
 	siphon := withPatches(t, exampleWith(t, addOnsPage, "kind: Siphon"), inNamespace)
 	orbit := withPatches(t, exampleWith(t, addOnsPage, "kind: Orbit"), inNamespace)
@@ -45,6 +52,9 @@ func TestTheExamplesOfSiphonAndOrbitGetNoFinding(t *testing.T) {
 
 			rendered := renderWithoutFindings(t, command, chartFolder, manifests)
 
+			if !strings.Contains(rendered, "clickhouse.example.com") {
+				t.Error("no component reaches ClickHouse")
+			}
 			if strings.Contains(rendered, "http://clickhouse.example.com") {
 				t.Error("a component reaches ClickHouse over plain HTTP")
 			}
@@ -52,15 +62,14 @@ func TestTheExamplesOfSiphonAndOrbitGetNoFinding(t *testing.T) {
 	}
 }
 
+// A real PostgreSQL gets the settings and the role of the page, and then streams a row to that role.
 func TestTheRoleOfASiphonCanReplicate(t *testing.T) {
 	requireVariables(t, "POSTGRESQL_17")
-	settings := strings.Fields(strings.ReplaceAll(blocks(t, addOnsPage, "properties")[0], " = ", "="))
+	settings := strings.Fields(strings.ReplaceAll(codeBlocks(t, addOnsPage, "properties")[0], " = ", "="))
 	server := servers.StartManagedPostgreSQL(t, 17, servers.FreePort(t), settings...)
 	shell := databaseShell{dir: t.TempDir(), port: server.Port}
-	shell.run(
-		t,
-		manual.Script(t, filepath.Join(root, runPage), "psql -h postgresql.example.com -U postgres -d postgres"),
-	)
+	const psqlCommand = "psql -h postgresql.example.com -U postgres -d postgres"
+	shell.run(t, manual.Script(t, filepath.Join(root, runPage), psqlCommand))
 	server.Exec("ALTER ROLE postgres SUPERUSER")
 
 	shell.run(t, manual.Procedures(t, filepath.Join(root, addOnsPage))["Create a Siphon"][0])
@@ -73,10 +82,8 @@ func TestTheRoleOfASiphonCanReplicate(t *testing.T) {
 	shell.run(t, receive+"--create-slot --plugin pgoutput")
 	server.Exec("INSERT INTO projects VALUES ('replicated-project')")
 	end := server.Exec("SELECT pg_current_wal_lsn()")
-	got := shell.run(
-		t,
-		receive+"--start -f - -o proto_version=1 -o publication_names=siphon_publication_main_1 -E "+end,
-	)
+	const start = "--start -f - -o proto_version=1 -o publication_names=siphon_publication_main_1"
+	got := shell.run(t, receive+start+" -E "+end)
 
 	if !strings.Contains(got, "replicated-project") {
 		t.Errorf("replication stream = %q, want the inserted row", got)
@@ -91,6 +98,7 @@ type databaseShell struct {
 	prelude string
 }
 
+// run runs a script that must succeed, with the passwords that the manual's reader has chosen.
 func (s databaseShell) run(t *testing.T, script string) string {
 	t.Helper()
 	variables := fmt.Sprintf(`export PATH="$POSTGRESQL_17:$PATH" PGPASSWORD='%s'
@@ -98,42 +106,4 @@ POSTGRESQL_PASSWORD="gitlab $PGPASSWORD" SIPHON_PASSWORD="siphon $PGPASSWORD" OP
 `, servers.Password)
 	script = strings.ReplaceAll(script, "-h postgresql.example.com", fmt.Sprint("-h 127.0.0.1 -p ", s.port))
 	return mustSucceed(t, s.dir, "bash", "-euo", "pipefail", "-c", variables+s.prelude+script)
-}
-
-func requireVariables(t *testing.T, names ...string) {
-	t.Helper()
-	for _, name := range names {
-		if os.Getenv(name) == "" {
-			t.Skip(name, "is not set")
-		}
-	}
-}
-
-// exampleWith returns the first YAML block of a page that has the text.
-func exampleWith(t *testing.T, page, text string) string {
-	t.Helper()
-	for _, block := range blocks(t, page, "yaml") {
-		if strings.Contains(block, text) {
-			return block
-		}
-	}
-	t.Fatalf("no example of %s has %q", page, text)
-	return ""
-}
-
-func withPatches(t *testing.T, manifest string, patches ...string) string {
-	t.Helper()
-	for _, patch := range patches {
-		manifest = string(patched(t, []byte(manifest), patch))
-	}
-	return manifest
-}
-
-// renderWithoutFindings returns the rendered objects, and fails the test if the manifests get an error or a warning.
-func renderWithoutFindings(t *testing.T, command, chartFolder, manifests string) string {
-	t.Helper()
-	dir := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(dir, "gitlab.yaml"), []byte(manifests), 0o600))
-	mustSucceed(t, dir, command, "validate", "--no-cache", "--fail-on-warning", "--charts", chartFolder, "gitlab.yaml")
-	return mustSucceed(t, dir, command, "render", "--charts", chartFolder, "gitlab.yaml")
 }

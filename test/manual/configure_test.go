@@ -1,9 +1,7 @@
 package manual_test
 
 import (
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -23,47 +21,30 @@ const (
 	runPage       = "docs/gitlab/run.md"
 )
 
-var (
-	createdSecret = regexp.MustCompile(`kubectl -n (\S+) create secret generic (\S+)(.*)`)
-	createdKey    = regexp.MustCompile(`--from-(?:file|literal)=([^=\s]+)=?(\S*)`)
-	namedWorkload = regexp.MustCompile(`\b(deployment|cronjob)/(\S+)`)
-)
+// namedWorkload matches a workload in a kubectl command.
+var namedWorkload = regexp.MustCompile(`\b(deployment|cronjob)/(\S+)`)
 
 // configureEffects has, for each section with a part of a spec, texts that the chart renders only with that part.
 var configureEffects = map[string][]string{
-	"Sign in through OIDC":            {"omniauth/gitlab-oidc/provider", "openid_connect"},
-	"Sign in through LDAP":            {"ldap.example.com", "ldap/main/password"},
-	"Scale webservice and Sidekiq":    {"minReplicas: 3", "maxReplicas: 12", "minReplicas: 4", "maxReplicas: 8"},
-	"Trust a private CA":              {"custom-ca-certificates"},
-	"Use a proxy":                     {"name: https_proxy", "name: no_proxy"},
-	"Enter the licence key":           {"Gitlab.gitlab-license"},
-	"Back up every night":             {"--maximum-backups", "concurrencyPolicy: Forbid", "storage: 100Gi", "ttlSecondsAfterFinished: 43200", "timeZone: Europe/Berlin"},
+	"Sign in through OIDC":         {"omniauth/gitlab-oidc/provider", "openid_connect"},
+	"Sign in through LDAP":         {"ldap.example.com", "ldap/main/password"},
+	"Scale webservice and Sidekiq": {"minReplicas: 3", "maxReplicas: 12", "minReplicas: 4", "maxReplicas: 8"},
+	"Trust a private CA":           {"custom-ca-certificates"},
+	"Use a proxy":                  {"name: https_proxy", "name: no_proxy"},
+	"Enter the licence key":        {"Gitlab.gitlab-license"},
+	"Back up every night": {
+		"--maximum-backups",
+		"concurrencyPolicy: Forbid",
+		"storage: 100Gi",
+		"ttlSecondsAfterFinished: 43200",
+		"timeZone: Europe/Berlin",
+	},
 	"Place pods on nodes":             {"pool: gitlab"},
 	"Pull images with a Secret":       {"name: gitlab-pull"},
 	"Pull images from a mirror":       {"mirror.example.com/cng/"},
 	"Use TLS to PostgreSQL and Redis": {"rediss://", "name: PGSSLMODE"},
 	"Change the hostname":             {"host: git.example.org", "host: kas.example.org"},
 	"Collect GitLab's metrics":        {"kind: ServiceMonitor", "kind: PodMonitor"},
-}
-
-// configureExample is a section of the page with the part of a spec that it shows.
-type configureExample struct{ title, text, spec string }
-
-func configureExamples(t *testing.T) []configureExample {
-	t.Helper()
-	var examples []configureExample
-	for section := range strings.SplitSeq(read(t, configurePage), "\n## ") {
-		title, _, _ := strings.Cut(section, "\n")
-		if title == "Set chart values" { // It names a ConfigMap and a Secret of the reader's.
-			continue
-		}
-		for _, block := range fenced.FindAllStringSubmatch(section, -1) {
-			if strings.HasPrefix(block[3], "spec:") {
-				examples = append(examples, configureExample{title: title, text: section, spec: block[3]})
-			}
-		}
-	}
-	return examples
 }
 
 func TestConfigureGitLabHasNoExampleWithoutAnExpectedEffect(t *testing.T) {
@@ -78,38 +59,27 @@ func TestConfigureGitLabHasNoExampleWithoutAnExpectedEffect(t *testing.T) {
 	}
 }
 
-// TestConfigureGitLabOnThePublishedCharts merges each example into the GitLabCore of "Run GitLab", beside the Secrets that its
-// commands create. It must get no finding, and must reach the rendered objects.
+// TestConfigureGitLabOnThePublishedCharts merges each example into the GitLabCore of "Run GitLab", beside the Secrets
+// that its commands create. It must get no finding, and must reach the rendered objects.
 func TestConfigureGitLabOnThePublishedCharts(t *testing.T) {
-	published := os.Getenv("PUBLISHED_CHARTS")
-	if published == "" {
-		t.Skip("PUBLISHED_CHARTS is not set")
-	}
+	requireVariables(t, "PUBLISHED_CHARTS")
 	command := program.Command(t)
-	secrets := createdSecrets(t, manual.Script(t, filepath.Join(root, runPage), "kubectl -n gitlab create secret generic gitlab-postgresql"))
+	const firstCommand = "kubectl -n gitlab create secret generic gitlab-postgresql"
+	secrets := createdSecrets(t, manual.Script(t, filepath.Join(root, runPage), firstCommand))
+
 	for _, version := range []string{"9.11.4", "10.0.2", "10.1.2", "10.2.4", publishedVersion} {
 		t.Run(version, func(t *testing.T) {
-			archive := "gitlab-" + version + ".tgz"
-			content, err := os.ReadFile(filepath.Join(published, archive))
-			must(t, err)
-			charts := t.TempDir()
-			must(t, os.WriteFile(filepath.Join(charts, archive), content, 0o600))
-			render := func(t *testing.T, manifests string) string {
-				t.Helper()
-				dir := t.TempDir()
-				must(t, os.WriteFile(filepath.Join(dir, "gitlab.yaml"), []byte(manifests+secrets), 0o600))
-				mustSucceed(t, dir, command, "validate", "--no-cache", "--fail-on-warning", "--charts", charts, "gitlab.yaml")
-				return mustSucceed(t, dir, command, "render", "--charts", charts, "gitlab.yaml")
-			}
-			instance := patched(t, []byte(read(t, "examples/gitlab.yaml")),
-				"{metadata: {namespace: gitlab}, spec: {version: {type: Static, minor: null, version: "+version+"}}}")
-			if strings.HasPrefix(version, "9.") {
-				instance = patched(t, instance, "spec: {chart: {values: {postgresql: {install: false}, redis: {install: false}, global: {minio: {enabled: false}}}}}")
-			}
-			before := render(t, string(instance))
+			archive := copyPublishedChart(t, version)
+			chartFolder := filepath.Dir(archive)
+			instance := instanceAtVersion(t, version)
+			before := renderWithoutFindings(t, command, chartFolder, instance+secrets)
+
 			for _, example := range configureExamples(t) {
 				t.Run(example.title, func(t *testing.T) {
-					after := render(t, string(patched(t, instance, example.spec))+createdSecrets(t, example.text))
+					manifests := withPatches(t, instance, example.spec) + createdSecrets(t, example.text) + secrets
+
+					after := renderWithoutFindings(t, command, chartFolder, manifests)
+
 					for _, effect := range configureEffects[example.title] {
 						if strings.Count(after, effect) <= strings.Count(before, effect) {
 							t.Errorf("the example does not add %q to the rendered objects", effect)
@@ -119,7 +89,7 @@ func TestConfigureGitLabOnThePublishedCharts(t *testing.T) {
 					checkEveryPod(t, example.title, after)
 				})
 			}
-			t.Run("Add a Runner", func(t *testing.T) { checkRunnerExample(t, command, filepath.Join(charts, archive)) })
+			t.Run("Add a Runner", func(t *testing.T) { checkRunnerExample(t, command, archive) })
 		})
 	}
 }
@@ -163,22 +133,28 @@ func checkRunnerExample(t *testing.T, command, archive string) {
 	for name, text := range map[string]string{
 		"runner.yaml": manual.Example(t, page, "runner.yaml"),
 		"secret.yaml": createdSecrets(t, script),
-		"kustomization.yaml": "resources: [secret.yaml]\n" +
-			"helmCharts: [{name: gitlab-runner, releaseName: gitlab-runner, namespace: gitlab-runner, valuesFile: runner.yaml}]\n",
+		"kustomization.yaml": `
+resources: [secret.yaml]
+helmCharts: [{name: gitlab-runner, releaseName: gitlab-runner, namespace: gitlab-runner, valuesFile: runner.yaml}]
+`,
 	} {
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
+
 	mustSucceed(t, dir, command, "validate", "--no-cache", "--fail-on-warning", "kustomization.yaml")
 	rendered := mustSucceed(t, dir, command, "render", "kustomization.yaml")
+
 	checkNamesInCommands(t, script, rendered)
-	for _, want := range []string{"https://gitlab.example.com", "kind: RoleBinding", "serviceAccountName: gitlab-runner"} {
+	wantTexts := []string{"https://gitlab.example.com", "kind: RoleBinding", "serviceAccountName: gitlab-runner"}
+	for _, want := range wantTexts {
 		if !strings.Contains(rendered, want) {
 			t.Errorf("the Runner's objects do not have %q", want)
 		}
 	}
 }
 
-// checkNamesInCommands requires that the rendered objects use each Secret that a section creates, and have each workload that it names.
+// checkNamesInCommands requires that the rendered objects use each Secret that a section creates, and have each
+// workload that it names.
 func checkNamesInCommands(t *testing.T, section, rendered string) {
 	t.Helper()
 	for _, secret := range createdSecret.FindAllStringSubmatch(section, -1) {
@@ -186,6 +162,7 @@ func checkNamesInCommands(t *testing.T, section, rendered string) {
 			t.Errorf("no object uses the Secret %s", secret[2])
 		}
 	}
+
 	objects := map[string]bool{}
 	for document := range strings.SplitSeq(rendered, "\n---\n") {
 		var object metav1.PartialObjectMetadata
@@ -199,53 +176,46 @@ func checkNamesInCommands(t *testing.T, section, rendered string) {
 	}
 }
 
-// createdSecrets returns the manifests of the Secrets that the commands of a section create.
-func createdSecrets(t *testing.T, section string) string {
+// copyPublishedChart copies one version of GitLab's chart into a folder of its own, and returns the path of the copy.
+func copyPublishedChart(t *testing.T, version string) string {
 	t.Helper()
-	var manifests strings.Builder
-	for _, command := range createdSecret.FindAllStringSubmatch(section, -1) {
-		secret := corev1.Secret{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: command[1], Name: command[2]},
-			StringData: map[string]string{},
-		}
-		for _, key := range createdKey.FindAllStringSubmatch(command[3], -1) {
-			secret.StringData[key[1]] = secretContent(t, key[2])
-		}
-		text, err := yaml.Marshal(secret)
-		must(t, err)
-		fmt.Fprintf(&manifests, "---\n%s", text)
-	}
-	return manifests.String()
+	name := "gitlab-" + version + ".tgz"
+	content, err := os.ReadFile(filepath.Join(os.Getenv("PUBLISHED_CHARTS"), name))
+	must(t, err)
+
+	archive := filepath.Join(t.TempDir(), name)
+	must(t, os.WriteFile(archive, content, 0o600))
+	return archive
 }
 
-// secretContent returns the file of that name that the manual shows. Passwords and other files are the reader's own.
-func secretContent(t *testing.T, source string) string {
+// instanceAtVersion returns the GitLabCore of "Run GitLab" for a chart version, without the services that 9.x bundles.
+func instanceAtVersion(t *testing.T, version string) string {
 	t.Helper()
-	if source == "config.json" {
-		return `{"auths": {}}`
+	patches := []string{inNamespace, "spec: {version: {type: Static, minor: null, version: " + version + "}}"}
+	if strings.HasPrefix(version, "9.") {
+		const noServices = "postgresql: {install: false}, redis: {install: false}, global: {minio: {enabled: false}}"
+		patches = append(patches, chartValues(noServices))
 	}
-	if source == "oidc.yaml" {
-		return manual.Example(t, filepath.Join(root, configurePage), source)
-	}
-	for _, block := range blocks(t, runPage, "yaml") {
-		if source == "connection.yaml" && strings.HasPrefix(block, "provider:") {
-			return block
-		}
-	}
-	return "content-from-the-reader"
+	return withPatches(t, readFile(t, exampleInstance), patches...)
 }
 
-// mustSucceed returns the standard output of a program.
-func mustSucceed(t *testing.T, dir, name string, args ...string) string {
+// configureExample is a section of the page with the part of a spec that it shows.
+type configureExample struct{ title, text, spec string }
+
+// configureExamples returns the blocks of the page that start with "spec:".
+func configureExamples(t *testing.T) []configureExample {
 	t.Helper()
-	var stderr strings.Builder
-	cmd := exec.CommandContext(t.Context(), name, args...)
-	cmd.Dir = dir
-	cmd.Stderr = &stderr
-	output, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("%s: %v\n%s%s", strings.Join(args, " "), err, output, &stderr)
+	var examples []configureExample
+	for section := range strings.SplitSeq(readFile(t, configurePage), "\n## ") {
+		title, _, _ := strings.Cut(section, "\n")
+		if title == "Set chart values" { // It names a ConfigMap and a Secret of the reader's.
+			continue
+		}
+		for _, block := range fenced.FindAllStringSubmatch(section, -1) {
+			if strings.HasPrefix(block[3], "spec:") {
+				examples = append(examples, configureExample{title: title, text: section, spec: block[3]})
+			}
+		}
 	}
-	return string(output)
+	return examples
 }

@@ -25,29 +25,31 @@ type header struct {
 }
 
 // validateExamples checks resources with the command, and configuration and kustomization files against their schemas.
-// Files of other programs, such as CI systems, must be valid YAML.
+// Files of other programs, such as CI systems, must be valid YAML. TestManual calls it once the command is installed.
 func validateExamples(t *testing.T) {
-	shelf := t.TempDir()
+	chartFolder := t.TempDir()
 	for _, chart := range charts.All() {
-		must(t, chart.WriteArchives(shelf, chart.Versions()...))
+		must(t, chart.WriteArchives(chartFolder, chart.Versions()...))
 	}
 	pages, err := fs.Glob(os.DirFS(root), "docs/*/*.md")
 	must(t, err)
+
 	resources := 0
 	for _, page := range pages {
-		for n, example := range blocks(t, page, "yaml") {
+		for n, example := range codeBlocks(t, page, "yaml") {
 			t.Run(fmt.Sprint(page, "#", n+1), func(t *testing.T) {
 				document, err := yaml.YAMLToJSONStrict([]byte(example))
 				must(t, err)
-				var h header
-				must(t, yaml.Unmarshal(document, &h))
+				var keys header
+				must(t, yaml.Unmarshal(document, &keys))
+
 				switch {
-				case h.Metadata.Name != "":
+				case keys.Metadata.Name != "":
 					resources++
-					validateResource(t, example, shelf)
-				case h.APIVersion == kustomize.KustomizationVersion:
+					validateResource(t, example, chartFolder)
+				case keys.APIVersion == kustomize.KustomizationVersion:
 					must(t, new(kustomize.Kustomization).Unmarshal(document))
-				case h.Version > 0:
+				case keys.Version > 0:
 					validateConfiguration(t, string(document))
 				}
 			})
@@ -58,27 +60,36 @@ func validateExamples(t *testing.T) {
 	}
 }
 
-func validateResource(t *testing.T, example, shelf string) {
+// validateResource checks that a manifest passes "portcullis validate" and has no unknown field.
+func validateResource(t *testing.T, example, chartFolder string) {
 	t.Helper()
 	dir := t.TempDir()
 	// With an origin, the sources that an example names are other repositories, whose paths need not exist here.
-	run(t, dir, "bash", "-c", "git init -q && git remote add origin https://git.example.com/manual")
+	mustSucceed(t, dir, "bash", "-c", "git init -q && git remote add origin https://git.example.com/manual")
 	must(t, os.WriteFile(filepath.Join(dir, "example.yaml"), []byte(example), 0o600))
-	output, code := run(t, dir, "portcullis", "validate", "--no-cache", "--allow-unchecked", "--charts", shelf, "example.yaml")
-	if code != 0 || strings.Contains(output, "[FieldUnknown]") {
-		t.Errorf("exit code %d:\n%s", code, output)
+
+	output, exitCode := runProgram(t, dir, "portcullis",
+		"validate", "--no-cache", "--allow-unchecked", "--charts", chartFolder, "example.yaml")
+
+	if exitCode != 0 {
+		t.Errorf("exit code = %d, want 0:\n%s", exitCode, output)
+	}
+	if strings.Contains(output, "[FieldUnknown]") {
+		t.Errorf("the example has an unknown field:\n%s", output)
 	}
 }
 
+// validateConfiguration checks a .portcullis.yaml, given as JSON, against the schema that the command prints.
 func validateConfiguration(t *testing.T, document string) {
 	t.Helper()
-	text, _ := run(t, t.TempDir(), "portcullis", "schema", "config")
+	text := mustSucceed(t, t.TempDir(), "portcullis", "schema", "config")
 	definition, err := jsonschema.UnmarshalJSON(strings.NewReader(text))
 	must(t, err)
 	compiler := jsonschema.NewCompiler()
 	must(t, compiler.AddResource("config.json", definition))
 	schema, err := compiler.Compile("config.json")
 	must(t, err)
+
 	value, err := jsonschema.UnmarshalJSON(strings.NewReader(document))
 	must(t, err)
 	must(t, schema.Validate(value))

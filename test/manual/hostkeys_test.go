@@ -42,15 +42,17 @@ var shellPods = map[string]func(t *testing.T, dir string, keys map[string]string
 	"from chart 10.6":   writeMountedKeys,
 }
 
+// The commands of "Recover a lost Secret" copy the SSH host keys into a Secret, and leave no copy on the disk.
 func TestTheHostKeysAreRecoveredFromAPod(t *testing.T) {
 	for shape, writePod := range shellPods {
 		t.Run(shape, func(t *testing.T) {
 			dir := t.TempDir()
-			requireNoRecovery(t, dir, "") // The first pod has neither folder, which must not hinder the next attempt.
+			// A failed attempt on a pod without keys must not hinder the next one.
+			requireNoRecovery(t, dir, "")
 			writePod(t, dir, hostKeys)
 
 			if output, err := recoverHostKeys(t, dir, ""); err != nil {
-				t.Fatalf("%v: %s", err, output)
+				t.Fatalf("the commands failed: %v\n%s", err, output)
 			}
 
 			if diff := cmp.Diff(hostKeys, readMatchingFiles(t, dir, "secret/*")); diff != "" {
@@ -64,33 +66,53 @@ func TestTheHostKeysAreRecoveredFromAPod(t *testing.T) {
 }
 
 func TestAFailedRecoveryOfHostKeysCreatesNoSecret(t *testing.T) {
-	failures := map[string]struct {
+	tests := []struct {
+		name  string
 		keys  map[string]string
-		setup string
+		setup string // Shell code that overrides a function of kubectlOnFolders.
 	}{
-		"no keys":                {},
-		"only a public key":      {keys: map[string]string{"ssh_host_rsa_key.pub": "public RSA\n"}},
-		"an empty private key":   {keys: map[string]string{"ssh_host_rsa_key": ""}},
-		"no pod":                 {keys: hostKeys, setup: `in_pod() { return 1; }`},
-		"the output is lost":     {keys: hostKeys, setup: `in_pod() { "$@" >/dev/null; }`},
-		"exec fails after a key": {keys: hostKeys, setup: `in_pod() { "$@"; return 1; }`},
+		{name: "no keys"},
+		{
+			name: "only a public key",
+			keys: map[string]string{"ssh_host_rsa_key.pub": "public RSA\n"},
+		},
+		{
+			name: "an empty private key",
+			keys: map[string]string{"ssh_host_rsa_key": ""},
+		},
+		{
+			name:  "no pod",
+			keys:  hostKeys,
+			setup: `in_pod() { return 1; }`,
+		},
+		{
+			name:  "the output is lost",
+			keys:  hostKeys,
+			setup: `in_pod() { "$@" >/dev/null; }`,
+		},
+		{
+			name:  "exec fails after a key",
+			keys:  hostKeys,
+			setup: `in_pod() { "$@"; return 1; }`,
+		},
 	}
 
 	for shape, writePod := range shellPods {
-		for name, failure := range failures {
-			t.Run(shape+"/"+name, func(t *testing.T) {
+		for _, tt := range tests {
+			t.Run(shape+"/"+tt.name, func(t *testing.T) {
 				dir := t.TempDir()
-				writePod(t, dir, failure.keys)
-				requireNoRecovery(t, dir, failure.setup)
+				writePod(t, dir, tt.keys)
+				requireNoRecovery(t, dir, tt.setup)
 			})
 		}
 	}
 }
 
+// requireNoRecovery checks that the commands fail and create no Secret.
 func requireNoRecovery(t *testing.T, dir, setup string) {
 	t.Helper()
 	if output, err := recoverHostKeys(t, dir, setup); err == nil {
-		t.Errorf("the commands succeeded: %s", output)
+		t.Errorf("the commands succeeded, want them to fail: %s", output)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "secret")); err == nil {
 		t.Error("the commands created a Secret")
@@ -134,6 +156,7 @@ func writeMountedKeys(t *testing.T, dir string, keys map[string]string) {
 	}
 }
 
+// writeKeyFiles creates a folder with one read-only file for each key.
 func writeKeyFiles(t *testing.T, folder string, keys map[string]string) {
 	t.Helper()
 	must(t, os.MkdirAll(folder, 0o700))

@@ -23,6 +23,7 @@ type mockGitLab struct {
 	key       *rsa.PrivateKey
 }
 
+// startMockGitLab starts an OIDC issuer with a new signing key, and a server that accepts any audit event.
 func startMockGitLab(t *testing.T) *mockGitLab {
 	t.Helper()
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
@@ -41,6 +42,7 @@ func startMockGitLab(t *testing.T) *mockGitLab {
 	return &mockGitLab{issuer: issuer, auditSink: auditSink, key: key}
 }
 
+// certificate returns the issuer's self-signed TLS certificate as PEM.
 func (g *mockGitLab) certificate() []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: g.issuer.Certificate().Raw})
 }
@@ -48,8 +50,14 @@ func (g *mockGitLab) certificate() []byte {
 // token returns a JWT with the claims of GitLab's own login.
 func (g *mockGitLab) token(t *testing.T) string {
 	t.Helper()
-	claims := fmt.Sprintf(`{"iss": %q, "iat": %d, "aud": "https://openbao.example.com", "sub": "gitlab_secrets_manager",
-		"secrets_manager_scope": "privileged", "user_id": "1"}`, g.issuer.URL, time.Now().Unix())
+	claims := fmt.Sprintf(`{
+		"iss": %q,
+		"iat": %d,
+		"aud": "https://openbao.example.com",
+		"sub": "gitlab_secrets_manager",
+		"secrets_manager_scope": "privileged",
+		"user_id": "1"
+	}`, g.issuer.URL, time.Now().Unix())
 	signed := base64URL([]byte(`{"alg": "RS256"}`)) + "." + base64URL([]byte(claims))
 
 	digest := sha256.Sum256([]byte(signed))
@@ -58,6 +66,7 @@ func (g *mockGitLab) token(t *testing.T) string {
 	return signed + "." + base64URL(signature)
 }
 
+// answerWith returns a handler that always sends this JSON.
 func answerWith(body string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -65,4 +74,5 @@ func answerWith(body string) http.HandlerFunc {
 	}
 }
 
+// base64URL encodes a part of a JWT or of its key.
 func base64URL(data []byte) string { return base64.RawURLEncoding.EncodeToString(data) }

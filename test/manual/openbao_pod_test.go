@@ -32,6 +32,7 @@ type openBaoPod struct {
 	process *exec.Cmd
 }
 
+// startPod renders a GitLabCore, and starts OpenBao as its Deployment describes it.
 func (s openBaoSite) startPod(t *testing.T, instance string) openBaoPod {
 	t.Helper()
 	rendered := renderWithoutFindings(t, s.command, os.Getenv("PUBLISHED_CHARTS"), instance)
@@ -42,16 +43,15 @@ func (s openBaoSite) startPod(t *testing.T, instance string) openBaoPod {
 
 	// Outside a cluster, OpenBao cannot label its pod. The API server says whether the pod would be allowed to.
 	spec := deployment.Spec.Template.Spec
+	account := "system:serviceaccount:gitlab:" + spec.ServiceAccountName
 	for _, verb := range []string{"get", "patch"} {
-		s.shell.run(
-			t,
-			"kubectl -n gitlab auth can-i "+verb+" pods --as=system:serviceaccount:gitlab:"+spec.ServiceAccountName,
-		)
+		s.shell.run(t, "kubectl -n gitlab auth can-i "+verb+" pods --as="+account)
 	}
 
 	pod := openBaoPod{site: s, address: fmt.Sprint("127.0.0.1:", servers.FreePort(t)), files: t.TempDir()}
 	pod.mountSecrets(t, spec)
 	pod.write(t, "config.json", pod.onLoopback(t, settings))
+
 	pod.process = exec.Command(os.Getenv("OPENBAO"), "server", "-config", filepath.Join(pod.files, "config.json"))
 	pod.process.Dir = pod.files
 	pod.process.Env = pod.environment(t, spec.Containers[0])
@@ -112,6 +112,7 @@ telemetry: null`, p.address, servers.FreePort(t))
 	return content
 }
 
+// mountSecrets writes the keys of Secrets to the paths at which the container mounts them.
 func (p openBaoPod) mountSecrets(t *testing.T, spec corev1.PodSpec) {
 	t.Helper()
 	for _, volume := range spec.Volumes {
@@ -123,6 +124,7 @@ func (p openBaoPod) mountSecrets(t *testing.T, spec corev1.PodSpec) {
 	}
 }
 
+// environment returns the container's variables that come from Secrets, and points OpenBao to the pod's files.
 func (p openBaoPod) environment(t *testing.T, container corev1.Container) []string {
 	t.Helper()
 	variables := []string{"HOME=" + p.files, "SSL_CERT_DIR=" + filepath.Join(p.files, "etc/ssl/certs")}
@@ -135,6 +137,7 @@ func (p openBaoPod) environment(t *testing.T, container corev1.Container) []stri
 	return variables
 }
 
+// secretValue reads a key, which must not be empty, from the API server.
 func (p openBaoPod) secretValue(t *testing.T, name, key string) []byte {
 	t.Helper()
 	var secret corev1.Secret
@@ -145,6 +148,7 @@ func (p openBaoPod) secretValue(t *testing.T, name, key string) []byte {
 	return secret.Data[key]
 }
 
+// write creates a file in the pod's file system.
 func (p openBaoPod) write(t *testing.T, path string, content []byte) {
 	t.Helper()
 	file := filepath.Join(p.files, path)

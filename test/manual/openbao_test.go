@@ -22,13 +22,6 @@ const (
 	onPublishedChart = "spec: {version: {type: Static, minor: null, version: " + publishedVersion + "}}"
 )
 
-// instanceWithOpenBao returns the GitLabCore of "Run GitLab" after the setup of OpenBao and the patches.
-func instanceWithOpenBao(t *testing.T, patches ...string) string {
-	t.Helper()
-	setup := exampleWith(t, openBaoPage, "serviceAccount")
-	return withPatches(t, withPatches(t, read(t, exampleInstance), inNamespace, onPublishedChart, setup), patches...)
-}
-
 func TestTheExamplesOfOpenBaoGetNoFindingOnThePublishedChart(t *testing.T) {
 	requireVariables(t, "PUBLISHED_CHARTS")
 	command := program.Command(t)
@@ -36,7 +29,7 @@ func TestTheExamplesOfOpenBaoGetNoFindingOnThePublishedChart(t *testing.T) {
 	tests := []struct{ name, manifest, want string }{
 		{
 			name:     "the sample",
-			manifest: withPatches(t, read(t, componentsSample), onPublishedChart),
+			manifest: withPatches(t, readFile(t, componentsSample), onPublishedChart),
 			want:     "secretName: openbao-tls",
 		},
 		{
@@ -90,19 +83,15 @@ func TestARealOpenBaoThatIsSetUpByThePageAcceptsALogin(t *testing.T) {
 	pod.stop()
 
 	t.Log("trusting the CA of the mock")
-	site.shell.run(
-		t,
-		manual.Script(t, filepath.Join(root, configurePage), "kubectl -n gitlab create secret generic company-ca"),
-	)
+	const createCASecret = "kubectl -n gitlab create secret generic company-ca"
+	site.shell.run(t, manual.Script(t, filepath.Join(root, configurePage), createCASecret))
 	pod = site.startPod(t, instanceWithOpenBao(t, privateCA))
 	pod.awaitLoginAnswer(t, "client_token")
 
 	t.Log("recovering a deleted unseal key from the pod")
 	site.shell.run(t, "kubectl -n gitlab delete secret gitlab-openbao-unseal")
-	site.shell.run(
-		t,
-		fmt.Sprintf("namespace=gitlab name=gitlab pod_files=%q\n", pod.files)+steps["Recover the unseal key"][0],
-	)
+	variables := fmt.Sprintf("namespace=gitlab name=gitlab pod_files=%q\n", pod.files)
+	site.shell.run(t, variables+steps["Recover the unseal key"][0])
 	pod.stop()
 
 	t.Log("stopping and starting OpenBao for a restore")
@@ -140,6 +129,7 @@ const playedKubectl = `kubectl() {
 }
 `
 
+// newOpenBaoSite starts an API server, PostgreSQL and a mock of GitLab, and writes the certificates.
 func newOpenBaoSite(t *testing.T) openBaoSite {
 	t.Helper()
 	site := openBaoSite{command: program.Command(t), cluster: world.Start(t, world.Own(t)), gitLab: startMockGitLab(t)}
@@ -162,4 +152,12 @@ func (s openBaoSite) generateSecrets(t *testing.T, instance string) {
 kubectl -n gitlab create secret generic "$name-openbao-audit-secret" --from-literal=token=example
 kubectl -n gitlab get secret "$name-openbao-unseal" ||
   openssl rand 32 | kubectl -n gitlab create secret generic "$name-openbao-unseal" --from-file=key=/dev/stdin`)
+}
+
+// instanceWithOpenBao returns the GitLabCore of "Run GitLab" after the setup of OpenBao and the patches.
+func instanceWithOpenBao(t *testing.T, patches ...string) string {
+	t.Helper()
+	setup := exampleWith(t, openBaoPage, "serviceAccount")
+	instance := withPatches(t, readFile(t, exampleInstance), inNamespace, onPublishedChart, setup)
+	return withPatches(t, instance, patches...)
 }
