@@ -166,7 +166,7 @@ func TestPostBuildVariablesAreCheckedForTheInstalledFlux(t *testing.T) {
 	})
 }
 
-// Flux compiles the CEL expressions of a Kustomization, and requires a boolean result.
+// Flux compiles the CEL expressions of a Kustomization, and requires readyExpr to have the type bool.
 func TestFluxRefusesAnInvalidExpression(t *testing.T) {
 	withReadyExpr := func(text string) Files {
 		return addKustomizationWith("dependsOn: [{name: flux-system, readyExpr: '" + text + "'}]")
@@ -174,7 +174,7 @@ func TestFluxRefusesAnInvalidExpression(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
-			Name:         "refuses a result that is not a boolean",
+			Name:         "refuses a result that is not known to be a boolean",
 			Files:        withReadyExpr("dep.status.ready"),
 			WantExitCode: 1,
 			WantFindings: []string{"error FieldInvalid"},

@@ -54,7 +54,7 @@ func TestAnEditOfAnOverlayReachesTheObjectsOfItsChart(t *testing.T) {
 }
 
 // A patch needs a target in one of the charts, and no object may come twice. Each mistake is one error.
-func TestABuildWithChartsFailsOnlyWhereKustomizeWould(t *testing.T) {
+func TestABuildWithChartsFailsOnlyForAMissingPatchTargetOrADuplicate(t *testing.T) {
 	const (
 		secondRelease = "  - {name: store, releaseName: second, namespace: other}\n"
 		missingChart  = "  - {name: other, repo: 'https://charts.example.com', version: 1.0.0}\n"

@@ -20,7 +20,7 @@ type referencePair struct {
 	mayComeWithCluster bool // A reference to a name that no file has is no mistake.
 }
 
-// referencePairs returns a pair for each kind of reference that the checker follows.
+// referencePairs returns the pairs for all tested kinds of reference.
 func referencePairs() []referencePair {
 	return slices.Concat(kubernetesPairs(), addOnPairs(), admissionPairs(), gitOpsPairs())
 }

@@ -53,7 +53,7 @@ func TestAChangeThatMakesArgoCDDeleteAClaimIsDataLoss(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name:  "accepts a removed CRD",
+			Name:  "accepts a removed CRD, which Argo CD does not prune",
 			Files: ArgoRelease{Template: Removed(DiskCRD{Group: "example.com"}.YAML()), Spec: AutomatedPrune}.Files(),
 		},
 		{

@@ -9,8 +9,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A ResourceSet of the Flux operator prunes and forces its objects as a Kustomization does, with annotations of its
-// own.
+// A ResourceSet of the Flux operator prunes and forces its objects as a Kustomization does,
+// with annotations of its own.
 func TestAResourceSetThatDeletesAClaimIsDataLoss(t *testing.T) {
 	const inlineConfigMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: web}}, "
 	changedClass := "storageClassName: " + Changed("a", "b")

@@ -39,8 +39,8 @@ func TestAnInvalidValueIsReportedOnlyIfItIsNew(t *testing.T) {
 	})
 }
 
-// A new CRD or a new source of values makes a release render again, which must not turn its old findings into new
-// ones.
+// A new CRD or a new source of values makes a release render again,
+// which must not turn its old findings into new ones.
 func TestExistingFindingsStayExistingWhenAReleaseIsCheckedAgain(t *testing.T) {
 	const needsLiveSecret = `{{ if not (lookup "v1" "Secret" "web" "a") }}{{ fail "no" }}{{ end }}`
 	newCRD := Files{"apps/crd.yaml": Added(DiskCRD{Group: "example.com"}.YAML())}

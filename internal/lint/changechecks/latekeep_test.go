@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Each setting makes an owner annotate its objects so that they stay. It protects only the objects that it has
-// reached.
+// Each setting makes an owner annotate its objects so that they stay.
+// It protects only the objects that it has reached.
 func TestAKeepAnnotationMustArriveBeforeTheRemoval(t *testing.T) {
 	tests := []struct {
 		name    string

@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A claim moves from the Kustomization apps to storage. Each of them may apply the commit with its old or its new
-// spec.
+// A claim moves from the Kustomization apps to storage.
+// Each of them may apply the commit with its old or its new spec.
 func TestAHandoverIsSafeOnlyIfEveryOrderOfSpecsKeepsTheClaim(t *testing.T) {
 	type move struct{ appsSpec, newOwner string }
 	moveClaim := func(m move) Files {

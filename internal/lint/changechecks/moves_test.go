@@ -7,7 +7,7 @@ import (
 )
 
 // A claim that moves survives only if its new owner adopts it before the old owner deletes it.
-func TestAMoveThatTheNewOwnerCannotTakeOverIsDataLoss(t *testing.T) {
+func TestAMoveThatTheNewOwnerMayNotTakeOverInTimeIsDataLoss(t *testing.T) {
 	const failsOnShared = "syncPolicy: {automated: {prune: true}, syncOptions: [FailOnSharedResource=true]}"
 
 	RunCases(t, []Case{

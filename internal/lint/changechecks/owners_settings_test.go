@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Whether a claim is recreated depends on the object that the cluster already has.
-func TestTheSettingsOfTheLiveClaimDecideALoss(t *testing.T) {
+// Whether a claim is recreated depends on its live options, its hook's delete policy and its name.
+func TestAForcedOrHookClaimIsLostOnlyIfTheLiveClaimIsDeleted(t *testing.T) {
 	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
 		{
 			Name: "refuses a new class while the live claim still has Force=true",

@@ -7,8 +7,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Since Kubernetes 1.30, the API server accepts an invalid value that an update leaves as it is (validation
-// ratcheting).
+// Since Kubernetes 1.30,
+// the API server accepts an invalid value that an update leaves as it is (validation ratcheting).
 func TestAStricterCRDOnlyWarnsOfValuesThatAreAlreadyStored(t *testing.T) {
 	stricterCRD := DiskCRD{
 		Group:      "example.com",

@@ -62,7 +62,7 @@ func TestAnUnlistedRootPrunesItselfOnlyIfItBuilds(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name: "accepts an Argo CD root whose whole folder is removed",
+			Name: "accepts a manually synced Argo CD root whose whole folder is removed",
 			Files: Files{
 				"apps/all.yaml": Removed(
 					Application{Name: "root", Metadata: ResourcesFinalizer, Path: "apps"}.YAML() + dataClaim,

@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A resource is checked against the CRD that the cluster runs. It fails for good if its failure holds the new CRD
-// back.
+// A resource is checked against the CRD that the cluster runs.
+// It fails for good if its failure holds the new CRD back.
 func TestAResourceThatBlocksTheUpdateOfItsOwnCRDIsRefused(t *testing.T) {
 	// operatorChart has a CRD that gets the field size if the value next is set.
 	operatorChart := WebChart(DiskCRD{

@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The files, the spec and the variables of a Kustomization arrive separately. Each state in between must keep the
-// data.
+// The files, the spec and the variables of a Kustomization arrive separately.
+// Each state in between must keep the data.
 func TestAKustomizationMayBuildTheNewFilesWithItsOldSettings(t *testing.T) {
 	claimNamedByVariable := Claim{Name: "'" + Changed("prod", "${ENV:=dev}") + "'", Namespace: "web"}.YAML()
 	moveNameToVariable := func(spec string) Files {

@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The storage class fast moves into a variable. The old spec lacks the variable, and so applies the default class
-// slow.
+// The storage class fast moves into a variable.
+// The old spec lacks the variable, and so applies the default class slow.
 func TestAnOldSpecWithForceReplacesAClaimWhoseVariableIsNew(t *testing.T) {
 	type settings struct{ force, claimMetadata, newClass string }
 	moveClassToVariable := func(s settings) Files {

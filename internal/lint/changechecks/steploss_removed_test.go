@@ -7,7 +7,7 @@ import (
 )
 
 // A Kustomization may or may not apply the commit before its parent deletes it.
-func TestARemovedKustomizationDeletesItsClaimUnlessBothRevisionsProtectIt(t *testing.T) {
+func TestARemovedKustomizationDeletesAClaimThatEitherRevisionLeavesUnprotected(t *testing.T) {
 	RunCases(t, []Case{
 		{
 			Name: "refuses the removal even if another Kustomization is not built",

@@ -7,7 +7,7 @@ import (
 )
 
 // Argo CD recreates a hook, and an object with Force=true and Replace=true, in each sync that applies it.
-func TestASyncDeletesAClaimWhoseOptionsChangeWithIt(t *testing.T) {
+func TestASyncDeletesAForcedOrHookClaimThatItApplies(t *testing.T) {
 	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 	appliesOutOfSyncOnly := automatedSyncWith("ApplyOutOfSyncOnly=true")
 	getsReplace := automatedSyncWith(Added("Replace=true"))
@@ -43,7 +43,7 @@ func TestASyncDeletesAClaimWhoseOptionsChangeWithIt(t *testing.T) {
 			WantOutput:   "Force=true with Replace=true",
 		},
 		{
-			Name: "accepts a forced claim that becomes a hook that no sync runs",
+			Name: "accepts a claim that becomes a forced hook that no sync runs",
 			Files: ArgoRelease{
 				Template: Claim{
 					Name:      "data",

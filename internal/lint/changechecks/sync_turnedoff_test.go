@@ -6,13 +6,18 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Every sync recreates a forced claim or a hook. The Application may still sync the commit that turns automated sync
-// off.
+// Every sync recreates a forced claim or a hook.
+// The Application may still sync the commit that turns automated sync off.
 func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 	syncTurnedOff := "syncPolicy: {" + Removed("automated: {prune: true}") + "}"
 	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 	removedExtraneousObject := Removed(
-		EmptyConfigMap("a, annotations: {argocd.argoproj.io/compare-options: IgnoreExtraneous}"),
+		Object{
+			Kind:        "ConfigMap",
+			Name:        "a",
+			Namespace:   "web",
+			Annotations: "argocd.argoproj.io/compare-options: IgnoreExtraneous",
+		}.YAML(),
 	)
 	serviceWithFewerPorts := Object{
 		Kind:        "Service",

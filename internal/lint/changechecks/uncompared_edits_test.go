@@ -62,7 +62,7 @@ func TestAnEditThatReachesAFailingBuildIsNotCompared(t *testing.T) {
 	})
 }
 
-// Argo CD plugins and OCI artifacts are never built.
+// Argo CD plugins are not run, and the OCI artifact is not available.
 func TestAnEditThatReachesAPluginOrAnArtifactIsNotChecked(t *testing.T) {
 	editBesidePlugin := func(file string) Files {
 		return Files{

@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Without the objects of the base, nobody can tell what a change deletes. Exit code 2 says that the check is
-// incomplete.
+// Without the objects of the base, nobody can tell what a change deletes.
+// Exit code 2 says that the check is incomplete.
 func TestAnEditOfAReleaseThatDidNotRenderIsNotCompared(t *testing.T) {
 	const failingTemplate = `{{ fail "no" }}`
 

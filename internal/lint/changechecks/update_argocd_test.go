@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The API server refuses a change of an immutable field, unless Argo CD recreates the object or leaves the field
-// alone.
+// The API server refuses a change of an immutable field,
+// unless Argo CD recreates the object or leaves the field alone.
 func TestArgoCDCannotUpdateAnImmutableField(t *testing.T) {
 	RunCases(t, []Case{
 		{

@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The API server refuses a change of an immutable field, such as the image of a Job, unless the object is created
-// anew.
+// The API server refuses a change of an immutable field, such as the image of a Job,
+// unless the object is created anew.
 func TestFluxCannotUpdateAnImmutableField(t *testing.T) {
 	RunCases(t, []Case{
 		{

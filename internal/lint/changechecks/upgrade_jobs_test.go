@@ -6,7 +6,7 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The pod of a Job is immutable. The revision and the clock change in every upgrade, in a name as well as in a pod.
+// The pod of a Job is immutable. The revision and the date count as new in every upgrade, in a name as in a pod.
 func TestAnUpgradeCannotChangeAJobThatKeepsItsName(t *testing.T) {
 	changedValues := "values: {a: " + Changed("1", "2") + "}"
 

@@ -7,7 +7,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A workload under a new name, namespace, cluster or kind starts without its data, even if the old claim is kept.
+// A workload that gets a new claim with its new name, namespace, cluster or kind starts without its data,
+// even if the old claim is kept.
 func TestAWorkloadThatIsRenamedOrMovedMustKeepItsClaim(t *testing.T) {
 	const (
 		dataMount     = "{name: v, mountPath: /data}"

@@ -7,8 +7,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A workload that mounts another claim starts without its data. That is certain if the claim is new and nothing fills
-// it.
+// A workload that mounts another claim starts without its data.
+// That is certain if the claim is new and nothing fills it.
 func TestAWorkloadThatSwitchesToAnEmptyClaimIsDataLoss(t *testing.T) {
 	const dataMount = "{name: v, mountPath: /data}"
 	switchesToNextClaim := deploymentWithClaim{
