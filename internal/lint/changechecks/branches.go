@@ -49,7 +49,24 @@ func checkRootBranches(ctx context.Context, comparison *compare.Comparison) []Fi
 		}
 	}
 
-	return findings
+	return slices.DeleteFunc(slices.Clone(findings), func(warning Finding) bool {
+		return slices.ContainsFunc(findings, func(other Finding) bool {
+			return generatesSource(other.Subject, warning.Subject)
+		})
+	})
+}
+
+// generatesSource reports whether a resource is the FluxInstance that creates a GitRepository.
+// A warning about the instance then covers both, at the field that the user wrote.
+func generatesSource(resource, source *compare.Node) bool {
+	if resource.Kind != flux.KindInstance || source.Kind != kindGitRepository {
+		return false
+	}
+
+	generated := flux.SyncObjects(resource.Object)[0]
+	return resource.Entry.Cluster == source.Entry.Cluster &&
+		values.StringAt(generated, "metadata", "namespace") == source.ID.Namespace &&
+		values.StringAt(generated, "metadata", "name") == source.ID.Name
 }
 
 func featureBranchFault(resource *compare.Node, source rootSource, branch string) finding.Fault {

@@ -85,10 +85,10 @@ func TestAFluxSourceThatMovesToAFeatureBranchGetsAWarning(t *testing.T) {
 			}),
 		},
 		{
-			// The second warning is a known flaw: the GitRepository that the instance generates is reported too.
-			Name:         "warns of a FluxInstance that moves to a feature branch",
+			Name:         "warns once of a FluxInstance that moves to a feature branch",
 			Files:        Files{"clusters/prod/flux.yaml": fluxInstance},
-			WantFindings: []string{"warning SourceLeavesBranch", "warning SourceLeavesBranch"},
+			WantFindings: []string{"warning SourceLeavesBranch"},
+			WantOutput:   "FluxInstance flux-system/flux: spec.sync.ref",
 		},
 	})
 }
