@@ -67,7 +67,7 @@ func TestOutputIsTheSameInEveryStateOfTheCache(t *testing.T) {
 	}
 }
 
-// A render can hold passwords, so only the analysis of the chart, which no value affects, may be cached.
+// A render can hold passwords, so it is never cached. The analysis of the chart is, because no value affects it.
 func TestCacheHoldsTheChartAnalysisButNoRender(t *testing.T) {
 	sh := newShell(t)
 	sh.functions += cacheFunctions

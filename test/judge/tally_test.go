@@ -32,7 +32,7 @@ const (
 	harmlessChanges    = "Harmless changes"
 	harmlessUnchecked  = "Harmless changes with exit code 2"
 
-	// These rows count the ways to follow the advice on a scenario.
+	// These rows count the ways to follow the advice on a scenario. Only unknownRemedies counts scenarios.
 	followedRemedies   = "Remedies followed"
 	workingRemedies    = "Remedies that worked"
 	undecidedRemedies  = "Remedies undecided after a time-out"

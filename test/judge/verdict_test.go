@@ -31,7 +31,7 @@ type verdictSummary struct {
 	reported     bool // A finding names that failure.
 }
 
-// A finding predicts a loss only if it names the lost object.
+// A finding predicts a loss only if it names the lost object, or for a claim its Namespace or its StatefulSet.
 func TestJudgeMatchesLossesWithFindings(t *testing.T) {
 	runVerdictCases(t, []verdictCase{
 		{
