@@ -11,11 +11,9 @@ import (
 )
 
 // Argo CD takes an object with the label app.kubernetes.io/instance for its own, and prunes it if it is not in Git.
-//
-// In these specs, pass reconciles once.
 var _ = Describe("A claim that a StatefulSet creates with an instance label", func() {
 	It("is protected from Argo CD's pruning without a change of the StatefulSet", func(ctx context.Context) {
-		gitlab := create(ctx, small)
+		gitlab := newInstance(ctx, "10.4.0")
 		gitlab.setValues(ctx, `
 extraResources:
   - apiVersion: apps/v1
@@ -32,7 +30,7 @@ extraResources:
             accessModes: [ReadWriteOnce]
             resources: {requests: {storage: 1Gi}}
 `)
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 
 		By("creating a claim of the StatefulSet, and one that only has a similar name")
 		set := &appsv1.StatefulSet{}
@@ -47,7 +45,7 @@ extraResources:
 		}
 
 		By("annotating the StatefulSet's claim")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.mustGet(ctx, claim, "data-store-0")
 		Expect(claim.Annotations).To(HaveKeyWithValue("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"))
 

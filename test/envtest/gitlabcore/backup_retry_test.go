@@ -18,6 +18,9 @@ import (
 // exitOutOfMemory is the exit code of a container that the kernel has killed.
 const exitOutOfMemory = 137
 
+// noBackupYet makes runUntilNextBackup stop at the first backup.
+var noBackupYet batchv1.Job
+
 // moreToolboxMemory also adds a hook, so that its apply takes several reconciles.
 const moreToolboxMemory = `
 gitlab: {toolbox: {resources: {limits: {memory: 7Gi}}}}
@@ -32,13 +35,14 @@ extraResources:
           containers: [{name: hook, image: 'hook:1'}]
 `
 
-// In these specs, pass reconciles once, and restart restarts the operator.
+// The backup before an upgrade is a Job with the toolbox of the old version: chart 10.3.0 runs GitLab 19.3.0. After a
+// failure, an edit that changes that Job starts it again.
 var _ = Describe("The retry of a failed backup", func() {
 	It("runs the old version with the memory limit from the corrected values", func(ctx context.Context) {
-		gitlab := runningWithPreflight(ctx)
+		gitlab := runningWithPreflight(ctx, "10.3.0")
 		gitlab.requestUpgradeWithBackup(ctx)
-		failed := gitlab.runUntilNextBackup(ctx, batchv1.Job{})
-		gitlab.exitJob(ctx, failed, exitOutOfMemory, "")
+		failed := gitlab.runUntilNextBackup(ctx, noBackupYet)
+		gitlab.endJobWithExitCode(ctx, failed, exitOutOfMemory, "")
 		gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonBackupFailed)
 
 		gitlab.setValues(ctx, moreToolboxMemory)
@@ -47,23 +51,24 @@ var _ = Describe("The retry of a failed backup", func() {
 		Expect(retry.Spec.Template.Spec.Containers[0].Image).To(HaveSuffix("19.3.0"))
 	})
 
+	// Values that are edited together with the version wait for the upgrade, and so do all later values.
 	It("gets postponed values only after the user follows the advice", Label("slow"), func(ctx context.Context) {
-		gitlab := runningWithPreflight(ctx)
+		gitlab := runningWithPreflight(ctx, "10.3.0")
 		gitlab.requestUpgradeWithBackup(ctx)
 		gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}")
-		failed := gitlab.runUntilNextBackup(ctx, batchv1.Job{})
-		gitlab.exitJob(ctx, failed, exitOutOfMemory, "")
+		failed := gitlab.runUntilNextBackup(ctx, noBackupYet)
+		gitlab.endJobWithExitCode(ctx, failed, exitOutOfMemory, "")
 
 		By("still starting for other arguments, which are never postponed")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Upgrade.Backup.ExtraArgs = []string{"--skip", "lfs"}
 		})
 		failed = gitlab.runUntilNextBackup(ctx, failed)
-		gitlab.exitJob(ctx, failed, exitOutOfMemory, "")
+		gitlab.endJobWithExitCode(ctx, failed, exitOutOfMemory, "")
 
 		By("not starting for more memory, which is postponed with the other values")
 		gitlab.setValues(ctx, moreToolboxMemory)
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.completeJobs(ctx)
 		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonBackupFailed)
 		Expect(gitlab.preparationJob(ctx, v2alpha1.UpgradeBackup).UID).To(Equal(failed.UID))
@@ -71,12 +76,13 @@ var _ = Describe("The retry of a failed backup", func() {
 		By("following the advice to apply the values first")
 		advice := regexp.MustCompile(`set spec.version to (\S+), wait for Ready, and then request the upgrade again`)
 		Expect(message).To(MatchRegexp(advice.String()))
-		gitlab.setVersion(ctx, advice.FindStringSubmatch(message)[1])
-		for range 2 {
+		advisedVersion := advice.FindStringSubmatch(message)[1]
+		gitlab.setVersion(ctx, advisedVersion)
+		for range 2 { // The hook runs first, and then the workloads.
 			gitlab.reconcileAndStartPods(ctx)
 			gitlab.completeJobs(ctx)
 		}
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectReady(core)
 		gitlab.requestUpgradeWithBackup(ctx)
 		retry := gitlab.runUntilNextBackup(ctx, failed)
@@ -84,9 +90,9 @@ var _ = Describe("The retry of a failed backup", func() {
 	})
 
 	It("waits for a person after one eviction for a full disk", func(ctx context.Context) {
-		gitlab := runningWithPreflight(ctx)
+		gitlab := runningWithPreflight(ctx, "10.3.0")
 		gitlab.requestUpgradeWithBackup(ctx)
-		evicted := gitlab.runUntilNextBackup(ctx, batchv1.Job{})
+		evicted := gitlab.runUntilNextBackup(ctx, noBackupYet)
 
 		By("evicting the pod of the backup")
 		pod := gitlab.newPod("backup-", evicted.Spec.Template)
@@ -111,9 +117,9 @@ var _ = Describe("The retry of a failed backup", func() {
 
 		By("remembering that a day later, without the pod")
 		mustDelete(ctx, pod)
-		gitlab.now = gitlab.now.Add(24 * time.Hour)
-		gitlab.restart()
-		gitlab.pass(ctx)
+		gitlab.advanceClock(24 * time.Hour)
+		gitlab.restartOperator()
+		gitlab.reconcile(ctx)
 		gitlab.completeJob(ctx, gitlab.preparationJob(ctx, v2alpha1.UpgradePreflight).Name)
 		message = gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonBackupFailed)
 		Expect(message).To(adviseVolume)
@@ -139,21 +145,23 @@ func (i *instance) requestUpgradeWithBackup(ctx context.Context) {
 func (i *instance) runUntilNextBackup(ctx context.Context, last batchv1.Job) batchv1.Job {
 	GinkgoHelper()
 
-	for round := range 16 {
-		core := i.pass(ctx)
+	const maxReconciles = 16
+	for round := range maxReconciles {
+		core := i.reconcile(ctx)
 		isReady := apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady)
 		Expect(isReady).To(BeFalse(), "the instance should not be Ready before its backup")
 
 		for _, job := range i.allJobs(ctx) {
 			isBackup := job.Labels[upgrade.LabelPreparation] == string(v2alpha1.UpgradeBackup)
+			isDue := round%2 == 1 && len(job.Status.Conditions) == 0
 			switch {
 			case isBackup && job.UID != last.UID:
 				return job
-			case !isBackup && round%2 == 1 && len(job.Status.Conditions) == 0:
+			case !isBackup && isDue:
 				i.completeJob(ctx, job.Name)
 			}
 		}
-		i.rolledOut(ctx)
+		i.finishRollouts(ctx)
 	}
 
 	Fail("no backup starts")

@@ -3,7 +3,6 @@ package gitlabcore_test
 import (
 	"context"
 	"encoding/json"
-	"regexp"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -15,10 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// Some values tie an instance to its data, such as the name of the Rails Secret. The version record lists them under
-// the key "bindings".
-//
-// In these specs, pass reconciles once, and restart restarts the operator.
+// Some values tie an instance to its data, such as the name of the Rails Secret with the encryption keys. The version
+// record, a ConfigMap, lists them under "bindings". A change that is held is reported and not applied.
 var _ = Describe("Values that are bound to stored data", func() {
 	type recordCase struct{ hasBindings bool }
 
@@ -27,7 +24,7 @@ var _ = Describe("Values that are bound to stored data", func() {
 		source := gitlab.newConfigMap("more", map[string]string{"values.yaml": "{}"})
 		mustCreate(ctx, source)
 		gitlab.takeValuesFromConfigMap(ctx, "more")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		if !tt.hasBindings {
 			record := &corev1.ConfigMap{}
 			gitlab.mustGet(ctx, record, versionRecord)
@@ -37,7 +34,7 @@ var _ = Describe("Values that are bound to stored data", func() {
 		}
 
 		By("holding a change of the Rails Secret")
-		core := gitlab.reconcileWithValuesIn(ctx, source, "global: {railsSecrets: {secret: other}}")
+		core := gitlab.setValuesInAndReconcile(ctx, source, "global: {railsSecrets: {secret: other}}")
 		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonDataDetached)
 		Expect(message).To(ContainSubstring("spec.chart.valuesFrom[0]"))
 		Expect(message).To(ContainSubstring("two-factor secrets"))
@@ -45,32 +42,33 @@ var _ = Describe("Values that are bound to stored data", func() {
 
 		By("repairing what runs meanwhile")
 		gitlab.deleteService(ctx, webservice)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonDataDetached)
 		gitlab.expectPresent(ctx, &corev1.Service{}, webservice)
 		Expect(gitlab.webservice(ctx).Spec.Template.Spec.Volumes).To(mountSecret("instance-rails-secret"))
 
 		By("applying the change once the annotation from the message accepts it")
-		accepted := regexp.MustCompile(`rails-keys\.\w+`).FindString(message)
+		accepted := railsKeysAcceptToken.FindString(message)
 		Expect(accepted).NotTo(BeEmpty(), message)
 		gitlab.annotate(ctx, binding.AnnotationAccept, accepted)
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		Expect(gitlab.webservice(ctx).Spec.Template.Spec.Volumes).To(mountSecret("other"))
 
 		By("holding the next change, which the annotation does not cover")
-		core = gitlab.reconcileWithValuesIn(ctx, source, "global: {railsSecrets: {secret: third}}")
+		core = gitlab.setValuesInAndReconcile(ctx, source, "global: {railsSecrets: {secret: third}}")
 		expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonDataDetached)
 		Expect(gitlab.webservice(ctx).Spec.Template.Spec.Volumes).To(mountSecret("other"))
 
 		By("applying a move of the database, with an event")
-		gitlab.reconcileWithValuesIn(ctx, source, "global: {railsSecrets: {secret: other}, psql: {database: moved}}")
+		gitlab.setValuesInAndReconcile(ctx, source, "global: {railsSecrets: {secret: other}, psql: {database: moved}}")
 		Expect(gitlab.configMapData(ctx, webserviceConfig)["database.yml.erb"]).To(ContainSubstring("database: moved"))
 		gitlab.expectEvents(v2alpha1.ReasonDataDetached, ContainElement(ContainSubstring("/moved; an empty database")))
 	},
 		Entry("by the version record", recordCase{hasBindings: true}),
-		Entry("by the live objects, if an earlier operator wrote the record", recordCase{}),
+		Entry("by the live objects, if an earlier operator wrote the record", recordCase{hasBindings: false}),
 	)
 
+	// Each entry names the commit of an earlier operator, whose record is in testdata.
 	DescribeTable("cause no hold or warning with an older record", func(ctx context.Context, release string) {
 		gitlab := runningInstance(ctx, "10.3.0")
 		before := gitlab.workloadStates(ctx)
@@ -82,13 +80,13 @@ var _ = Describe("Values that are bound to stored data", func() {
 
 		By("holding the values if the record names another Rails Secret, which proves that the record is read")
 		gitlab.restartWithRecord(ctx, strings.ReplaceAll(earlierRecord, railsSecretName, "other"))
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonDataDetached)
 		gitlab.discardEvents()
 
 		By("leaving the instance alone if the record agrees with the values")
 		gitlab.restartWithRecord(ctx, earlierRecord)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectReady(core)
 		Expect(warningConditions(core)).To(ConsistOf(warningsBefore))
 		for len(gitlab.events.Events) > 0 {
@@ -120,7 +118,7 @@ func (i *instance) restartWithRecord(ctx context.Context, data string) {
 	i.mustGet(ctx, record, versionRecord)
 	Expect(json.Unmarshal([]byte(data), &record.Data)).To(Succeed())
 	mustUpdate(ctx, record)
-	i.restart()
+	i.restartOperator()
 }
 
 // warningConditions returns the type and the message of each condition that is a warning.

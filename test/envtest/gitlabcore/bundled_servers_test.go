@@ -16,8 +16,6 @@ import (
 )
 
 // Chart 9 bundles PostgreSQL and chart 10 does not, so an upgrade would remove the database that is in use.
-//
-// In these specs, pass reconciles once.
 var _ = Describe("A GitLabCore that uses a bundled server by the name of its Service", func() {
 	It("upgrades to a chart without that server only after it has moved to another", func(ctx context.Context) {
 		By("installing chart 9.11.4 on its bundled PostgreSQL")
@@ -32,11 +30,11 @@ var _ = Describe("A GitLabCore that uses a bundled server by the name of its Ser
 			Cluster: engines.Facts(w.Server, gitlab.client, catalogue, time.Hour),
 			Secrets: gitlab.client,
 		}
-		gitlab.serverSecrets(ctx)
-		core := gitlab.upgraded(ctx)
+		gitlab.createServerSecrets(ctx)
+		core := gitlab.reconcileUntilUpgraded(ctx)
 		Expect(core.Status.Version).To(Equal("9.11.4"))
 		gitlab.finishJobsAndRollouts(ctx)
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 
 		By("refusing the major 10 in the webhook")
 		latest := gitlab.read(ctx)
@@ -46,9 +44,9 @@ var _ = Describe("A GitLabCore that uses a bundled server by the name of its Ser
 
 		By("holding it in the reconciler")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version = latest.Spec.Version })
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.finishJobsAndRollouts(ctx)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
 		Expect(message).To(ContainSubstring("Service instance-postgresql"))
 		Expect(core.Status.LastAttemptedVersion).To(Equal("9.11.4"))
@@ -56,13 +54,14 @@ var _ = Describe("A GitLabCore that uses a bundled server by the name of its Ser
 
 		By("beginning the upgrade after a move to an external PostgreSQL")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.PostgreSQL.Host = "postgresql" })
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.finishJobsAndRollouts(ctx)
-		gitlab.pass(ctx)
-		for range 3 {
-			gitlab.now = gitlab.now.Add(11 * time.Minute) // A rejected version is tried again after ten minutes.
+		gitlab.reconcile(ctx)
+		const retries = 3
+		for range retries {
+			gitlab.advanceClock(11 * time.Minute) // A rejected version is tried again after ten minutes.
 			gitlab.finishJobsAndRollouts(ctx)
-			core = gitlab.pass(ctx)
+			core = gitlab.reconcile(ctx)
 		}
 		Expect(core.Status.LastAttemptedVersion).To(Equal("10.0.2"), "%v", core.Status.Conditions)
 	})

@@ -15,8 +15,6 @@ import (
 )
 
 // A database must never meet an older GitLab, skip a minor, or get other encryption keys. Chart 10.x runs GitLab 19.x.
-//
-// In these specs, pass reconciles once.
 var _ = Describe("The database of a GitLabCore", Label("guard"), func() {
 	It("is protected from a downgrade or a skipped minor that valuesFrom pins", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
@@ -26,7 +24,7 @@ var _ = Describe("The database of a GitLabCore", Label("guard"), func() {
 
 		expectRefused := func(values, reason string) {
 			GinkgoHelper()
-			core := gitlab.reconcileWithValuesIn(ctx, pin, values)
+			core := gitlab.setValuesInAndReconcile(ctx, pin, values)
 			message := expectFalse(core, v2alpha1.ConditionUpgradeable, reason)
 			Expect(message).To(ContainSubstring("19.3.0"))
 			expectFalse(core, v2alpha1.ConditionReady, reason)
@@ -43,19 +41,19 @@ var _ = Describe("The database of a GitLabCore", Label("guard"), func() {
 
 		By("keeping the next minor back while its chart is missing")
 		gitlab.setVersion(ctx, "10.4.9")
-		core := gitlab.reconcileWithValuesIn(ctx, pin, "global: {gitlabVersion: 19.4.9}")
+		core := gitlab.setValuesInAndReconcile(ctx, pin, "global: {gitlabVersion: 19.4.9}")
 		expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonChartUnavailable)
 		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.3.0"))
 
 		By("upgrading to the next minor")
 		gitlab.setVersion(ctx, "10.4.1")
-		core = gitlab.upgraded(ctx)
+		core = gitlab.reconcileUntilUpgraded(ctx)
 		Expect(core.Status.GitLabVersion).To(Equal("19.4.9"))
 
 		By("refusing to remove the pin, also from a re-created resource")
-		gitlab.restoreFromBackup(ctx, nil)
+		gitlab.restoreAllFromBackup(ctx)
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Chart.ValuesFrom = nil })
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonDowngradeRefused)
 		Expect(message).To(ContainSubstring("from 19.4.9 to 19.4.1"))
 	})
@@ -64,10 +62,9 @@ var _ = Describe("The database of a GitLabCore", Label("guard"), func() {
 		gitlab := installedWithRailsSecret(ctx)
 
 		By("restoring the instance without its Rails Secret")
-		gitlab.restoreFromBackup(ctx, nil)
+		gitlab.restoreAllFromBackup(ctx)
 		Expect(client.IgnoreNotFound(w.Live.Delete(ctx, gitlab.newRailsSecret("instance-rails-secret")))).To(Succeed())
-		gitlab.pass(ctx)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcileTwice(ctx)
 		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonWaitingForSecrets)
 		Expect(message).To(ContainSubstring("missing: instance-rails-secret;"))
 		Expect(message).To(ContainSubstring("kubectl delete configmap -n " + gitlab.namespace + " " + versionRecord))
@@ -75,10 +72,11 @@ var _ = Describe("The database of a GitLabCore", Label("guard"), func() {
 
 		By("running the hooks once the Secret is back")
 		mustCreate(ctx, gitlab.newRailsSecret("instance-rails-secret"))
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonHooksRunning)
 	})
 
+	// A version record means that a database exists. Chart 10.5 would generate new keys through a GitLabSecrets.
 	It("gets no generated keys until an earlier operator's version record is deleted", func(ctx context.Context) {
 		gitlab := create(ctx, withHooks)
 		gitlab.setVersion(ctx, "10.5.0")
@@ -88,14 +86,14 @@ var _ = Describe("The database of a GitLabCore", Label("guard"), func() {
 			"lastAttemptedVersion": "10.5.0",
 		})
 		mustCreate(ctx, record)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonWaitingForSecrets)
 		Expect(message).To(ContainSubstring("instance-rails-secret"))
 		gitlab.expectAbsent(ctx, &v2alpha1.GitLabSecrets{}, "instance")
 
 		By("deleting the record")
 		gitlab.deleteConfigMap(ctx, versionRecord)
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.expectPresent(ctx, &v2alpha1.GitLabSecrets{}, "instance")
 	})
 
@@ -103,11 +101,11 @@ var _ = Describe("The database of a GitLabCore", Label("guard"), func() {
 		gitlab := installedWithRailsSecret(ctx)
 		first := gitlab.read(ctx)
 		mustDelete(ctx, first)
-		Expect(gitlab.gone(ctx)).To(BeTrue(), "the finalizer should be removed")
+		gitlab.reconcileAndExpectFinalizerRemoved(ctx)
 		renamed := &v2alpha1.GitLabCore{ObjectMeta: objectMeta(gitlab.namespace, "renamed"), Spec: first.Spec}
 		mustCreate(ctx, renamed)
 
-		updateAndExpectReason := func(reason string) string {
+		reconcileEditAndExpect := func(reason string) string {
 			GinkgoHelper()
 			mustUpdate(ctx, renamed)
 			key := client.ObjectKeyFromObject(renamed)
@@ -119,34 +117,34 @@ var _ = Describe("The database of a GitLabCore", Label("guard"), func() {
 		}
 
 		By("refusing the resource without the annotation")
-		message := updateAndExpectReason(v2alpha1.ReasonAdmissionRefused)
+		message := reconcileEditAndExpect(v2alpha1.ReasonAdmissionRefused)
 		Expect(message).To(ContainSubstring(version.AnnotationUseDatabaseOf + ": instance"))
 
 		By("refusing a version below that of the first resource")
 		renamed.Annotations = map[string]string{version.AnnotationUseDatabaseOf: "instance"}
 		renamed.Spec.Version.Version = "10.3.0"
-		updateAndExpectReason(v2alpha1.ReasonDowngradeRefused)
+		reconcileEditAndExpect(v2alpha1.ReasonDowngradeRefused)
 
 		By("waiting for the Rails Secret under the new name")
 		renamed.Spec.Version.Version = "10.4.0"
-		message = updateAndExpectReason(v2alpha1.ReasonWaitingForSecrets)
+		message = reconcileEditAndExpect(v2alpha1.ReasonWaitingForSecrets)
 		Expect(message).To(ContainSubstring("renamed-rails-secret"))
 
 		By("running the hooks once that Secret exists")
 		mustCreate(ctx, gitlab.newRailsSecret("renamed-rails-secret"))
-		updateAndExpectReason(v2alpha1.ReasonHooksRunning)
+		reconcileEditAndExpect(v2alpha1.ReasonHooksRunning)
 	})
 })
 
-// installedWithRailsSecret is an instance on an external database whose Job has generated the Rails secret.
+// installedWithRailsSecret has chart 10.4.0, an external database, and a Rails Secret from its hook.
 func installedWithRailsSecret(ctx context.Context) *instance {
 	GinkgoHelper()
 	gitlab := create(ctx, withHooks)
 	gitlab.setValues(ctx, "global: {psql: {host: postgresql, password: {secret: postgresql}}}")
-	gitlab.pass(ctx)
+	gitlab.reconcile(ctx)
 	mustCreate(ctx, gitlab.newRailsSecret("instance-rails-secret"))
 	gitlab.completeJob(ctx, secretsJob)
-	core := gitlab.pass(ctx)
+	core := gitlab.reconcile(ctx)
 	Expect(core.Status.Version).To(Equal("10.4.0"))
 	return gitlab
 }

@@ -10,8 +10,6 @@ import (
 )
 
 // Gitaly must be upgraded before GitLab, and the operator cannot upgrade an external one. Chart 10.4 runs GitLab 19.4.
-//
-// In these specs, pass reconciles once.
 var _ = Describe("An instance with an external Gitaly", func() {
 	It("needs approval for a new minor, but not for a patch", Label("slow"), func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
@@ -20,7 +18,7 @@ global:
   gitaly:
     external: [{name: outside, hostname: gitaly.example.com}]
 `)
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.finishJobsAndRollouts(ctx)
 
 		By("waiting for approval of the next minor")
@@ -42,7 +40,7 @@ global:
 		By("needing no approval if the spec says that Gitaly is kept ahead")
 		gitlab.setVersion(ctx, "10.5.0")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.ExternalGitalyKeptAhead = true })
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonUpgradePathValid)
 	})
 })

@@ -3,7 +3,6 @@ package gitlabcore_test
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -17,14 +16,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 )
 
+// reconcilesUntilCached is enough reconciles for the last one to render nothing. It must mask the same names.
+const reconcilesUntilCached = 3
+
 // The status names the root cause of a failure, but reveals nothing that came from a Secret of valuesFrom.
-//
-// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("The message of a failure", func() {
 	It("names a failed migrations Job, and not the workloads that wait for it", func(ctx context.Context) {
-		gitlab := create(ctx, small)
-		gitlab.serverSecrets(ctx)
-		gitlab.pass(ctx)
+		gitlab := newInstance(ctx, "10.4.0")
+		gitlab.createServerSecrets(ctx)
+		gitlab.reconcile(ctx)
 
 		By("creating the Job so that its failed pods stay")
 		var jobs batchv1.JobList
@@ -36,8 +36,8 @@ var _ = Describe("The message of a failure", func() {
 
 		By("failing the Job")
 		gitlab.failJob(ctx, job.Name)
-		gitlab.restart()
-		core := gitlab.pass(ctx)
+		gitlab.restartOperator()
+		core := gitlab.reconcile(ctx)
 		message := expectTrue(core, v2alpha1.ConditionStalled, v2alpha1.ReasonJobFailed)
 		Expect(message).To(HavePrefix("Job " + job.Name))
 		gitlab.expectEvents(v2alpha1.EventJobFailed, ConsistOf(ContainSubstring("kubectl delete job")))
@@ -48,7 +48,7 @@ var _ = Describe("The message of a failure", func() {
 	type licenseCase struct{ chartSpec, wantPrefix string }
 
 	DescribeTable("names a deleted Secret alike with and without a render", func(ctx context.Context, tt licenseCase) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
 		source := newValuesSecret(gitlab.namespace, licenseValues)
 		license := &corev1.Secret{
 			ObjectMeta: objectMeta(gitlab.namespace, "acme-entitlement"),
@@ -58,12 +58,12 @@ var _ = Describe("The message of a failure", func() {
 		Expect(gitlab.client.Create(ctx, license)).To(Succeed())
 
 		gitlab.patch(ctx, gitlab.core(ctx), "spec: {chart: "+tt.chartSpec+"}")
-		gitlab.run(ctx, untilRest)
+		gitlab.reconcileUntilIdle(ctx)
 
 		gitlab.remove(ctx, license)
 		gitlab.startOperator() // Only its first reconcile renders.
-		for range 3 {
-			gitlab.round(ctx)
+		for range reconcilesUntilCached {
+			gitlab.reconcileOnce(ctx)
 			message := gitlab.expectNotReady(ctx, v2alpha1.ReasonMountedSecretMissing)
 			Expect(message).To(HavePrefix(tt.wantPrefix))
 		}
@@ -83,16 +83,17 @@ var _ = Describe("The message of a failure", func() {
 		gitlab.createPartnerSecret(ctx, "ca")
 		gitlab.setStorageVolumes(ctx, emptyVolume)
 		gitlab.reconcileAndStartPods(ctx)
-		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
+		gitlab.expectOriginalStoragePods(ctx)
 
 		By("mounting a key that the Secret does not have")
 		const key = "Zk81hQp0vLx93"
-		gitlab.declareStorageInSecret(ctx, strings.Replace(partnerVolume, "key: ca", "key: "+key, 1))
+		const volume = "{name: a, secret: {secretName: partner, items: [{key: " + key + ", path: ca}]}}"
+		gitlab.declareStorageInSecret(ctx, volume)
 
 		By("keeping the pods, without revealing the key")
 		gitlab.reconcileAndStartPods(ctx)
-		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
-		for range 3 { // The last reconcile renders nothing.
+		gitlab.expectOriginalStoragePods(ctx)
+		for range reconcilesUntilCached {
 			message := gitlab.reconcileAndExpectMissingMount(ctx)
 			Expect(message).To(ContainSubstring("has no key [masked]"))
 			Expect(fmt.Sprint(gitlab.read(ctx).Status.Conditions)).NotTo(ContainSubstring(key))
@@ -101,9 +102,10 @@ var _ = Describe("The message of a failure", func() {
 
 	It("masks a name from another Secret in the kubelet's message", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
-		gitlab.declareStorageInSecret(ctx, partnerVolume)
-		gitlab.pass(ctx)
+		gitlab.declareStorageInSecret(ctx, volumeNeedingPartnerCA)
+		gitlab.reconcile(ctx)
 
+		By("letting the kubelet name the Secret in an event of the pod")
 		pod := &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{
 				Namespace: gitlab.namespace,
@@ -116,10 +118,10 @@ var _ = Describe("The message of a failure", func() {
 			},
 		}
 		mustCreate(ctx, pod)
-		gitlab.createEvent(ctx, pod, corev1.EventTypeWarning, "FailedMount", `secret "partner" not found`)
+		gitlab.createEventOneSecondLater(ctx, pod, corev1.EventTypeWarning, "FailedMount", `secret "partner" not found`)
 
-		for range 3 {
-			core := gitlab.pass(ctx)
+		for range reconcilesUntilCached {
+			core := gitlab.reconcile(ctx)
 			message := expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonWorkloadsNotReady)
 			Expect(message).To(HavePrefix(`FailedMount: secret "[masked]" not found`))
 		}
@@ -128,23 +130,23 @@ var _ = Describe("The message of a failure", func() {
 	It("names a missing Secret while an upgrade waits for it", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
 		gitlab.createPartnerSecret(ctx, "ca")
-		gitlab.setStorageVolumes(ctx, partnerVolume)
+		gitlab.setStorageVolumes(ctx, volumeNeedingPartnerCA)
 		gitlab.reconcileAndStartPods(ctx)
-		Expect(gitlab.storageGeneration(ctx)).To(Equal(1), "generation of the StatefulSet")
-		gitlab.pass(ctx)
+		gitlab.expectOriginalStoragePods(ctx)
+		gitlab.reconcile(ctx) // The operator sees the pods run with the key.
 
 		By("removing the mounted key, and asking for an upgrade with new values")
 		gitlab.patchSecret(ctx, "partner", "data: {ca: null}")
 		gitlab.setVersion(ctx, "10.4.1")
 		gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}")
-		for range 2 {
+		for range 2 { // The message must last.
 			message := gitlab.reconcileAndExpectMissingMount(ctx)
 			Expect(message).To(HavePrefix("Secret partner has no key ca"))
 		}
 	})
 })
 
-// declareStorageInSecret moves the second Gitaly into a Secret of valuesFrom.
+// declareStorageInSecret moves the StatefulSet "storage" into a Secret of valuesFrom.
 func (i *instance) declareStorageInSecret(ctx context.Context, volume string) {
 	GinkgoHelper()
 	mustCreate(ctx, newValuesSecret(i.namespace, extraResources(fmt.Sprintf(storageStatefulSetFormat, volume))))

@@ -13,12 +13,14 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-// In these specs, pass reconciles once.
+// Flux manages the objects of a HelmRelease until it is suspended, and would compete with the operator for them.
 var _ = Describe("A release of Flux", func() {
 	// The version record exists here, so the operator needs no Helm release to learn the version. It must look for the
 	// HelmRelease all the same.
 	It("is adopted only once its HelmRelease is suspended", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
+
+		By("turning the instance into the release of an active HelmRelease")
 		gitlab.restoreFromBackup(ctx, func(obj *unstructured.Unstructured) bool {
 			return obj.GetName() == versionRecord || world.AsHelm(obj)
 		})
@@ -34,8 +36,8 @@ spec: {releaseName: instance, targetNamespace: %s}
 
 		By("changing nothing, and not revealing a name from another namespace")
 		before := gitlab.webservice(ctx)
-		for range 2 {
-			core := gitlab.pass(ctx)
+		for range 2 { // The refusal must last.
+			core := gitlab.reconcile(ctx)
 			message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonHelmReleaseExists)
 			Expect(message).To(ContainSubstring("is not suspended"))
 			Expect(message).NotTo(ContainSubstring("elsewhere"))
@@ -44,7 +46,7 @@ spec: {releaseName: instance, targetNamespace: %s}
 
 		By("suspending the HelmRelease")
 		Expect(unstructured.SetNestedField(helmRelease.Object, true, "spec", "suspend")).To(Succeed())
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonChartRendered)
 	})
 })

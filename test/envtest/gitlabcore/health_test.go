@@ -15,11 +15,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/status"
 )
 
-// A history is an instance in a simulated cluster. Its methods do and doTo act, and then reconcile until nothing moves.
+// Ready says that the cluster matches the spec, and Available that the workloads are rolled out. The alert
+// GitLabUnavailable is only for an outage. In the simulation, Jobs and rollouts succeed before each reconcile.
 var _ = Describe("The health of a release", Label("health"), func() {
 	It("reports a deleted workload of a suspended instance, also after a restart", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
-		gitlab.do(ctx, toggleSuspend)
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
+		gitlab.actAndSettle(ctx, toggleSuspend)
 		expectGitalyMissing := func() {
 			GinkgoHelper()
 			gitlab.expectNotReady(ctx, v2alpha1.ReasonSuspended)
@@ -27,10 +28,10 @@ var _ = Describe("The health of a release", Label("health"), func() {
 			Expect(message).To(Equal("StatefulSet instance-gitaly does not exist"))
 		}
 
-		gitlab.doTo(ctx, deleteObject, "StatefulSet "+gitalySet)
+		gitlab.actOnAndSettle(ctx, deleteObject, "StatefulSet "+gitalySet)
 		expectGitalyMissing()
 
-		gitlab.do(ctx, restartOperator)
+		gitlab.actAndSettle(ctx, restartOperator)
 		expectGitalyMissing()
 
 		By("showing it in portcullis status")
@@ -41,23 +42,23 @@ var _ = Describe("The health of a release", Label("health"), func() {
 	})
 
 	It("waits for new migrations, and not for those that were cleaned up", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
 
 		By("changing the migrations Job")
 		gitlab.setValues(ctx, "gitlab: {migrations: {annotations: {run: '2'}}}")
-		gitlab.round(ctx)
+		gitlab.reconcileOnce(ctx)
 		message := gitlab.expectReadyCondition(ctx, metav1.ConditionUnknown, v2alpha1.ReasonWorkloadsNotReady)
 		Expect(message).To(MatchRegexp(`^Job instance-migrations-\w+ is not complete`))
 		expectTrue(gitlab.core(ctx), v2alpha1.ConditionAvailable, v2alpha1.ReasonWorkloadsReady)
 
 		By("deleting the finished Job")
-		gitlab.run(ctx, untilRest)
-		gitlab.do(ctx, toggleSuspend, cleanUpJobs, restartOperator)
+		gitlab.reconcileUntilIdle(ctx)
+		gitlab.actAndSettle(ctx, toggleSuspend, cleanUpJobs, restartOperator)
 		gitlab.expectReadyCondition(ctx, metav1.ConditionTrue, v2alpha1.ReasonSuspended)
 	})
 
 	It("ignores an autoscaler, and alerts for a refused apply only if a Service is gone", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", policies: startPolicyWebhook(ctx)})
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0", policies: startPolicyWebhook(ctx)})
 
 		By("staying Ready without a write while webservice scales")
 		gitlab.autoscale(ctx)
@@ -66,87 +67,91 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		Expect(err).NotTo(HaveOccurred())
 		gitlab.expectReady(ctx)
 		gitlab.autoscale(ctx)
-		gitlab.round(ctx)
+		gitlab.reconcileOnce(ctx)
 		Expect(gitlab.transport.writes).To(BeEmpty())
 		gitlab.expectReady(ctx)
 
 		By("correcting drift")
-		gitlab.run(ctx, untilRest)
-		gitlab.doTo(ctx, changeObject, "Deployment "+webserviceName)
+		gitlab.reconcileUntilIdle(ctx)
+		gitlab.actOnAndSettle(ctx, changeObject, "Deployment "+webserviceName)
 		gitlab.expectReady(ctx)
 
 		By("not alerting for a refused update")
-		gitlab.doTo(ctx, denyUpdate, "Deployment")
-		gitlab.do(ctx, editValues)
+		gitlab.actOnAndSettle(ctx, denyUpdate, "Deployment")
+		gitlab.actAndSettle(ctx, editValues)
 		expectFalse(gitlab.core(ctx), v2alpha1.ConditionAvailable, v2alpha1.ReasonApplyFailed)
 		gitlab.expectNoAlert(ctx)
 
 		By("alerting for a Service that cannot be re-created")
-		gitlab.doTo(ctx, denyCreate, "Service "+webserviceName)
-		gitlab.doTo(ctx, deleteObject, "Service "+webserviceName)
+		gitlab.actOnAndSettle(ctx, denyCreate, "Service "+webserviceName)
+		gitlab.actOnAndSettle(ctx, deleteObject, "Service "+webserviceName)
 		Expect(gitlab.alertFires(ctx)).To(BeTrue(), "the Service is gone")
-		gitlab.do(ctx, restartOperator)
+		gitlab.actAndSettle(ctx, restartOperator)
 		Expect(gitlab.alertFires(ctx)).To(BeTrue(), "it is still gone")
 	})
 
 	It("does not alert for a new workload that is refused", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", policies: startPolicyWebhook(ctx)})
-		gitlab.doTo(ctx, denyCreate, "Deployment")
-		gitlab.addCache(ctx)
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0", policies: startPolicyWebhook(ctx)})
+		gitlab.actOnAndSettle(ctx, denyCreate, "Deployment")
+		gitlab.addServerWithClaim(ctx)
 		gitlab.expectNotReady(ctx, v2alpha1.ReasonApplyFailed)
 		gitlab.expectNoAlert(ctx)
 
-		gitlab.do(ctx, restartOperator)
+		gitlab.actAndSettle(ctx, restartOperator)
 		gitlab.expectNoAlert(ctx)
 
-		gitlab.do(ctx, scaleSidekiqWithKEDA)
-		gitlab.doTo(ctx, takeAPIAway, "autoscaling")
+		By("staying quiet while Sidekiq idles and the autoscaling API is down")
+		gitlab.actAndSettle(ctx, scaleSidekiqWithKEDA)
+		gitlab.actOnAndSettle(ctx, makeAPIUnavailable, "autoscaling")
 		gitlab.expectNoAlert(ctx)
 	})
 
 	It("ignores the claim of a server as soon as an upgrade has pruned the server", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
-		gitlab.addCache(ctx)
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
+		gitlab.addServerWithClaim(ctx)
 
 		By("upgrading until the server is pruned, but not to the end")
-		gitlab.takeStep(ctx, historyStep{Action: requestUpgrade, Target: "10.4.1", Rounds: 2})
+		const untilPruned = 2
+		gitlab.takeStep(ctx, historyStep{Action: requestUpgrade, Target: "10.4.1", Rounds: untilPruned})
 		Expect(gitlab.get(ctx, cacheName, &appsv1.Deployment{})).To(BeFalse(), "%s should be gone", cacheName)
 		Expect(gitlab.core(ctx).Status.Version).To(Equal("10.4.0"))
-		gitlab.do(ctx, deleteUnusedClaim)
+		gitlab.actAndSettle(ctx, deleteUnusedClaim)
 		gitlab.expectReady(ctx)
 	})
 
 	It("reports a deleted Secret that the pods mount, and reruns the hook on request", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", hooks: true})
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0", hooks: true})
 
 		By("deleting the password of Redis")
 		password := &corev1.Secret{}
 		name := gitlab.core(ctx).Spec.Redis.PasswordSecretRef.Name
 		Expect(gitlab.get(ctx, name, password)).To(BeTrue(), "Secret %s should exist", name)
 		gitlab.remove(ctx, password)
-		gitlab.round(ctx)
+		gitlab.reconcileOnce(ctx)
 		message := gitlab.expectNotReady(ctx, v2alpha1.ReasonMountedSecretMissing)
 		Expect(message).To(ContainSubstring(password.Name))
 		gitlab.expectNoAlert(ctx)
 
 		By("running the hook a second time on request")
 		gitlab.requestReconcile(ctx)
-		Expect(gitlab.succeeded).To(HaveKeyWithValue("instance-shared-secrets", 2))
+		Expect(gitlab.jobSuccesses).To(HaveKeyWithValue("instance-shared-secrets", 2))
 
 		By("reporting the Secret during a suspension too")
-		gitlab.do(ctx, toggleSuspend)
+		gitlab.actAndSettle(ctx, toggleSuspend)
 		gitlab.expectNotReady(ctx, v2alpha1.ReasonMountedSecretMissing)
 
 		By("resuming, and restoring the Secret")
-		gitlab.do(ctx, toggleSuspend)
+		gitlab.actAndSettle(ctx, toggleSuspend)
 		password.ResourceVersion = ""
 		Expect(gitlab.client.Create(ctx, password)).To(Succeed())
-		gitlab.run(ctx, untilRest)
+		gitlab.reconcileUntilIdle(ctx)
 		gitlab.expectReady(ctx)
 	})
 
+	// The undo brings back BYPASS_SCHEMA_VERSION, which only an upgrade may set. The sidecar and the restart annotation
+	// belong to others, and stay.
 	It("reverts a rollout undo, but only reports one from before the operator's start", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
 		expectOnlyVariableReverted := func() {
 			GinkgoHelper()
 			gitlab.expectReady(ctx)
@@ -157,48 +162,50 @@ var _ = Describe("The health of a release", Label("health"), func() {
 		}
 
 		By("reverting an undo that the operator sees")
-		gitlab.do(ctx, injectSidecar)
+		gitlab.actAndSettle(ctx, injectSidecar)
 		gitlab.undoRollout(ctx)
-		gitlab.run(ctx, untilRest)
+		gitlab.reconcileUntilIdle(ctx)
 		expectOnlyVariableReverted()
 
 		By("reporting an undo that it finds at its start")
 		gitlab.undoRollout(ctx)
 		generation := gitlab.webservice(ctx).Generation
-		gitlab.do(ctx, restartOperator)
+		gitlab.actAndSettle(ctx, restartOperator)
 		message := gitlab.expectNotReady(ctx, v2alpha1.ReasonDriftContested)
 		Expect(message).To(ContainSubstring("BYPASS_SCHEMA_VERSION"))
 		Expect(gitlab.webservice(ctx).Generation).To(Equal(generation))
 
 		By("leaving it while an invalid edit is refused")
-		gitlab.setValues(ctx, "global: {edition: none}")
-		gitlab.do(ctx, restartOperator)
+		gitlab.setValues(ctx, invalidEdition)
+		gitlab.actAndSettle(ctx, restartOperator)
 		Expect(gitlab.webservice(ctx).Generation).To(Equal(generation), "the edit is refused")
 
 		By("reverting it on request")
 		gitlab.requestReconcile(ctx)
 		Expect(gitlab.webservice(ctx).Generation).To(Equal(generation + 1))
-		gitlab.setValues(ctx, "global: {edition: null}")
-		gitlab.run(ctx, untilRest)
+		gitlab.setValues(ctx, defaultEdition)
+		gitlab.reconcileUntilIdle(ctx)
 		expectOnlyVariableReverted()
 	})
 
 	It("stops after at most three Jobs if their names differ in every render", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", hooks: true})
-		before := len(gitlab.succeeded)
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0", hooks: true})
+		before := len(gitlab.jobSuccesses)
 
 		gitlab.setValues(ctx, "global: {job: {nameSuffixOverride: '{{ randNumeric 8 }}'}}")
-		for range 5 {
-			gitlab.do(ctx, cleanUpJobs) // A deleted object causes a render.
+		const renders = 5
+		for range renders {
+			gitlab.actAndSettle(ctx, cleanUpJobs) // A deleted object causes a render.
 		}
 		message := gitlab.expectNotReady(ctx, v2alpha1.ReasonRenderFailed)
 		Expect(message).To(ContainSubstring("nameSuffixOverride"))
-		Expect(len(gitlab.succeeded) - before).To(BeElementOf(1, 2, 3))
+		newJobs := len(gitlab.jobSuccesses) - before
+		Expect(newJobs).To(BeElementOf(1, 2, 3), "Jobs that ran: %v", gitlab.jobSuccesses)
 
 		By("removing the random suffix")
-		gitlab.reverted = true // The first migrations Job may run again.
+		gitlab.migrationsMayRepeat = true // The first migrations Job may run again.
 		gitlab.setValues(ctx, "global: {job: null}")
-		gitlab.run(ctx, untilRest)
+		gitlab.reconcileUntilIdle(ctx)
 		gitlab.expectReady(ctx)
 	})
 })
@@ -226,7 +233,7 @@ func (h *history) undoRollout(ctx context.Context) {
 func (h *history) requestReconcile(ctx context.Context) {
 	GinkgoHelper()
 	h.patch(ctx, h.core(ctx), "metadata: {annotations: {reconcile.fluxcd.io/requestedAt: now}}")
-	h.run(ctx, untilRest)
+	h.reconcileUntilIdle(ctx)
 }
 
 // expectNoAlert expects that the alert GitLabUnavailable does not fire.

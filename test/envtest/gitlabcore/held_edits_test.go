@@ -15,10 +15,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 )
 
-// No webhook sees an edit of a ConfigMap, so the reconciler checks it. A valuesEdit names the finding to look for, and
-// reconcilerVerdict reconciles and tells from the status whether the edit was "refused", "warned" or "passed".
-//
-// In these specs, pass reconciles once.
+// No webhook sees an edit of a ConfigMap, so the reconciler checks it. It holds ("refused") an edit with a new error,
+// and applies ("warned") one whose error the instance already ran with. The last-applied Secret lists those errors. The
+// instances here have no Ingress, so they start with the warning NoRoute.
 var _ = Describe("For an edit of valuesFrom, the reconciler", func() {
 	invalidTimeZone := valuesEdit{wantCode: "SettingInvalid", wantMessage: "time zone"}
 
@@ -33,31 +32,32 @@ var _ = Describe("For an edit of valuesFrom, the reconciler", func() {
 
 		By("renaming a StatefulSet")
 		gitlab.setReferencedValues(ctx, edit.after)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionInitialized, "DataLoss")
-		accepted := regexp.MustCompile(binding.AnnotationAccept + `: ([\w.-]+)`).FindStringSubmatch(message)
-		Expect(accepted).To(HaveLen(2), message)
+		match := regexp.MustCompile(binding.AnnotationAccept + `: ([\w.-]+)`).FindStringSubmatch(message)
+		Expect(match).To(HaveLen(2), "no annotation is advised in: %s", message)
+		acceptToken := match[1]
 
 		By("not taking a suspension for acceptance")
 		for _, suspend := range []bool{true, false} {
 			gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Suspend = suspend })
-			gitlab.pass(ctx)
+			gitlab.reconcile(ctx)
 		}
-		verdict := edit.reconcilerVerdict(ctx, gitlab)
+		verdict := edit.verdictAfterReconciles(ctx, gitlab)
 		Expect(verdict).To(Equal("refused"))
 
 		By("passing the webhook and the CLI with the annotation")
 		annotate := func(core *v2alpha1.GitLabCore) {
-			metav1.SetMetaDataAnnotation(&core.ObjectMeta, binding.AnnotationAccept, accepted[1])
+			metav1.SetMetaDataAnnotation(&core.ObjectMeta, binding.AnnotationAccept, acceptToken)
 		}
 		next := gitlab.read(ctx)
 		annotate(next)
 		Expect(edit.verdictOf(gitlab.webhookFindings(ctx, next, gitlab.read(ctx)))).To(Equal("passed"))
-		Expect(edit.verdictOf(edit.validateBaseFindings(ctx, accepted[1]))).To(Equal("passed"))
+		Expect(edit.verdictOf(edit.validateBaseFindings(ctx, acceptToken))).To(Equal("passed"))
 
 		By("applying the edit with the annotation")
 		gitlab.edit(ctx, annotate)
-		verdict = edit.reconcilerVerdict(ctx, gitlab)
+		verdict = edit.verdictAfterReconciles(ctx, gitlab)
 		Expect(verdict).To(Equal("passed"))
 		gitlab.expectPresent(ctx, &appsv1.StatefulSet{}, "db")
 	})
@@ -65,20 +65,20 @@ var _ = Describe("For an edit of valuesFrom, the reconciler", func() {
 	It("applies a held volume size after the procedure of its message", func(ctx context.Context) {
 		gitlab := runningWithValuesFrom(ctx, "")
 		gitlab.setReferencedValues(ctx, "gitlab: {gitaly: {persistence: {size: 900Gi}}}")
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionInitialized, "UpdateRefused")
 		Expect(message).To(ContainSubstring("delete statefulset instance-gitaly"))
 
 		By("deleting the StatefulSet during a suspension")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Suspend = true })
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitaly := &appsv1.StatefulSet{}
 		gitlab.mustGet(ctx, gitaly, "instance-gitaly")
 		mustDelete(ctx, gitaly)
 
 		By("resuming")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Suspend = false })
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.mustGet(ctx, gitaly, "instance-gitaly")
 		Expect(gitaly.Spec.VolumeClaimTemplates[0].Spec.Resources.Requests.Storage().String()).To(Equal("900Gi"))
 	})
@@ -104,7 +104,7 @@ var _ = Describe("For an edit of valuesFrom, the reconciler", func() {
 		}
 		for _, step := range steps {
 			gitlab.setReferencedValues(ctx, step.values)
-			verdict := invalidTimeZone.reconcilerVerdict(ctx, gitlab)
+			verdict := invalidTimeZone.verdictAfterReconciles(ctx, gitlab)
 			Expect(verdict).To(Equal(step.want), step.name)
 		}
 	})
@@ -112,12 +112,12 @@ var _ = Describe("For an edit of valuesFrom, the reconciler", func() {
 	It("holds a new error without the last-applied Secret, if there was no warning", func(ctx context.Context) {
 		gitlab := runningWithValuesFrom(ctx, "")
 		gitlab.annotate(ctx, gitlabchart.AnnotationExternalRoutes, "http,ssh")
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectNoCondition(core, v2alpha1.ConditionConfigWarning)
 
 		gitlab.deleteSecret(ctx, lastAppliedSecret)
 		gitlab.setReferencedValues(ctx, "global: {time_zone: Mars}")
-		verdict := invalidTimeZone.reconcilerVerdict(ctx, gitlab)
+		verdict := invalidTimeZone.verdictAfterReconciles(ctx, gitlab)
 		Expect(verdict).To(Equal("refused"))
 	})
 
@@ -129,7 +129,7 @@ var _ = Describe("For an edit of valuesFrom, the reconciler", func() {
 		core.Status.LastAppliedDigest = strings.Repeat("0", len(core.Status.LastAppliedDigest))
 		mustUpdateStatus(ctx, core)
 		gitlab.setReferencedValues(ctx, "global: {time_zone: Mars}")
-		verdict := invalidTimeZone.reconcilerVerdict(ctx, gitlab)
+		verdict := invalidTimeZone.verdictAfterReconciles(ctx, gitlab)
 		Expect(verdict).To(Equal("refused"))
 	})
 
@@ -138,11 +138,11 @@ var _ = Describe("For an edit of valuesFrom, the reconciler", func() {
 		gitlab := runningWithValuesFrom(ctx, "")
 
 		gitlab.setReferencedValues(ctx, "global: {psql: {database: moved}}")
-		verdict := edit.reconcilerVerdict(ctx, gitlab)
+		verdict := edit.verdictAfterReconciles(ctx, gitlab)
 		Expect(verdict).To(Equal("warned"))
 
 		gitlab.setReferencedValues(ctx, "global: {psql: {database: moved}, time_zone: UTC}")
-		verdict = edit.reconcilerVerdict(ctx, gitlab)
+		verdict = edit.verdictAfterReconciles(ctx, gitlab)
 		Expect(verdict).To(Equal("passed"))
 	})
 })

@@ -14,28 +14,29 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-// In these specs, pass reconciles once.
+// The operator takes over the objects of a Helm release only on request. Helm's record, the release Secret, names the
+// chart. While it remains, helm uninstall would still delete the adopted objects.
 var _ = Describe("An instance that Helm installed", func() {
 	It("is adopted and upgraded only with spec.adoptHelmRelease", Label("slow"), func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
-		gitlab.restoreFromBackup(ctx, world.AsHelm)
+		gitlab.recreateAsHelmRelease(ctx)
 		gitlab.finishJobsAndRollouts(ctx)
 		gitlab.setVersion(ctx, "10.5.0")
 		before := gitlab.webservice(ctx)
 
 		By("leaving it alone without the field")
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonHelmReleaseExists)
 		Expect(message).To(ContainSubstring("spec.adoptHelmRelease"))
-		Expect(inventory(ctx, gitlab.namespace, []string{"batch/v1/Job", "v1/ConfigMap"})).To(BeEmpty())
+		adopted := inventory(ctx, gitlab.namespace, []string{"batch/v1/Job", "v1/ConfigMap"})
+		Expect(adopted).To(BeEmpty())
 
 		By("leaving it alone if Helm's release is of another chart")
 		other := gitlab.createHelmRecord(ctx, "network-policies")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.AdoptHelmRelease = true })
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		message = expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonHelmReleaseExists)
 		Expect(message).To(ContainSubstring("no release of chart gitlab"))
 		Expect(gitlab.webservice(ctx)).To(Equal(before))
@@ -44,25 +45,26 @@ var _ = Describe("An instance that Helm installed", func() {
 		By("adopting a release of the chart gitlab, with two components switched off")
 		record := gitlab.createHelmRecord(ctx, "gitlab")
 		gitlab.setValues(ctx, "gitlab: {sidekiq: {enabled: false}, gitlab-shell: {enabled: false}}")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		Expect(gitlab.counts.Log()).To(ContainElement(HavePrefix("delete instance-sidekiq")), "it would run old code")
 		gitlab.expectPresent(ctx, &appsv1.Deployment{}, shell) // Other leftovers of Helm stay.
 
 		By("upgrading through each minor")
 		jobs := gitlab.finishUpgrade(ctx)
-		Expect(jobs).To(Equal(jobsOfBothHops))
+		Expect(jobs).To(Equal(migrationJobsOfBothMinors))
 
 		By("reporting Helm's release Secret until it is deleted")
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		message = expectFalse(core, v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemains)
 		Expect(message).To(ContainSubstring("helm uninstall"))
 		mustDelete(ctx, record)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemoved)
 	})
 
+	// The chart generates OpenBao's unseal key. With another key, OpenBao could not read its data.
 	It("keeps the Secrets that its chart generated", func(ctx context.Context) {
-		gitlab := create(ctx, small)
+		gitlab := newInstance(ctx, "10.4.0")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.AdoptHelmRelease = true
 			core.Spec.OpenBao = &v2alpha1.OpenBao{
@@ -83,13 +85,13 @@ var _ = Describe("An instance that Helm installed", func() {
 			return contents
 		}
 
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		before := readSecrets()
 		Expect(before).To(ContainElement(ContainSubstring("unseal")))
 
 		By("handing the objects to Helm, and adopting them")
-		gitlab.restoreFromBackup(ctx, world.AsHelm)
-		gitlab.pass(ctx)
+		gitlab.recreateAsHelmRelease(ctx)
+		gitlab.reconcile(ctx)
 		Expect(readSecrets()).To(Equal(before))
 	})
 })

@@ -71,13 +71,13 @@ func (i *instance) discardEvents() {
 func (i *instance) expectReconcileToWriteNothing(ctx context.Context) {
 	GinkgoHelper()
 	before := i.counts.Writes.Load()
-	i.pass(ctx)
+	i.reconcile(ctx)
 	Expect(i.counts.Writes.Load()).To(Equal(before), "the number of writes")
 }
 
 // reconcileAndExpectBlocked expects Upgradeable to be False with a reason, and returns the message.
 func (i *instance) reconcileAndExpectBlocked(ctx context.Context, reason string) string {
 	GinkgoHelper()
-	core := i.pass(ctx)
+	core := i.reconcile(ctx)
 	return expectFalse(core, v2alpha1.ConditionUpgradeable, reason)
 }

@@ -31,14 +31,32 @@ const (
 	webserviceConfig = "instance-webservice"
 )
 
-// runningInstance installs a small GitLabCore. Chart 10.x.y runs GitLab 19.x.y.
+// Values that make the operator refuse the spec, and accept it again.
+const (
+	invalidEdition = "global: {edition: none}"
+	defaultEdition = "global: {edition: null}"
+)
+
+// railsKeysAcceptToken finds, in a refusal, the annotation value that accepts another Rails Secret.
+var railsKeysAcceptToken = regexp.MustCompile(`rails-keys\.\w+`)
+
+// minimalCore returns a GitLabCore named "instance", without hooks, toolbox or preflight.
+func minimalCore(namespace, chartVersion string) *v2alpha1.GitLabCore {
+	core := small(namespace)
+	core.Spec.Version.Version = chartVersion
+	return core
+}
+
+// newInstance stores a minimalCore in a new namespace. It does not reconcile.
+func newInstance(ctx context.Context, chartVersion string) *instance {
+	GinkgoHelper()
+	return create(ctx, func(namespace string) *v2alpha1.GitLabCore { return minimalCore(namespace, chartVersion) })
+}
+
+// runningInstance installs a minimalCore. Chart 10.x.y runs GitLab 19.x.y.
 func runningInstance(ctx context.Context, chartVersion string) *instance {
 	GinkgoHelper()
-	gitlab := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
-		core := small(namespace)
-		core.Spec.Version.Version = chartVersion
-		return core
-	})
+	gitlab := newInstance(ctx, chartVersion)
 	gitlab.install(ctx)
 	return gitlab
 }
@@ -46,11 +64,11 @@ func runningInstance(ctx context.Context, chartVersion string) *instance {
 // install creates the Secrets that the spec names, and reconciles until the version of the spec runs.
 func (i *instance) install(ctx context.Context) {
 	GinkgoHelper()
-	i.serverSecrets(ctx)
-	i.pass(ctx)
+	i.createServerSecrets(ctx)
+	i.reconcile(ctx)
 	i.finishJobsAndRollouts(ctx)
 
-	core := i.pass(ctx)
+	core := i.reconcile(ctx)
 	Expect(core.Status.Version).To(Equal(core.Spec.Version.Version))
 }
 
@@ -68,8 +86,8 @@ func (i *instance) takeValuesFromConfigMap(ctx context.Context, name string) {
 	})
 }
 
-// reconcileWithValuesIn writes values into a ConfigMap of valuesFrom, and reconciles twice.
-func (i *instance) reconcileWithValuesIn(
+// setValuesInAndReconcile writes values into a ConfigMap of valuesFrom, and reconciles twice.
+func (i *instance) setValuesInAndReconcile(
 	ctx context.Context,
 	source *corev1.ConfigMap,
 	values string,
@@ -78,16 +96,16 @@ func (i *instance) reconcileWithValuesIn(
 	source.Data = map[string]string{"values.yaml": values}
 	mustUpdate(ctx, source)
 
-	i.pass(ctx)
-	return i.pass(ctx)
+	return i.reconcileTwice(ctx)
 }
 
-// restoreFromBackup replaces the resource and its objects with copies from a backup.
+// restoreFromBackup replaces the resource and its objects with copies that have no status, and restarts the
+// operator. The function edit may change a copy, or drop it by returning false.
 func (i *instance) restoreFromBackup(ctx context.Context, edit func(*unstructured.Unstructured) bool) {
 	GinkgoHelper()
 	all := slices.Concat(i.read(ctx).Status.RenderedKinds, []string{"apps.gitlab.com/v2alpha1/GitLabCore"})
 	Expect(world.Restore(ctx, w.Live, i.namespace, all, edit)).To(Succeed())
-	i.restart()
+	i.restartOperator()
 }
 
 // setVersion sets the chart version of the spec.
@@ -107,12 +125,13 @@ func (i *instance) setValues(ctx context.Context, values string) {
 func (i *instance) finishUpgrade(ctx context.Context) []string {
 	GinkgoHelper()
 	seen := map[types.UID]string{}
-	for range 40 {
-		if core := i.pass(ctx); core.Status.Version == core.Spec.Version.Version {
+	const maxReconciles = 40
+	for range maxReconciles {
+		if core := i.reconcile(ctx); core.Status.Version == core.Spec.Version.Version {
 			return slices.Sorted(maps.Values(seen))
 		}
 		i.ended(ctx, seen)
-		i.rolledOut(ctx)
+		i.finishRollouts(ctx)
 	}
 
 	Fail(fmt.Sprintf("the upgrade does not end: %+v", i.read(ctx).Status))
@@ -125,15 +144,15 @@ func (i *instance) annotateAsAdvised(ctx context.Context, message string) {
 	pattern := regexp.MustCompile(`kubectl annotate gitlabcore -n ` + i.namespace + ` instance .* (\S+)=(\S+)$`)
 	command := pattern.FindStringSubmatch(message)
 	Expect(command).NotTo(BeNil(), message)
-	i.annotate(ctx, command[1], command[2])
+	key, value := command[1], command[2]
+	i.annotate(ctx, key, value)
 }
 
-// runningWithPreflight returns a running instance of chart 10.3.0 with a toolbox. Its upgrades begin with a preflight.
-func runningWithPreflight(ctx context.Context) *instance {
+// runningWithPreflight returns a running instance with a toolbox. Its upgrades begin with a preflight.
+func runningWithPreflight(ctx context.Context, chartVersion string) *instance {
 	GinkgoHelper()
 	gitlab := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
-		core := small(namespace)
-		core.Spec.Version.Version = "10.3.0"
+		core := minimalCore(namespace, chartVersion)
 		core.Spec.Upgrade = &v2alpha1.Upgrade{}
 		core.Spec.Chart.Values.Raw = toJSON(`
 shared-secrets: {enabled: false}
@@ -144,4 +163,16 @@ gitlab: {toolbox: {backups: {objectStorage: {config: {secret: storage, key: conn
 	})
 	gitlab.install(ctx)
 	return gitlab
+}
+
+// restoreAllFromBackup is restoreFromBackup with every copy unchanged.
+func (i *instance) restoreAllFromBackup(ctx context.Context) {
+	GinkgoHelper()
+	i.restoreFromBackup(ctx, nil)
+}
+
+// recreateAsHelmRelease marks the objects as Helm's, and drops the operator's status and records.
+func (i *instance) recreateAsHelmRelease(ctx context.Context) {
+	GinkgoHelper()
+	i.restoreFromBackup(ctx, world.AsHelm)
 }

@@ -43,18 +43,22 @@ func (i *instance) newPod(namePrefix string, template corev1.PodTemplateSpec) *c
 	}
 }
 
-// stepJobs returns the migration Jobs of an upgrade.
-func (i *instance) stepJobs(ctx context.Context) []batchv1.Job {
+// upgradeMigrationJobs returns the migration Jobs of an upgrade.
+func (i *instance) upgradeMigrationJobs(ctx context.Context) []batchv1.Job {
 	GinkgoHelper()
 	var jobs batchv1.JobList
 	i.mustList(ctx, &jobs, client.HasLabels{upgrade.LabelStep})
 	return jobs.Items
 }
 
-// createEvent records an event about an object, one second after the last.
-func (i *instance) createEvent(ctx context.Context, about client.Object, eventType, reason, message string) {
+// createEventOneSecondLater records an event about an object, one second after the last.
+func (i *instance) createEventOneSecondLater(
+	ctx context.Context,
+	about client.Object,
+	eventType, reason, message string,
+) {
 	GinkgoHelper()
-	i.now = i.now.Add(time.Second)
+	i.advanceClock(time.Second)
 	mustCreate(ctx, &corev1.Event{
 		ObjectMeta:     metav1.ObjectMeta{Namespace: i.namespace, GenerateName: "event-"},
 		InvolvedObject: corev1.ObjectReference{Namespace: i.namespace, Name: about.GetName(), UID: about.GetUID()},
@@ -98,8 +102,8 @@ func (i *instance) preparationJob(ctx context.Context, step v2alpha1.UpgradeStep
 	return jobs.Items[0]
 }
 
-// exitJob ends a Job and its pod with an exit code and a termination message.
-func (i *instance) exitJob(ctx context.Context, job batchv1.Job, code int32, report string) {
+// endJobWithExitCode ends a Job and its pod with an exit code and a termination message.
+func (i *instance) endJobWithExitCode(ctx context.Context, job batchv1.Job, code int32, report string) {
 	GinkgoHelper()
 	terminated := &corev1.ContainerStateTerminated{ExitCode: code, Message: report}
 	i.createJobPod(ctx, job, corev1.ContainerState{Terminated: terminated})
@@ -109,4 +113,10 @@ func (i *instance) exitJob(ctx context.Context, job batchv1.Job, code int32, rep
 	} else {
 		i.failJob(ctx, job.Name)
 	}
+}
+
+// preMigrationJob expects the upgrade to have only the Job of its step PreMigrations, and returns it.
+func (i *instance) preMigrationJob(ctx context.Context) batchv1.Job {
+	GinkgoHelper()
+	return i.job(ctx)
 }

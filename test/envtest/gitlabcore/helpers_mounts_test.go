@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
@@ -34,8 +35,8 @@ spec:
 
 // Volumes for setStorageVolumes.
 const (
-	emptyVolume   = "{name: a, emptyDir: {}}"
-	partnerVolume = "{name: a, secret: {secretName: partner, items: [{key: ca, path: ca}]}}"
+	emptyVolume            = "{name: a, emptyDir: {}}"
+	volumeNeedingPartnerCA = "{name: a, secret: {secretName: partner, items: [{key: ca, path: ca}]}}"
 	// extraVolume changes the pod template, and needs nothing.
 	extraVolume = "{name: b, emptyDir: {}}"
 )
@@ -54,8 +55,8 @@ func extraResources(manifests ...string) string {
 }
 
 // setStorageVolumes puts the StatefulSet into the values, with comma-separated volumes and with other manifests.
-func (i *instance) setStorageVolumes(ctx context.Context, volumes string, others ...string) {
-	objects := append([]string{fmt.Sprintf(storageStatefulSetFormat, volumes)}, others...)
+func (i *instance) setStorageVolumes(ctx context.Context, volumes string, extraManifests ...string) {
+	objects := append([]string{fmt.Sprintf(storageStatefulSetFormat, volumes)}, extraManifests...)
 	i.setValues(ctx, extraResources(objects...))
 }
 
@@ -81,7 +82,7 @@ func (i *instance) createPartnerSecret(ctx context.Context, key string) {
 func (i *instance) reconcileAndExpectMissingMount(ctx context.Context) string {
 	GinkgoHelper()
 
-	core := i.pass(ctx)
+	core := i.reconcile(ctx)
 	return expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonMountedSecretMissing)
 }
 
@@ -101,4 +102,16 @@ func (i *instance) setConfigMapText(ctx context.Context, name, text string) {
 	GinkgoHelper()
 	configMap := &corev1.ConfigMap{ObjectMeta: objectMeta(i.namespace, name)}
 	mustPatch(ctx, configMap, fmt.Sprintf("data: {text: %q}", text))
+}
+
+// expectOriginalStoragePods expects the StatefulSet to be unchanged since its creation.
+func (i *instance) expectOriginalStoragePods(ctx context.Context) {
+	GinkgoHelper()
+	Expect(i.storageGeneration(ctx)).To(Equal(1), "StatefulSet storage should still have its first generation")
+}
+
+// expectStoragePodsReplacedOnce expects exactly one change of the StatefulSet since its creation.
+func (i *instance) expectStoragePodsReplacedOnce(ctx context.Context) {
+	GinkgoHelper()
+	Expect(i.storageGeneration(ctx)).To(Equal(2), "StatefulSet storage should have its second generation")
 }

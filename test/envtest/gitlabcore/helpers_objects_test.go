@@ -168,3 +168,9 @@ func (i *instance) patchSecret(ctx context.Context, name, patch string) {
 	secret := &corev1.Secret{ObjectMeta: objectMeta(i.namespace, name)}
 	mustPatch(ctx, secret, patch)
 }
+
+// createServerSecrets creates the Secrets "postgresql", "redis" and "storage", each with the password "first".
+func (i *instance) createServerSecrets(ctx context.Context) {
+	GinkgoHelper()
+	i.serverSecrets(ctx)
+}

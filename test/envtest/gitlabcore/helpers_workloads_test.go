@@ -19,14 +19,14 @@ import (
 func (i *instance) finishJobsAndRollouts(ctx context.Context) {
 	GinkgoHelper()
 	i.completeJobs(ctx)
-	i.rolledOut(ctx)
+	i.finishRollouts(ctx)
 }
 
 // reconcileAndStartPods reconciles once, and then runs the Jobs and workloads that were applied.
 func (i *instance) reconcileAndStartPods(ctx context.Context) {
 	GinkgoHelper()
-	i.pass(ctx)
-	i.started(ctx)
+	i.reconcile(ctx)
+	i.startPods(ctx)
 }
 
 // webserviceEnv returns the variables of webservice's main container.
@@ -67,8 +67,8 @@ func (i *instance) workloads(ctx context.Context) []client.Object {
 	return workloads
 }
 
-// takeDown leaves the workloads of a component without an available pod.
-func (i *instance) takeDown(ctx context.Context, app string) {
+// makePodsUnavailable leaves the workloads of a component without an available pod.
+func (i *instance) makePodsUnavailable(ctx context.Context, app string) {
 	GinkgoHelper()
 	noPods := mergePatch("status: {readyReplicas: 0, availableReplicas: 0}")
 	for _, obj := range i.workloads(ctx) {
@@ -120,4 +120,22 @@ func (i *instance) startWebservicePod(ctx context.Context, started time.Time) {
 		State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(started)}},
 	}}
 	mustUpdateStatus(ctx, pod)
+}
+
+// finishRollouts gives every workload all its pods, up to date and available.
+func (i *instance) finishRollouts(ctx context.Context) {
+	GinkgoHelper()
+	i.rolledOut(ctx)
+}
+
+// startPods finishes the Jobs and rollouts, and also lets deleted Jobs go.
+func (i *instance) startPods(ctx context.Context) {
+	GinkgoHelper()
+	i.started(ctx)
+}
+
+// createHourOldWebservicePod gives webservice a pod that is older than any change of a Secret in the spec.
+func (i *instance) createHourOldWebservicePod(ctx context.Context) {
+	GinkgoHelper()
+	i.startWebservicePod(ctx, i.now.Add(-time.Hour))
 }

@@ -14,7 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// The actions of a history. Their texts appear in the log of a failure.
+// A history is a sequence of these actions on one GitLabCore in a simulated cluster. To add one, give it a case in act
+// or its helpers, and put it into a list that random histories draw from.
+// Their texts appear in the log of a failure.
 const (
 	// Edits by the user.
 	editValues     = "edit"
@@ -38,7 +40,7 @@ const (
 	deleteGitalyClaim  = "delete the claim"
 	deleteGitalyPod    = "delete Gitaly's pod"
 	restoreGitalyClaim = "restore the claim"
-	takeAPIAway        = "take an API away"
+	makeAPIUnavailable = "take an API away"
 	restartOperator    = "restart the operator"
 
 	// Admission policies.
@@ -82,11 +84,11 @@ var (
 		requestUpgrade, requestUpgrade, toggleSuspend, revertEdit,
 	}
 
-	otherActions = []string{
+	interferingActions = []string{
 		pauseDeployment, pauseDeployment, scaleToZero, scaleToZero, changeObject, keepChangingObject,
 		deleteObject, deleteObject, restoreObject, cleanUpJobs, failNextJob,
 		deleteGitalyClaim, deleteGitalyClaim, deleteGitalyPod, restoreGitalyClaim,
-		takeAPIAway, restartOperator, restartOperator,
+		makeAPIUnavailable, restartOperator, restartOperator,
 	}
 
 	policyActions = []string{denyCreate, denyUpdate, denyDelete, denyNewJobs, mirrorImages, mirrorImages}
@@ -97,7 +99,7 @@ func (h *history) act(ctx context.Context, step historyStep) {
 	switch step.Action {
 	case restartOperator:
 		h.startOperator()
-	case takeAPIAway:
+	case makeAPIUnavailable:
 		const unusedByChart = "flowcontrol.apiserver.k8s.io"
 		groups := []string{unusedByChart, unusedByChart, "policy", "autoscaling"}
 		h.setUnavailableAPI(cmp.Or(step.Target, groups[step.Pick%len(groups)]))
@@ -117,7 +119,7 @@ func (h *history) act(ctx context.Context, step historyStep) {
 		h.failNextJob = true
 	case cleanUpJobs:
 		for _, job := range h.objects(ctx, "batch/v1/Job") {
-			if h.succeeded[job.GetName()] > 0 {
+			if h.jobSuccesses[job.GetName()] > 0 {
 				h.remove(ctx, job)
 			}
 		}
@@ -159,7 +161,7 @@ func (h *history) actAsUser(ctx context.Context, step historyStep) {
 		versions := []string{"10.4.0", "10.4.1"}
 		requested := cmp.Or(step.Target, versions[step.Pick%len(versions)])
 		next.chart = max(next.chart, requested)
-		next.cache = false
+		next.cache = false // An upgrade drops the bundled server.
 	case toggleSuspend:
 		next.suspended = !next.suspended
 	case revertEdit:
@@ -170,7 +172,7 @@ func (h *history) actAsUser(ctx context.Context, step historyStep) {
 
 	revertsMounts := !slices.Equal(next.mountNames(), h.declared.mountNames())
 	if next.marker < h.declared.marker || next.referenced < h.declared.referenced || revertsMounts {
-		h.reverted = true
+		h.migrationsMayRepeat = true
 	}
 
 	h.declare(ctx, next)
@@ -178,6 +180,7 @@ func (h *history) actAsUser(ctx context.Context, step historyStep) {
 
 // actOnObject chooses an object of the release, and acts on it behind the operator's back.
 func (h *history) actOnObject(ctx context.Context, step historyStep) {
+	// Any other action chooses among all kinds.
 	kinds := map[string][]string{
 		pauseDeployment: {"apps/v1/Deployment"},
 		scaleToZero:     {"apps/v1/Deployment", "apps/v1/StatefulSet"},
@@ -201,9 +204,10 @@ func (h *history) actOnObject(ctx context.Context, step historyStep) {
 	case changeObject:
 		h.tamper(ctx, obj)
 	case keepChangingObject:
-		for range 7 {
+		const changesUntilContested = 7 // The operator stops reverting an object that keeps changing.
+		for range changesUntilContested {
 			h.tamper(ctx, obj)
-			h.round(ctx)
+			h.reconcileOnce(ctx)
 		}
 	case deleteObject:
 		h.remove(ctx, obj)

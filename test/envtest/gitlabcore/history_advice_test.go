@@ -11,14 +11,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// The advice that a status can give. At the end of a history the user follows it, and the instance must become Ready.
+// A status that is not Ready must say how to recover. After a simulated history of interference, the user does only
+// what the conditions advise. Each pattern finds one kind of advice, and captures the name of its object.
 var (
-	adviceResume = regexp.MustCompile(`kubectl rollout resume -n \S+ deployment/([\w-]+)`)
-	adviceScale  = regexp.MustCompile(`kubectl scale -n \S+ deployment/([\w-]+)`)
-	adviceRerun  = regexp.MustCompile(`kubectl delete job -n \S+ ([\w-]+)`)
-	adviceRetain = regexp.MustCompile(`kubectl patch pv (\S+) .*Retain`)
-	adviceAccept = regexp.MustCompile(`(operator.gitlab.com/accept-lost-claims)=(\S+)`)
-	adviceCreate = regexp.MustCompile(
+	adviceToResumeDeployment = regexp.MustCompile(`kubectl rollout resume -n \S+ deployment/([\w-]+)`)
+	adviceToScaleUp          = regexp.MustCompile(`kubectl scale -n \S+ deployment/([\w-]+)`)
+	adviceToDeleteJob        = regexp.MustCompile(`kubectl delete job -n \S+ ([\w-]+)`)
+	adviceToRetainVolume     = regexp.MustCompile(`kubectl patch pv (\S+) .*Retain`)
+	// This one captures the key and the value of an annotation.
+	adviceToAcceptLoss = regexp.MustCompile(`(operator.gitlab.com/accept-lost-claims)=(\S+)`)
+	// A history mounts the Secrets smime-N and the ConfigMaps ca-N.
+	adviceToCreateMount = regexp.MustCompile(
 		`(?:Secret|ConfigMap) ((?:smime|ca)-\d+) (?:does not exist|was deleted|has no key)`,
 	)
 )
@@ -31,33 +34,36 @@ func (h *history) followAdvice(ctx context.Context) {
 		text.WriteString(condition.Message + "\n")
 	}
 
+	advice := text.String()
 	named := func(name string) metav1.ObjectMeta { return objectMeta(h.namespace, name) }
-	if match := adviceResume.FindStringSubmatch(text.String()); match != nil {
+	if match := adviceToResumeDeployment.FindStringSubmatch(advice); match != nil {
 		h.patch(ctx, &appsv1.Deployment{ObjectMeta: named(match[1])}, "spec: {paused: null}")
 	}
 
-	if match := adviceScale.FindStringSubmatch(text.String()); match != nil {
+	if match := adviceToScaleUp.FindStringSubmatch(advice); match != nil {
 		h.patch(ctx, &appsv1.Deployment{ObjectMeta: named(match[1])}, "spec: {replicas: 1}")
 	}
 
-	if match := adviceRerun.FindStringSubmatch(text.String()); match != nil {
+	if match := adviceToDeleteJob.FindStringSubmatch(advice); match != nil {
 		h.remove(ctx, &batchv1.Job{ObjectMeta: named(match[1])})
 	}
 
-	for _, match := range adviceCreate.FindAllStringSubmatch(text.String(), -1) {
+	for _, match := range adviceToCreateMount.FindAllStringSubmatch(advice, -1) {
 		h.createMount(ctx, match[1])
 	}
 
-	if match := adviceRetain.FindStringSubmatch(text.String()); match != nil {
-		h.retained[match[1]] = true
-		h.restoreClaim(ctx, match[1])
+	if match := adviceToRetainVolume.FindStringSubmatch(advice); match != nil {
+		volume := match[1]
+		h.retained[volume] = true
+		h.restoreClaim(ctx, volume)
 	}
 
-	if match := adviceAccept.FindStringSubmatch(text.String()); match != nil {
+	if match := adviceToAcceptLoss.FindStringSubmatch(advice); match != nil {
+		annotation, value := match[1], match[2]
 		if claim := h.claim(ctx); claim != nil && h.volumes[claim.Spec.VolumeName] == repositories {
-			h.violate("a claim with the data is called lost: %s", claim.Name)
+			h.recordViolation("a claim with the data is called lost: %s", claim.Name)
 		}
 		h.expectsEmptyVolume = true
-		h.patch(ctx, core, fmt.Sprintf("metadata: {annotations: {%q: %q}}", match[1], match[2]))
+		h.patch(ctx, core, fmt.Sprintf("metadata: {annotations: {%q: %q}}", annotation, value))
 	}
 }

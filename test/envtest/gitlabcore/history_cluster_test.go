@@ -34,10 +34,10 @@ type historyCluster struct {
 	volumes map[string]string
 	// retained has the volumes that outlive their claim.
 	retained map[string]bool
-	// succeeded counts the successful runs of each Job.
-	succeeded map[string]int
-	// starting has the rounds until the added pods of a Deployment are available.
-	starting map[string]int
+	// jobSuccesses counts the successful runs of each Job.
+	jobSuccesses map[string]int
+	// roundsUntilAvailable has the rounds until the added pods of a Deployment are available.
+	roundsUntilAvailable map[string]int
 	// failNextJob lets one Job fail.
 	failNextJob bool
 }
@@ -129,7 +129,7 @@ func (c *historyCluster) playJobs(ctx context.Context) (moved bool) {
 			c.failNextJob = false
 			Expect(world.EndJob(ctx, c.client, client.ObjectKeyFromObject(&job), batchv1.JobFailed)).To(Succeed())
 		default:
-			c.succeeded[job.Name]++
+			c.jobSuccesses[job.Name]++
 			Expect(world.EndJob(ctx, c.client, client.ObjectKeyFromObject(&job), batchv1.JobComplete)).To(Succeed())
 		}
 		moved = true
@@ -144,7 +144,7 @@ func (c *historyCluster) playDeployments(ctx context.Context) (moved bool) {
 	for _, deployment := range deployments.Items {
 		isObserved := deployment.Status.ObservedGeneration == deployment.Generation
 		if isObserved && deployment.Status.AvailableReplicas == deployment.Status.Replicas {
-			delete(c.starting, deployment.Name)
+			delete(c.roundsUntilAvailable, deployment.Name)
 			continue
 		}
 		c.rollOut(ctx, &deployment)
@@ -167,8 +167,8 @@ func (c *historyCluster) rollOut(ctx context.Context, deployment *appsv1.Deploym
 
 	created := pods.count
 	onlyScales := before.owner == deployment.UID && equality.Semantic.DeepEqual(before.template, pods.template)
-	if onlyScales && c.starting[deployment.Name] > 0 {
-		c.starting[deployment.Name]--
+	if onlyScales && c.roundsUntilAvailable[deployment.Name] > 0 {
+		c.roundsUntilAvailable[deployment.Name]--
 		pods.count = min(created, before.count)
 	}
 

@@ -52,7 +52,7 @@ func (h *history) scale(ctx context.Context, deployment *appsv1.Deployment, repl
 	err := h.client.SubResource("scale").Patch(ctx, deployment.DeepCopy(), patch, body, client.FieldOwner("autoscaler"))
 	Expect(err).NotTo(HaveOccurred())
 
-	h.starting[deployment.Name] = 2
+	h.roundsUntilAvailable[deployment.Name] = 2
 }
 
 // autoscale plays the chart's HorizontalPodAutoscaler, which leaves a Deployment without replicas alone.
@@ -76,7 +76,11 @@ spec: {scaleTargetRef: {name: %s}}
 
 	var sidekiq appsv1.Deployment
 	if h.get(ctx, sidekiqName, &sidekiq) {
-		h.scale(ctx, &sidekiq, 1-min(1, *sidekiq.Spec.Replicas))
+		var replicas int32
+		if *sidekiq.Spec.Replicas == 0 {
+			replicas = 1
+		}
+		h.scale(ctx, &sidekiq, replicas)
 	}
 }
 
@@ -85,7 +89,7 @@ func (h *history) injectSidecar(ctx context.Context) {
 	var web appsv1.Deployment
 	isSidecar := func(c corev1.Container) bool { return c.Name == "mesh" }
 	// With a pod that is still starting, the new template would not be rolled out at once.
-	if h.starting[webserviceName] > 0 || !h.get(ctx, webserviceName, &web) {
+	if h.roundsUntilAvailable[webserviceName] > 0 || !h.get(ctx, webserviceName, &web) {
 		return
 	}
 
@@ -95,8 +99,8 @@ func (h *history) injectSidecar(ctx context.Context) {
 	}
 }
 
-// addCache adds a server with a claim to the release. The next upgrade drops it.
-func (h *history) addCache(ctx context.Context) {
+// addServerWithClaim adds a server with a claim to the release. The next upgrade drops it.
+func (h *history) addServerWithClaim(ctx context.Context) {
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: objectMeta(h.namespace, cacheName), Spec: h.claimSpec}
 	claim.Spec.VolumeName = cacheName
 	Expect(h.client.Create(ctx, claim)).To(Succeed())
@@ -106,7 +110,7 @@ func (h *history) addCache(ctx context.Context) {
 	next := h.declared
 	next.cache = true
 	h.declare(ctx, next)
-	h.run(ctx, untilRest)
+	h.reconcileUntilIdle(ctx)
 }
 
 // deleteUnusedClaim deletes the claim of the cache, once its server is gone.
@@ -121,15 +125,15 @@ func (h *history) deleteUnusedClaim(ctx context.Context) {
 // judgeFalseAlarms checks that harmless actors leave the instance Ready, and that no alert fires while it serves.
 func (h *history) judgeFalseAlarms(ctx context.Context, ready metav1.Condition) {
 	if h.undisturbed && ready.Status != metav1.ConditionTrue {
-		h.violate("a harmless actor took Ready: %s", ready.Reason)
+		h.recordViolation("a harmless actor took Ready: %s", ready.Reason)
 	}
 
 	if strings.Contains(ready.Message, "PersistentVolumeClaim "+cacheName) {
-		h.violate("a critical alert for an unused claim: %s", ready.Reason)
+		h.recordViolation("a critical alert for an unused claim: %s", ready.Reason)
 	}
 
 	if h.alertFires(ctx) && h.serves(ctx) {
-		h.violate("a critical alert while everything serves: %s", ready.Reason)
+		h.recordViolation("a critical alert while everything serves: %s", ready.Reason)
 	}
 }
 
@@ -160,7 +164,10 @@ func (h *history) serves(ctx context.Context) bool {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(h.installed, func(name string) bool {
-		return slices.Contains(kinds, strings.Fields(name)[0]) && !slices.Contains(present, name)
-	})
+
+	isNeededAndMissing := func(kindAndName string) bool {
+		kind := strings.Fields(kindAndName)[0]
+		return slices.Contains(kinds, kind) && !slices.Contains(present, kindAndName)
+	}
+	return !slices.ContainsFunc(h.installed, isNeededAndMissing)
 }

@@ -82,7 +82,7 @@ func (h *history) judgeMounts(ctx context.Context, before map[string]corev1.PodT
 		files := h.filesRead(ctx, template)
 		h.judgeRestart(ctx, name)
 		if isReady && (!slices.Equal(mounts, h.declared.mountNames()) || !slices.Equal(files, paths)) {
-			h.violate("Ready with other mounts: %s has %v and reads %v", name, mounts, files)
+			h.recordViolation("Ready with other mounts: %s has %v and reads %v", name, mounts, files)
 		}
 
 		earlier, hadPods := before[name]
@@ -92,12 +92,12 @@ func (h *history) judgeMounts(ctx context.Context, before map[string]corev1.PodT
 
 		missing := h.avoidablyMissingMount(ctx, earlier, mounts)
 		if missing != "" && !equality.Semantic.DeepEqual(earlier, template) {
-			h.violate("pods were replaced by pods that cannot start: %s needs %s", name, missing)
+			h.recordViolation("pods were replaced by pods that cannot start: %s needs %s", name, missing)
 		}
 
 		missing = h.avoidablyMissingMount(ctx, earlier, h.declared.mountNames())
 		if missing != "" && upgradeBegan && name == webserviceName {
-			h.violate("an upgrade began although %s needs %s", name, missing)
+			h.recordViolation("an upgrade began although %s needs %s", name, missing)
 		}
 	}
 
@@ -112,6 +112,7 @@ func (h *history) judgeRestart(ctx context.Context, name string) {
 	Expect(h.get(ctx, name, &deployment)).To(BeTrue(), "%s should exist", name)
 
 	template := deployment.Spec.Template
+	// A paused Deployment replaces a pod from its old ReplicaSet, and not from the new template.
 	if deployment.Spec.Paused && h.core(ctx).Status.Upgrade != nil && !isPausedByKubectl(deployment) {
 		template = h.pods[name].template
 	}
@@ -119,7 +120,7 @@ func (h *history) judgeRestart(ctx context.Context, name string) {
 	_, mounted := projectedMounts(template)
 	for _, file := range h.filesRead(ctx, template) {
 		if !slices.Contains(mounted, file) {
-			h.violate("a pod cannot restart: %s reads %s, which it does not mount", name, file)
+			h.recordViolation("a pod cannot restart: %s reads %s, which it does not mount", name, file)
 		}
 	}
 
@@ -128,7 +129,7 @@ func (h *history) judgeRestart(ctx context.Context, name string) {
 	})
 	var config corev1.ConfigMap
 	if runsScript && h.get(ctx, webserviceConfig, &config) && config.Data["configure"] == "" {
-		h.violate("a pod cannot restart: %s runs the script configure, which its ConfigMap has lost", name)
+		h.recordViolation("a pod cannot restart: %s runs the script configure, which its ConfigMap has lost", name)
 	}
 }
 

@@ -41,8 +41,8 @@ type declaration struct {
 	noMounts        bool // Neither of the two is mounted.
 }
 
-// violate records a broken promise. Only the first one is reported, together with the log of the history.
-func (h *history) violate(format string, arguments ...any) {
+// recordViolation records a broken promise. Only the first one is reported, together with the log of the history.
+func (h *history) recordViolation(format string, arguments ...any) {
 	h.violation = cmp.Or(h.violation, fmt.Sprintf(format, arguments...))
 }
 
@@ -58,9 +58,9 @@ func (h *history) readyCondition(ctx context.Context) metav1.Condition {
 
 // judge checks the cluster after a reconcile. It calls no code of the operator.
 func (h *history) judge(ctx context.Context) {
-	for name, runs := range h.succeeded {
-		if runs > 1 && !h.reverted && strings.Contains(name, "migrations") {
-			h.violate("a Job ran twice: %s", name)
+	for name, runs := range h.jobSuccesses {
+		if runs > 1 && !h.migrationsMayRepeat && strings.Contains(name, "migrations") {
+			h.recordViolation("a Job ran twice: %s", name)
 		}
 	}
 
@@ -92,13 +92,13 @@ func (h *history) judgeObjects(ctx context.Context, ready metav1.Condition) {
 			isKept := obj.GetAnnotations()["helm.sh/resource-policy"] == "keep"
 			isReported := strings.Contains(ready.Message, obj.GetKind())
 			if !isKept && !isReported {
-				h.violate("Ready with an undeclared object: %s %s", obj.GetKind(), obj.GetName())
+				h.recordViolation("Ready with an undeclared object: %s %s", obj.GetKind(), obj.GetName())
 			}
 			continue
 		}
 
 		if strings.Contains(fmt.Sprint(obj.GetLabels(), obj.Object["data"]), tampered) {
-			h.violate("Ready with a changed object: %s %s", obj.GetKind(), obj.GetName())
+			h.recordViolation("Ready with a changed object: %s %s", obj.GetKind(), obj.GetName())
 		}
 		if obj.GetAPIVersion() == "apps/v1" {
 			h.judgePods(obj)
@@ -108,7 +108,7 @@ func (h *history) judgeObjects(ctx context.Context, ready metav1.Condition) {
 	for _, name := range h.installed {
 		dropped := h.declared.noShell && belongsToShell(name)
 		if !dropped && !slices.Contains(present, name) {
-			h.violate("Ready without a declared object: %s", name)
+			h.recordViolation("Ready without a declared object: %s", name)
 		}
 	}
 }
@@ -123,14 +123,14 @@ func (h *history) judgeData(ctx context.Context) {
 	claim := h.claim(ctx)
 	switch {
 	case claim == nil:
-		h.violate("Ready without the data: the claim is missing")
+		h.recordViolation("Ready without the data: the claim is missing")
 	case claim.DeletionTimestamp != nil:
-		h.violate("Ready on a deleted claim: %s", claim.Name)
+		h.recordViolation("Ready on a deleted claim: %s", claim.Name)
 	case h.expectsEmptyVolume:
 		h.expectsEmptyVolume = false
 		h.volumes[claim.Spec.VolumeName] = repositories
 	case h.volumes[claim.Spec.VolumeName] != repositories:
-		h.violate("Ready without the data: the volume is empty")
+		h.recordViolation("Ready without the data: the volume is empty")
 	}
 }
 
@@ -144,12 +144,13 @@ func (h *history) judgePods(workload *unstructured.Unstructured) {
 	}
 
 	if pods.count == 0 || pods.owner != workload.GetUID() {
-		h.violate("Ready without pods: %s", name)
+		h.recordViolation("Ready without pods: %s", name)
 		return
 	}
 
 	container := pods.template.Spec.Containers[0]
-	runsChart := strings.HasSuffix(container.Image, ":v19"+strings.TrimPrefix(h.declared.chart, "10"))
+	wantTag := ":v19" + strings.TrimPrefix(h.declared.chart, "10") // Chart 10.x.y runs GitLab 19.x.y.
+	runsChart := strings.HasSuffix(container.Image, wantTag)
 	declared := !strings.Contains(container.Image, tampered)
 	switch {
 	case name == gitalySet:
@@ -162,20 +163,20 @@ func (h *history) judgePods(workload *unstructured.Unstructured) {
 	}
 
 	if !declared {
-		h.violate("Ready with pods of another template: %s runs %s", name, container.Image)
+		h.recordViolation("Ready with pods of another template: %s runs %s", name, container.Image)
 	}
 }
 
 // judgeWorkloadsExist checks that Gitaly and webservice exist, and that the migrations have ended.
 func (h *history) judgeWorkloadsExist(ctx context.Context) {
 	if !h.get(ctx, gitalySet, &appsv1.StatefulSet{}) || !h.get(ctx, webserviceName, &appsv1.Deployment{}) {
-		h.violate("Ready without Gitaly or webservice")
+		h.recordViolation("Ready without Gitaly or webservice")
 	}
 
 	for _, job := range h.objects(ctx, "batch/v1/Job") {
 		conditions, _, _ := unstructured.NestedSlice(job.Object, "status", "conditions")
 		if strings.Contains(job.GetName(), "migrations") && len(conditions) == 0 {
-			h.violate("Ready before the migrations: %s", job.GetName())
+			h.recordViolation("Ready before the migrations: %s", job.GetName())
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 // This file has the actors of a history that add and remove what the Rails pods mount.
 
 // A signer is a Secret for signing email, which the configuration reads, and a CA is a ConfigMap of the user.
+// The actions mountNew... only name one in the values, so it is missing until createMounts.
 var mountActions = []string{
 	mountNewSigner, mountNewSigner, mountNewCA, dropMounts, createMounts,
 	deleteSignerSecret, deleteSignerKey, deleteCAConfigMap,
@@ -25,18 +26,19 @@ var mountActions = []string{
 func mountSteps(seed int) []historyStep {
 	random := rand.New(rand.NewPCG(uint64(seed), 1))
 	draw := func(actions ...string) historyStep {
-		rounds := drawOne(random, 1, 3, untilRest, untilRest)
-		return historyStep{Action: drawOne(random, actions...), Pick: random.IntN(1000), Rounds: rounds}
+		rounds := drawOne(random, 1, 3, untilIdle, untilIdle)
+		return historyStep{Action: drawOne(random, actions...), Pick: random.IntN(maxPick), Rounds: rounds}
 	}
 
 	steps := []historyStep{
-		{Action: mountNewSigner}, {Action: mountNewCA}, {Action: createMounts, Rounds: untilRest},
+		{Action: mountNewSigner}, {Action: mountNewCA}, {Action: createMounts, Rounds: untilIdle},
 	}
 
-	for range 3 {
+	const mountChanges = 3
+	for range mountChanges {
 		steps = append(steps,
 			draw(mountActions...),
-			draw(slices.Concat(otherActions, harmlessActions)...),
+			draw(slices.Concat(interferingActions, harmlessActions)...),
 			draw(editValues, editValues, requestUpgrade, restartOperator, revertEdit, mountNewSigner))
 	}
 
@@ -101,7 +103,7 @@ func (h *history) actOnMounts(ctx context.Context, action string) {
 		next.noMounts = false
 	case dropMounts:
 		next.noMounts = true
-		h.reverted = true
+		h.migrationsMayRepeat = true
 	case createMounts:
 		for _, name := range next.mountNames() {
 			h.createMount(ctx, name)

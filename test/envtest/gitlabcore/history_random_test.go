@@ -33,22 +33,28 @@ var _ = Describe("Whatever else acts on the cluster", Label("histories"), func()
 	})
 })
 
+// maxPick is more than the number of objects that a step can choose from.
+const maxPick = 1000
+
 // historySteps draws the steps of a history. The second actor takes about two of three. Harmless actors
 // take two more at the start, and two in between.
 func historySteps(seed int) []historyStep {
 	random := rand.New(rand.NewPCG(uint64(seed), 0))
-	actions := slices.Concat(userActions, otherActions, policyActions)
-	steps := make([]historyStep, 4+random.IntN(4))
+	actions := slices.Concat(userActions, interferingActions, policyActions)
+	stepCount := 4 + random.IntN(4)
+	steps := make([]historyStep, stepCount)
 	for i := range steps {
 		steps[i] = historyStep{
 			Action: drawOne(random, actions...),
-			Pick:   random.IntN(1000),
-			Rounds: drawOne(random, 0, 1, 3, untilRest, untilRest),
+			Pick:   random.IntN(maxPick),
+			Rounds: drawOne(random, 0, 1, 3, untilIdle, untilIdle),
 		}
 	}
 
-	for _, at := range []int{1 + random.IntN(len(steps)), 1 + random.IntN(len(steps)), 0, 0} {
-		harmless := historyStep{Action: drawOne(random, harmlessActions...), Rounds: drawOne(random, 1, untilRest)}
+	const atStart = 0
+	afterAnyStep := func() int { return 1 + random.IntN(stepCount) }
+	for _, at := range []int{afterAnyStep(), afterAnyStep(), atStart, atStart} {
+		harmless := historyStep{Action: drawOne(random, harmlessActions...), Rounds: drawOne(random, 1, untilIdle)}
 		steps = slices.Insert(steps, at, harmless)
 	}
 	return steps
@@ -66,13 +72,14 @@ func runHistory(ctx context.Context, policies *policyWebhook, seed int, steps []
 		policies = nil
 	}
 
-	h := newHistory(ctx, historyOptions{
+	// The seeds alternate between two charts, and every third one has hooks.
+	h := runningInSimulation(ctx, installOptions{
 		chart:    []string{"10.3.0", "10.4.0"}[seed%2],
 		hooks:    seed%3 == 0,
 		policies: policies,
 	})
 	if slices.ContainsFunc(steps, func(step historyStep) bool { return step.Action == deleteUnusedClaim }) {
-		h.addCache(ctx)
+		h.addServerWithClaim(ctx)
 	}
 
 	h.undisturbed = true
@@ -82,7 +89,7 @@ func runHistory(ctx context.Context, policies *policyWebhook, seed int, steps []
 		}
 	}
 
-	h.stopInterferenceAndRecover(ctx)
+	h.recoverByFollowingAdvice(ctx)
 	return h
 }
 

@@ -19,18 +19,20 @@ import (
 // This file drives a history, which is a GitLabCore in a simulated cluster: it takes steps, reconciles, and has the
 // result judged.
 
-// round plays the cluster, reconciles once and judges. It reports whether anything moved.
-func (h *history) round(ctx context.Context) bool {
+// reconcileOnce is one round: it plays the cluster, advances the clock by a second, reconciles and judges.
+// It reports whether anything moved.
+func (h *history) reconcileOnce(ctx context.Context) bool {
 	moved := h.play(ctx)
 	before := h.core(ctx)
 	templates := h.railsTemplates(ctx)
 	claim := h.claim(ctx)
 	isClaimDeleted := claim != nil && claim.DeletionTimestamp != nil
-	atRisk := isClaimDeleted && h.volumes[claim.Spec.VolumeName] == repositories && !h.isAboutToStopGitaly(ctx)
+	onlyPodKeepsData := isClaimDeleted && h.volumes[claim.Spec.VolumeName] == repositories &&
+		!h.isAboutToStopGitaly(ctx)
 
 	h.now = h.now.Add(time.Second)
 	h.transport.writes = nil
-	h.transport.operatorActs = true
+	h.transport.isReconciling = true
 	h.transport.policies = fmt.Sprint(h.rules)
 	if h.policies != nil {
 		h.policies.rules.Store(h.namespace, h.rules)
@@ -39,20 +41,21 @@ func (h *history) round(ctx context.Context) bool {
 
 	result, err := h.operator.Reconcile(ctx, request(h.namespace))
 	engines.Note(h.namespace, fmt.Sprintf("again after %s, error %v", result.RequeueAfter, err))
-	h.transport.operatorActs = false
+	h.transport.isReconciling = false
 
 	ready := h.readyCondition(ctx)
 	writes := len(h.transport.writes)
 	entry := fmt.Sprintf("    %d writes, Ready=%s %s: %s", writes, ready.Status, ready.Reason, ready.Message)
 	h.log = append(h.log, entry)
 
-	if atRisk && h.isAboutToStopGitaly(ctx) {
-		h.violate("the operator destroyed a volume: it restarted Gitaly on a deleted claim")
+	if onlyPodKeepsData && h.isAboutToStopGitaly(ctx) {
+		h.recordViolation("the operator destroyed a volume: it restarted Gitaly on a deleted claim")
 	}
 
+	// A policy has rewritten the image of a Job, whose template is immutable. Only a second apply can fail on that.
 	onlyMirrors := h.rules.mirrors && len(h.rules.denied) == 0
 	if ready.Reason == v2alpha1.ReasonApplyFailed && onlyMirrors && strings.Contains(fmt.Sprint(err), "immutable") {
-		h.violate("a Job was applied again: %s", ready.Message)
+		h.recordViolation("a Job was applied again: %s", ready.Message)
 	}
 
 	h.judge(ctx)
@@ -60,14 +63,19 @@ func (h *history) round(ctx context.Context) bool {
 	return moved || h.core(ctx).ResourceVersion != before.ResourceVersion
 }
 
-// run makes rounds until nothing moves any more, or the given number is reached.
-func (h *history) run(ctx context.Context, rounds int) {
+// reconcileAtMost stops early at a violation, or after two rounds in a row in which nothing moves.
+func (h *history) reconcileAtMost(ctx context.Context, rounds int) {
 	for quietRounds := 0; rounds > 0 && quietRounds < 2 && h.violation == ""; rounds-- {
 		quietRounds++
-		if h.round(ctx) {
+		if h.reconcileOnce(ctx) {
 			quietRounds = 0
 		}
 	}
+}
+
+// reconcileUntilIdle reconciles until nothing moves any more.
+func (h *history) reconcileUntilIdle(ctx context.Context) {
+	h.reconcileAtMost(ctx, untilIdle)
 }
 
 // takeStep logs a step, carries it out, and runs its rounds.
@@ -75,12 +83,12 @@ func (h *history) takeStep(ctx context.Context, step historyStep) {
 	h.log = append(h.log, step.Action)
 	h.undisturbed = h.undisturbed && slices.Contains(harmlessActions, step.Action)
 	h.act(ctx, step)
-	h.run(ctx, step.Rounds)
+	h.reconcileAtMost(ctx, step.Rounds)
 }
 
-// stopInterferenceAndRecover ends all interference and follows the status's advice. The instance must then become
+// recoverByFollowingAdvice ends all interference and follows the status's advice. The instance must then become
 // Ready, and stay so without a write.
-func (h *history) stopInterferenceAndRecover(ctx context.Context) {
+func (h *history) recoverByFollowingAdvice(ctx context.Context) {
 	h.log = append(h.log, "the second actor stops")
 	h.rules.denied = nil
 	h.failNextJob = false
@@ -89,7 +97,7 @@ func (h *history) stopInterferenceAndRecover(ctx context.Context) {
 		h.act(ctx, historyStep{Action: toggleSuspend})
 	}
 
-	h.run(ctx, untilRest)
+	h.reconcileUntilIdle(ctx)
 
 	// The longest wait is for a rejected version, which is tried again after ten minutes.
 	waits := []time.Duration{
@@ -102,15 +110,15 @@ func (h *history) stopInterferenceAndRecover(ctx context.Context) {
 		}
 		h.followAdvice(ctx)
 		h.now = h.now.Add(wait)
-		h.run(ctx, untilRest)
+		h.reconcileUntilIdle(ctx)
 	}
 
 	if ready := h.readyCondition(ctx); ready.Status != metav1.ConditionTrue {
-		h.violate("the advice does not lead to Ready: %s", ready.Reason)
+		h.recordViolation("the advice does not lead to Ready: %s", ready.Reason)
 	}
 
 	if len(h.transport.writes) > 0 {
-		h.violate("writes at rest: %s", h.transport.writes[0])
+		h.recordViolation("writes at rest: %s", h.transport.writes[0])
 	}
 }
 
@@ -121,17 +129,17 @@ func (h *history) expectReadyCondition(ctx context.Context, status metav1.Condit
 	return says(h.core(ctx), v2alpha1.ConditionReady, status, reason)
 }
 
-// do takes actions, and lets everything come to rest after each.
-func (h *history) do(ctx context.Context, actions ...string) {
+// actAndSettle takes actions, and lets everything come to rest after each.
+func (h *history) actAndSettle(ctx context.Context, actions ...string) {
 	for _, action := range actions {
-		h.doTo(ctx, action, "")
+		h.actOnAndSettle(ctx, action, "")
 	}
 }
 
-// doTo takes an action on a target such as "Deployment instance-webservice", and lets everything come to rest.
-// Of several candidates it picks the second, so requestUpgrade without a target asks for 10.4.1.
-func (h *history) doTo(ctx context.Context, action, target string) {
-	h.takeStep(ctx, historyStep{Action: action, Target: target, Pick: 1, Rounds: untilRest})
+// actOnAndSettle takes an action on a target such as "Deployment instance-webservice", and lets everything come to
+// rest. Of several candidates it picks the second.
+func (h *history) actOnAndSettle(ctx context.Context, action, target string) {
+	h.takeStep(ctx, historyStep{Action: action, Target: target, Pick: 1, Rounds: untilIdle})
 }
 
 // expectNotReady expects Ready to be False with a reason and no violation so far, and returns the message.

@@ -21,8 +21,8 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 )
 
-// untilRest is more rounds than any change needs.
-const untilRest = 60
+// untilIdle is more rounds than any change needs.
+const untilIdle = 60
 
 // history is one GitLabCore in a simulated cluster, with the real reconciler. Its user and a second actor take steps,
 // and after each reconcile a judge compares the status with the cluster.
@@ -39,8 +39,9 @@ type history struct {
 	declared declaration
 	// earlier is what the user asked for before the last edit.
 	earlier declaration
-	// reverted says that earlier values came back. Their Job has been pruned, and runs again as it does under Helm.
-	reverted bool
+	// migrationsMayRepeat says that earlier values came back. Their Job has been pruned, and runs again as it does
+	// under Helm.
+	migrationsMayRepeat bool
 	// expectsEmptyVolume says that the instance is new, or that the user has accepted the loss of its data.
 	expectsEmptyVolume bool
 	// hasKEDA says that Sidekiq has a ScaledObject.
@@ -60,15 +61,15 @@ type history struct {
 	violation string
 }
 
-// historyOptions describe the installation with which a history begins.
-type historyOptions struct {
+// installOptions describe the installation with which a history begins.
+type installOptions struct {
 	chart    string
 	hooks    bool           // Switches the shared-secrets hook on.
 	policies *policyWebhook // Needed only for the policyActions.
 }
 
-// newHistory installs an instance, and expects it to become Ready.
-func newHistory(ctx context.Context, options historyOptions) *history {
+// runningInSimulation installs an instance, and expects it to become Ready.
+func runningInSimulation(ctx context.Context, options installOptions) *history {
 	GinkgoHelper()
 	h := &history{
 		policies:           options.policies,
@@ -83,12 +84,12 @@ func newHistory(ctx context.Context, options historyOptions) *history {
 	Expect(err).NotTo(HaveOccurred())
 
 	h.historyCluster = historyCluster{
-		client:    c,
-		pods:      map[string]runningPods{},
-		volumes:   map[string]string{},
-		retained:  map[string]bool{},
-		succeeded: map[string]int{},
-		starting:  map[string]int{},
+		client:               c,
+		pods:                 map[string]runningPods{},
+		volumes:              map[string]string{},
+		retained:             map[string]bool{},
+		jobSuccesses:         map[string]int{},
+		roundsUntilAvailable: map[string]int{},
 	}
 
 	if h.policies != nil {
@@ -97,14 +98,14 @@ func newHistory(ctx context.Context, options historyOptions) *history {
 		h.namespace = w.Namespace(ctx, GinkgoTB())
 	}
 
-	(&instance{namespace: h.namespace}).serverSecrets(ctx)
+	(&instance{namespace: h.namespace}).createServerSecrets(ctx)
 	Expect(c.Create(ctx, h.valuesSource())).To(Succeed())
-	Expect(c.Create(ctx, small(h.namespace))).To(Succeed())
+	Expect(c.Create(ctx, minimalCore(h.namespace, "10.4.0"))).To(Succeed())
 	h.declared = declaration{chart: options.chart, gitalyMemory: 100, sidekiqReplicas: 1, hooks: options.hooks}
 	h.declare(ctx, h.declared)
 
 	h.startOperator()
-	h.run(ctx, untilRest)
+	h.reconcileUntilIdle(ctx)
 	h.expectReady(ctx)
 
 	for _, obj := range h.objects(ctx) {
@@ -174,13 +175,13 @@ func (h *history) core(ctx context.Context) *v2alpha1.GitLabCore {
 func (h *history) startOperator() {
 	h.operator = reconciler(h.client, func() time.Time { return h.now })
 	h.operator.Engine.Events = engines.RecordEvents(&events.FakeRecorder{})
-	h.setUnavailableAPI(h.transport.away)
+	h.setUnavailableAPI(h.transport.unavailableGroup)
 }
 
 // setUnavailableAPI lets an API group stop answering, or all groups answer again. The operator's last discovery has
 // expired by then.
 func (h *history) setUnavailableAPI(group string) {
-	h.transport.away = group
+	h.transport.unavailableGroup = group
 	d := discovery.NewDiscoveryClientForConfigOrDie(h.config)
 	d.UseLegacyDiscovery = group != "" // It asks each group.
 	h.operator.Reviewer.Facts.(facts.WithSecrets).Served = &facts.Snapshot{

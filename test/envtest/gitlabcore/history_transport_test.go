@@ -35,16 +35,16 @@ type historyTransport struct {
 	cacheDisabled bool
 	// policies identifies the admission rules, on which the answer to an apply depends.
 	policies string
-	// away is an API group that does not answer the operator.
-	away string
-	// operatorActs says that a reconcile is under way.
-	operatorActs bool
+	// unavailableGroup is an API group that does not answer the operator.
+	unavailableGroup string
+	// isReconciling says that a reconcile is under way.
+	isReconciling bool
 	// writes lists the requests of that reconcile that can store something.
 	writes []string
 }
 
-// shippedUser returns a user who has the manager's ClusterRoles from the operator's chart, and no other right.
-var shippedUser = sync.OnceValue(func() string {
+// userWithShippedRoles returns a user who has the manager's ClusterRoles from the operator's chart, and no other right.
+var userWithShippedRoles = sync.OnceValue(func() string {
 	ctx := context.Background()
 	const user = "operator-of-histories"
 
@@ -94,24 +94,27 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// subjectPath finds the collection of a request, and its object if it has one.
+// subjectPath finds the collection of a request, and its object if it has one: /namespaces/a/secrets and /b.
+// Any other path matches with both empty.
 var subjectPath = regexp.MustCompile(`(/namespaces/[^/]+/[^/]+)(/[^/]+)?|$`)
 
-// wrap puts the transport in front of another. The operator's requests are sent as the shippedUser, and logged.
+// wrap puts the transport in front of another. The operator's requests are sent as the userWithShippedRoles, and
+// logged.
 func (t *historyTransport) wrap(next http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(r *http.Request) (*http.Response, error) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 
-		if t.operatorActs && t.away != "" && strings.HasPrefix(r.URL.Path, "/apis/"+t.away+"/") {
+		if t.isReconciling && t.unavailableGroup != "" &&
+			strings.HasPrefix(r.URL.Path, "/apis/"+t.unavailableGroup+"/") {
 			return storedAnswer{code: http.StatusServiceUnavailable, header: http.Header{}}.response(), nil
 		}
-		if t.operatorActs {
+		if t.isReconciling {
 			r = r.Clone(r.Context())
-			r.Header.Set(authenticationv1.ImpersonateUserHeader, shippedUser())
+			r.Header.Set(authenticationv1.ImpersonateUserHeader, userWithShippedRoles())
 		}
 
-		if isWrite(r) && t.operatorActs {
+		if isWrite(r) && t.isReconciling {
 			t.writes = append(t.writes, r.Method+" "+r.URL.Path)
 		}
 		return t.answer(r, next)

@@ -15,19 +15,17 @@ import (
 )
 
 const (
-	// settingsVolume replaces the volume "a" of storageStatefulSetFormat.
+	// settingsVolume makes the StatefulSet "storage" mount the ConfigMap "settings".
 	settingsVolume = "{name: a, configMap: {name: settings}}"
-	// settingsWithPartner adds the Secret "partner" to it.
-	settingsWithPartner = "{name: a, projected: {sources: [{configMap: {name: settings}}, {secret: {name: partner}}]}}"
+	// volumeNeedingSecret adds the Secret "partner" to it.
+	volumeNeedingSecret = "{name: a, projected: {sources: [{configMap: {name: settings}}, {secret: {name: partner}}]}}"
 )
 
 // A workload keeps its pods while its new pods would miss a Secret. The kept pods must be able to restart, so their
 // ConfigMap keeps its old text ("first") and gets the new text ("second") only together with new pods.
-//
-// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("The ConfigMaps of a workload that keeps its pods", func() {
 	It("stay as they were, also after drift and a restart of the operator", func(ctx context.Context) {
-		gitlab := runningWithBlockedChange(ctx)
+		gitlab := runningFirstTextWithSecondBlocked(ctx)
 
 		By("correcting drift to the old text")
 		gitlab.setConfigMapText(ctx, "settings", "changed before the edit was seen")
@@ -39,35 +37,35 @@ var _ = Describe("The ConfigMaps of a workload that keeps its pods", func() {
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
 
 		By("re-creating the ConfigMap after a restart of the operator")
-		gitlab.restart()
+		gitlab.restartOperator()
 		gitlab.deleteConfigMap(ctx, "settings")
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
 
 		By("correcting it although it is no longer rendered")
-		gitlab.setStorageVolumes(ctx, partnerVolume)
-		gitlab.pass(ctx)
-		gitlab.restart()
+		gitlab.setStorageVolumes(ctx, volumeNeedingPartnerCA)
+		gitlab.reconcile(ctx)
+		gitlab.restartOperator()
 		gitlab.setConfigMapText(ctx, "settings", "changed")
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
 
 		By("applying the newest text once the Secret exists")
-		gitlab.setStorageVolumes(ctx, settingsWithPartner, configMapWithText("settings", "third"))
+		gitlab.setStorageVolumes(ctx, volumeNeedingSecret, configMapWithText("settings", "third"))
 		gitlab.createPartnerSecret(ctx, "ca")
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("third"))
 		gitlab.reconcileAndStartPods(ctx)
-		Expect(gitlab.storageGeneration(ctx)).To(Equal(2), "generation of the StatefulSet")
+		gitlab.expectStoragePodsReplacedOnce(ctx)
 	})
 
 	It("change together with the pods while the spec is refused", func(ctx context.Context) {
-		gitlab := runningWithBlockedChange(ctx)
-		gitlab.pass(ctx)
+		gitlab := runningFirstTextWithSecondBlocked(ctx)
+		gitlab.reconcile(ctx)
 
 		By("making the spec invalid")
-		gitlab.setValues(ctx, "global: {edition: none}")
-		gitlab.restart()
+		gitlab.setValues(ctx, invalidEdition)
+		gitlab.restartOperator()
 		gitlab.setConfigMapText(ctx, "settings", "changed")
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
@@ -77,31 +75,31 @@ var _ = Describe("The ConfigMaps of a workload that keeps its pods", func() {
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("second"))
 		gitlab.reconcileAndStartPods(ctx)
-		Expect(gitlab.storageGeneration(ctx)).To(Equal(2), "generation of the StatefulSet")
+		gitlab.expectStoragePodsReplacedOnce(ctx)
 
 		By("not going back to the first text when the pods are kept again")
-		gitlab.restart()
-		gitlab.setValues(ctx, "global: {edition: null}")
+		gitlab.restartOperator()
+		gitlab.setValues(ctx, defaultEdition)
 		gitlab.setStorageVolumes(ctx, "{name: a, secret: {secretName: other}}", configMapWithText("settings", "third"))
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("second"))
 	})
 
 	It("are taken from the cluster if the stored copy is lost", func(ctx context.Context) {
-		gitlab := runningWithBlockedChange(ctx)
+		gitlab := runningFirstTextWithSecondBlocked(ctx)
 		gitlab.deleteSecret(ctx, lastAppliedSecret)
-		gitlab.restart()
+		gitlab.restartOperator()
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
 
-		gitlab.restart()
+		gitlab.restartOperator()
 		gitlab.setConfigMapText(ctx, "settings", "changed")
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
 	})
 
 	It("stay while the Secret cannot be read", func(ctx context.Context) {
-		gitlab := runningWithBlockedChange(ctx)
+		gitlab := runningFirstTextWithSecondBlocked(ctx)
 
 		By("failing every read of the Secret")
 		working := gitlab.client
@@ -111,12 +109,12 @@ var _ = Describe("The ConfigMaps of a workload that keeps its pods", func() {
 			}
 			return send()
 		})
-		gitlab.restart()
-		gitlab.fails(ctx)
+		gitlab.restartOperator()
+		gitlab.fails(ctx) // One reconcile, which must end with ApplyFailed.
 
 		By("answering again")
 		gitlab.client = working
-		gitlab.restart()
+		gitlab.restartOperator()
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
 	})
@@ -135,18 +133,18 @@ spec:
           image: 'migrate:1'
           envFrom: [{configMapRef: {name: settings}}]
 `
-		gitlab := runningWithBlockedChange(ctx)
+		gitlab := runningFirstTextWithSecondBlocked(ctx)
 
 		By("holding back a Job that reads the ConfigMap")
-		gitlab.setStorageVolumes(ctx, settingsWithPartner, configMapWithText("settings", "second"), job)
+		gitlab.setStorageVolumes(ctx, volumeNeedingSecret, configMapWithText("settings", "second"), job)
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
 		message := gitlab.reconcileAndExpectMissingMount(ctx)
 		Expect(message).To(HavePrefix("Secret partner does not exist"))
 		gitlab.expectReconcileToWriteNothing(ctx)
 
-		gitlab.restart()
-		gitlab.pass(ctx)
+		gitlab.restartOperator()
+		gitlab.reconcile(ctx)
 		gitlab.expectAbsent(ctx, &batchv1.Job{}, "migrate")
 
 		By("creating the Job once the Secret exists")
@@ -161,30 +159,30 @@ spec:
 
 		// The Deployment "reader" shares the ConfigMap "settings" with the StatefulSet, and has another of its own.
 		type texts struct{ shared, own string }
-		apply := func(volume string, text texts) (readerGeneration int) {
+		applyAndGetReaderGeneration := func(volume string, text texts) (readerGeneration int) {
 			gitlab.setStorageVolumes(ctx, volume,
 				configMapWithText("settings", text.shared),
 				configMapWithText("own", text.own),
 				readerDeployment(text.shared+text.own),
 			)
-			gitlab.pass(ctx)
+			gitlab.reconcile(ctx)
 
 			reader := &appsv1.Deployment{}
 			gitlab.mustGet(ctx, reader, "reader")
 			return int(reader.Generation)
 		}
-		generation := apply(settingsVolume, texts{shared: "first", own: "first"})
+		generation := applyAndGetReaderGeneration(settingsVolume, texts{shared: "first", own: "first"})
 		Expect(generation).To(Equal(1))
-		gitlab.started(ctx)
+		gitlab.startPods(ctx)
 
 		By("replacing the reader's pods if only its own ConfigMap changes")
-		generation = apply(settingsWithPartner, texts{shared: "first", own: "second"})
+		generation = applyAndGetReaderGeneration(volumeNeedingSecret, texts{shared: "first", own: "second"})
 		Expect(generation).To(Equal(2))
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "own")).To(Equal("second"))
 
 		By("keeping them if the shared ConfigMap changes too")
-		generation = apply(settingsWithPartner, texts{shared: "third", own: "third"})
+		generation = applyAndGetReaderGeneration(volumeNeedingSecret, texts{shared: "third", own: "third"})
 		Expect(generation).To(Equal(2))
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
@@ -197,7 +195,7 @@ spec:
 
 		By("replacing them once the Secret exists")
 		gitlab.createPartnerSecret(ctx, "ca")
-		generation = apply(settingsWithPartner, texts{shared: "third", own: "third"})
+		generation = applyAndGetReaderGeneration(volumeNeedingSecret, texts{shared: "third", own: "third"})
 		Expect(generation).To(Equal(3))
 		gitlab.reconcileAndStartPods(ctx)
 		Expect(gitlab.configMapText(ctx, "own")).To(Equal("third"))
@@ -224,15 +222,15 @@ spec:
 `, checksum)
 }
 
-// runningWithBlockedChange returns an instance whose StatefulSet "storage" runs with the text "first". Its values
-// already ask for the text "second", and for the missing Secret "partner".
-func runningWithBlockedChange(ctx context.Context) *instance {
+// runningFirstTextWithSecondBlocked returns an instance whose StatefulSet "storage" runs with the text "first". Its
+// values already ask for the text "second", and for the missing Secret "partner".
+func runningFirstTextWithSecondBlocked(ctx context.Context) *instance {
 	GinkgoHelper()
 	gitlab := runningInstance(ctx, "10.3.0")
 	gitlab.setStorageVolumes(ctx, settingsVolume, configMapWithText("settings", "first"))
 	gitlab.reconcileAndStartPods(ctx)
 	Expect(gitlab.configMapText(ctx, "settings")).To(Equal("first"))
-	gitlab.setStorageVolumes(ctx, settingsWithPartner, configMapWithText("settings", "second"))
+	gitlab.setStorageVolumes(ctx, volumeNeedingSecret, configMapWithText("settings", "second"))
 
 	return gitlab
 }

@@ -2,7 +2,6 @@ package gitlabcore_test
 
 import (
 	"context"
-	"regexp"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -14,8 +13,6 @@ import (
 
 // The Rails Secret has the keys that encrypt the database. The chart's hook would replace a lost Secret by one with
 // new keys, so the operator must not run it.
-//
-// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 	It("is reported, and stops hooks, values and upgrades until it is back", func(ctx context.Context) {
 		gitlab := runningWithKeys(ctx)
@@ -23,10 +20,10 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 
 		By("starting the hook with a change of values")
 		gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		if !gitlab.isSecretsHookRunning(ctx) { // The Job of the last run goes first.
-			gitlab.collected(ctx, secretsJob)
-			gitlab.pass(ctx)
+			gitlab.collected(ctx, secretsJob) // As the garbage collector would.
+			gitlab.reconcile(ctx)
 		}
 		Expect(gitlab.isSecretsHookRunning(ctx)).To(BeTrue(), "the hook should run")
 
@@ -42,9 +39,9 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 		gitlab.reconcileAndExpectKeysLost(ctx)
 		gitlab.expectEvents(v2alpha1.ReasonSecretLost, HaveLen(1))
 
-		By("losing its record too, and getting a Secret of that name without the keys")
+		By("losing the version record too, and getting a Secret of that name without the keys")
 		gitlab.deleteConfigMap(ctx, versionRecord)
-		gitlab.restart()
+		gitlab.restartOperator()
 		gitlab.reconcileAndExpectKeysLost(ctx)
 		wrong := gitlab.newRailsSecret(railsSecretName)
 		wrong.StringData = map[string]string{"keys.yml": "production: {}"}
@@ -55,7 +52,7 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 
 		By("restoring the Secret")
 		mustUpdate(ctx, gitlab.newRailsSecret(railsSecretName))
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonKeysFound)
 		Expect(gitlab.isSecretsHookRunning(ctx)).To(BeTrue(), "the hook should run")
 	})
@@ -64,13 +61,13 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 		gitlab := runningWithKeys(ctx)
 		before := gitlab.webservice(ctx).Spec
 		gitlab.setValues(ctx, "global: {railsSecrets: {secret: empty}}")
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		refusal := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonDataDetached)
 
 		By("accepting the change with the token from the message")
-		token := regexp.MustCompile(`rails-keys\.\w+`).FindString(refusal)
+		token := railsKeysAcceptToken.FindString(refusal)
 		gitlab.annotate(ctx, "operator.gitlab.com/accept-data-change", token)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonWaitingForSecrets)
 		Expect(message).To(ContainSubstring("Copy Secret " + railsSecretName))
 		Expect(gitlab.isSecretsHookRunning(ctx)).To(BeFalse(), "the hook should not run")
@@ -84,18 +81,18 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 
 		By("accepting the loss")
 		gitlab.annotateAsAdvised(ctx, advice)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectFalse(core, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonLossAccepted)
 		Expect(gitlab.isSecretsHookRunning(ctx)).To(BeTrue(), "the hook should run")
 
 		By("letting the hook generate new keys")
 		mustCreate(ctx, gitlab.newRailsSecret(railsSecretName))
 		gitlab.completeJobs(ctx)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectReady(core)
 
 		By("losing the new Secret")
-		gitlab.now = gitlab.now.Add(time.Minute)
+		gitlab.advanceClock(time.Minute)
 		gitlab.deleteSecret(ctx, railsSecretName)
 		gitlab.reconcileAndExpectKeysLost(ctx)
 	})
@@ -103,26 +100,27 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 	It("stays lost with other keys, until the earlier keys are back or given up", func(ctx context.Context) {
 		gitlab := runningWithKeys(ctx)
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.OnSecretChange = v2alpha1.SecretChangeRestart })
-		gitlab.startWebservicePod(ctx, gitlab.now.Add(-time.Hour))
+		gitlab.createHourOldWebservicePod(ctx)
 
 		writeKeys := func(keys string) {
 			gitlab.patchSecret(ctx, railsSecretName, `stringData: {secrets.yml: "production: {`+keys+`}"}`)
 		}
-		expectKeysPresent := func() {
+		reconcileAndExpectKeysPresent := func() {
 			GinkgoHelper()
-			core := gitlab.pass(ctx)
+			core := gitlab.reconcile(ctx)
 			expectTrue(core, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonKeysFound)
 		}
 
+		By("starting with a first key")
 		writeKeys("db_key_base: first-key")
-		expectKeysPresent()
+		reconcileAndExpectKeysPresent()
 		before := gitlab.webservice(ctx).Spec
 
-		By("coming back without the key")
+		By("re-creating the Secret without the key")
 		gitlab.deleteSecret(ctx, railsSecretName)
 		gitlab.reconcileAndExpectKeysLost(ctx)
 		mustCreate(ctx, gitlab.newRailsSecret(railsSecretName)) // The hook would fill it.
-		gitlab.restart()
+		gitlab.restartOperator()
 		message := gitlab.reconcileAndExpectKeysLost(ctx)
 		Expect(message).To(ContainSubstring("different keys"))
 		Expect(message).NotTo(ContainSubstring("first-key"))
@@ -131,21 +129,21 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 
 		By("getting the key back, beside a new one")
 		writeKeys("otp_key_base: added, db_key_base: 'first-key'")
-		expectKeysPresent()
+		reconcileAndExpectKeysPresent()
 
-		By("being overwritten in place")
-		gitlab.now = gitlab.now.Add(time.Minute)
+		By("overwriting the key in place, and accepting that loss")
+		gitlab.advanceClock(time.Minute)
 		writeKeys("db_key_base: second-key")
 		advice := gitlab.reconcileAndExpectKeysLost(ctx)
 		gitlab.annotateAsAdvised(ctx, advice)
-		expectKeysPresent()
-		gitlab.restart()
-		expectKeysPresent()
+		reconcileAndExpectKeysPresent()
+		gitlab.restartOperator()
+		reconcileAndExpectKeysPresent()
 
 		By("being restored with the keys that were given up")
-		gitlab.now = gitlab.now.Add(time.Minute)
+		gitlab.advanceClock(time.Minute)
 		writeKeys("db_key_base: first-key")
-		gitlab.restoreFromBackup(ctx, nil)
+		gitlab.restoreAllFromBackup(ctx)
 		message = gitlab.reconcileAndExpectKeysLost(ctx)
 		Expect(message).To(ContainSubstring("different keys"))
 	})
@@ -154,27 +152,26 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 		gitlab := runningInstance(ctx, "10.3.0")
 		keys := gitlab.newRailsSecret("instance-gitlab-shell-host-keys")
 		mustCreate(ctx, keys)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonKeysFound)
 
 		gitlab.setValues(ctx, "gitlab: {gitlab-shell: {enabled: false}}")
-		gitlab.pass(ctx)
-		gitlab.pass(ctx)
+		gitlab.reconcileTwice(ctx)
 		mustDelete(ctx, keys)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonKeysFound)
 	})
 
 	It("is reported during a suspension, also if the user created it after the install", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
 		mustCreate(ctx, gitlab.newRailsSecret(railsSecretName))
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Suspend = true })
 		gitlab.deleteSecret(ctx, railsSecretName)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectFalse(core, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost)
 	})
 })
@@ -182,7 +179,7 @@ var _ = Describe("A lost Rails Secret", Label("guard"), func() {
 // reconcileAndExpectKeysLost reconciles, expects the status to report lost keys, and returns the message.
 func (i *instance) reconcileAndExpectKeysLost(ctx context.Context) string {
 	GinkgoHelper()
-	core := i.pass(ctx)
+	core := i.reconcile(ctx)
 	expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonWaitingForSecrets)
 	return expectFalse(core, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost)
 }
@@ -192,9 +189,9 @@ func runningWithKeys(ctx context.Context) *instance {
 	GinkgoHelper()
 	gitlab := installedWithRailsSecret(ctx)
 	mustCreate(ctx, gitlab.newRailsSecret("instance-gitlab-shell-host-keys")) // The hook makes both.
-	gitlab.serverSecrets(ctx)
+	gitlab.createServerSecrets(ctx)
 	gitlab.finishJobsAndRollouts(ctx)
-	core := gitlab.pass(ctx)
+	core := gitlab.reconcile(ctx)
 	expectTrue(core, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonKeysFound)
 	return gitlab
 }

@@ -37,8 +37,8 @@ func manualCharts() fs.FS {
 	return build.Archives(GinkgoTB(), charts.GitLab(), "10.1.2", "10.2.1", "10.2.4", "10.3.0")
 }
 
-// manualWorld loads those charts once for all specs.
-var manualWorld = sync.OnceValue(func() *engines.Releases {
+// manualReleases loads those charts once for all specs.
+var manualReleases = sync.OnceValue(func() *engines.Releases {
 	return engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), manualCharts()))
 })
 
@@ -56,10 +56,10 @@ type administrator struct {
 	reconciler *gitlabcore.Reconciler
 	secrets    *gitlabsecrets.Reconciler
 	events     *events.FakeRecorder
-	// admitted is the resource as the webhook saw it last. Set it to nil to let the next edit pass unchecked.
+	// admitted is the resource as the webhook saw it last.
 	admitted *v2alpha1.GitLabCore
-	// warnings are the webhook's warnings for the last edit.
-	warnings []string
+	// webhookWarnings are the webhook's warnings for the last edit.
+	webhookWarnings []string
 }
 
 // newAdmin returns an administrator whose namespace has the Secrets that the manual asks for, and no GitLabCore yet.
@@ -67,7 +67,7 @@ func newAdmin(ctx context.Context) *administrator {
 	GinkgoHelper()
 	admin := &administrator{
 		name:     "gitlab",
-		releases: manualWorld(),
+		releases: manualReleases(),
 		dir:      GinkgoT().TempDir(),
 		events:   events.NewFakeRecorder(10000),
 	}
@@ -125,17 +125,23 @@ func (a *administrator) startOperator() {
 	}
 }
 
+// stopOperator leaves only the simulated cluster running.
+func (a *administrator) stopOperator() { a.reconciler = nil }
+
+// skipWebhookForNextEdit lets one edit pass unchecked, as if the webhook were down.
+func (a *administrator) skipWebhookForNextEdit() { a.admitted = nil }
+
 // newAdminWithInstance returns an administrator whose instance is Ready. Patches are merged into the example.
 func newAdminWithInstance(ctx context.Context, version string, patches ...string) *administrator {
 	GinkgoHelper()
 	admin := newAdmin(ctx)
-	admin.create(ctx, version, patches...)
+	admin.createAndSettle(ctx, version, patches...)
 	admin.expectReady(ctx)
 	return admin
 }
 
-// create creates the example GitLabCore with a version and YAML patches, and lets the operator work.
-func (a *administrator) create(ctx context.Context, version string, patches ...string) {
+// createAndSettle creates the example GitLabCore with a version and YAML patches, and lets the operator work.
+func (a *administrator) createAndSettle(ctx context.Context, version string, patches ...string) {
 	GinkgoHelper()
 	example := testfile.Text(GinkgoTB(), "../../../examples/gitlab.yaml")
 	nameAndVersion := fmt.Sprintf(`
@@ -147,7 +153,7 @@ spec: {version: {type: Static, minor: null, version: %s}}
 	core := &v2alpha1.GitLabCore{}
 	Expect(json.Unmarshal(mergeYAML(layers...), core)).To(Succeed())
 	mustCreate(ctx, core)
-	a.settle(ctx)
+	a.reconcileUntilIdle(ctx)
 }
 
 // core reads the GitLabCore. The result is empty while there is none.
@@ -159,16 +165,16 @@ func (a *administrator) core(ctx context.Context) *v2alpha1.GitLabCore {
 	return core
 }
 
-// patch merges YAML into the GitLabCore, and lets the operator work.
-func (a *administrator) patch(ctx context.Context, text string) {
+// patchAndSettle merges YAML into the GitLabCore, and lets the operator work.
+func (a *administrator) patchAndSettle(ctx context.Context, text string) {
 	GinkgoHelper()
 	mustPatch(ctx, a.core(ctx), text)
-	a.settle(ctx)
+	a.reconcileUntilIdle(ctx)
 }
 
-// round lets the webhook's check see a changed spec, reconciles once, and plays the cluster. It reports whether
+// reconcileOnce lets the webhook's check see a changed spec, reconciles once, and plays the cluster. It reports whether
 // anything moved.
-func (a *administrator) round(ctx context.Context) bool {
+func (a *administrator) reconcileOnce(ctx context.Context) bool {
 	GinkgoHelper()
 	before := a.core(ctx)
 	if a.reconciler != nil {
@@ -191,18 +197,22 @@ func (a *administrator) admit(ctx context.Context, next *v2alpha1.GitLabCore) {
 	}
 
 	stored.Status = next.Status
-	a.warnings = nil
+	a.webhookWarnings = nil
 	for _, finding := range (&instance{reconciler: a.reconciler}).webhookFindings(ctx, next, stored) {
 		Expect(finding.Severity).NotTo(Equal("error"), "the webhook refuses the edit: %s", finding.Message)
-		a.warnings = append(a.warnings, finding.Code+": "+finding.Message)
+		a.webhookWarnings = append(a.webhookWarnings, finding.Code+": "+finding.Message)
 	}
 }
 
-// settle runs rounds until nothing moves any more.
-func (a *administrator) settle(ctx context.Context) {
+// reconcileUntilIdle runs rounds until nothing moves any more.
+func (a *administrator) reconcileUntilIdle(ctx context.Context) {
 	GinkgoHelper()
-	for n := 0; a.round(ctx); n++ {
-		Expect(n).To(BeNumerically("<", 80), "the operator does not come to rest: %+v", a.core(ctx).Status)
+	const maxRounds = 80
+	for n := 0; ; n++ {
+		if moved := a.reconcileOnce(ctx); !moved {
+			return
+		}
+		Expect(n).To(BeNumerically("<", maxRounds), "the operator does not come to rest: %+v", a.core(ctx).Status)
 	}
 }
 

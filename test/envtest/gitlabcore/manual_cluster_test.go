@@ -24,6 +24,9 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
+// batchedMigrationsJob is in the name of the Job that waits for batched background migrations.
+const batchedMigrationsJob = "-bbm"
+
 // hookRounds is how many reconciles see a hook Job at work.
 const hookRounds = 3
 
@@ -33,10 +36,10 @@ type simulatedCluster struct {
 	namespace string
 	// files is a folder with the keys that the running pods have copied.
 	files string
-	// stalledJobs is a part of the names of the Jobs that do not end.
-	stalledJobs string
-	// stalledWorkloads is a part of the names of the workloads that do not roll out.
-	stalledWorkloads string
+	// stallJobsMatching is a part of the names of the Jobs that do not end.
+	stallJobsMatching string
+	// stallWorkloadsMatching is a part of the names of the workloads that do not roll out.
+	stallWorkloadsMatching string
 
 	// jobRounds counts the rounds for which each Job has run.
 	jobRounds map[types.UID]int
@@ -110,7 +113,7 @@ func (c *simulatedCluster) playJobs(ctx context.Context) (moved bool) {
 	var jobs batchv1.JobList
 	Expect(w.Live.List(ctx, &jobs, client.InNamespace(c.namespace))).To(Succeed())
 	for _, job := range jobs.Items {
-		isStalled := c.stalledJobs != "" && strings.Contains(job.Name, c.stalledJobs)
+		isStalled := c.stallJobsMatching != "" && strings.Contains(job.Name, c.stallJobsMatching)
 		if isStalled || len(job.Status.Conditions) > 0 || job.DeletionTimestamp != nil {
 			continue
 		}
@@ -135,7 +138,7 @@ func (c *simulatedCluster) playWorkloads(ctx context.Context) (moved bool) {
 	var outdated []string
 	for _, obj := range slices.Concat(c.list(ctx, "apps/v1/Deployment"), c.list(ctx, "apps/v1/StatefulSet")) {
 		seen, _, _ := unstructured.NestedInt64(obj.Object, "status", "observedGeneration")
-		isStalled := c.stalledWorkloads != "" && strings.Contains(obj.GetName(), c.stalledWorkloads)
+		isStalled := c.stallWorkloadsMatching != "" && strings.Contains(obj.GetName(), c.stallWorkloadsMatching)
 		if isStalled || seen == obj.GetGeneration() {
 			continue
 		}

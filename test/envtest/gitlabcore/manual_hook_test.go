@@ -15,9 +15,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// This file simulates the chart's shared-secrets hook, since no pod runs on the test API server.
+// This file simulates the chart's shared-secrets hook, since no pod runs on the test API server. It reads the
+// script of a published chart, or of the stand-in, which is the small chart in test/charts.
 
-// generatedSecret finds the name of a Secret in the hook's script, and the arguments after it.
+// generatedSecret finds the name of a Secret in the hook's script, and the arguments after it, in the forms:
+//
+//	generate NAME KEY
+//	generate_secret_if_needed "NAME" --from-literal=KEY=VALUE
+//	rails_secret="NAME"
 var generatedSecret = regexp.MustCompile(
 	`(?m)^\s*(?:generate |generate_secret_if_needed |rails_secret=)"?([a-z][\w.-]*)"?(.*)$`,
 )
@@ -37,9 +42,11 @@ func (c *simulatedCluster) runHook(ctx context.Context, release string) batchv1.
 		name := line[1]
 		arguments := line[2]
 		data := c.secret(ctx, name)
+		isRailsSecret := arguments == "" || arguments == " secrets.yml"
 		switch {
-		case arguments == "" || arguments == " secrets.yml":
-			if strings.Contains(string(data["secrets.yml"]), "primary_key: [firstkey,") {
+		case isRailsSecret:
+			hasSecondKey := strings.Contains(string(data["secrets.yml"]), "primary_key: [firstkey,")
+			if hasSecondKey {
 				return batchv1.JobFailed
 			}
 			c.writeSecret(ctx, name, "secrets.yml", withRailsKeys(string(data["secrets.yml"])))

@@ -99,7 +99,7 @@ func (a *administrator) expectDeletedServiceToReturn(ctx context.Context) {
 	service := &corev1.Service{}
 	a.mustGet(ctx, "gitlab-webservice-default", service)
 	mustDelete(ctx, service)
-	a.settle(ctx)
+	a.reconcileUntilIdle(ctx)
 	a.mustGet(ctx, "gitlab-webservice-default", service)
 }
 
@@ -119,4 +119,10 @@ func (a *administrator) jobNamed(ctx context.Context, part string) *unstructured
 	})
 	Expect(jobs).To(HaveLen(1), part)
 	return &jobs[0]
+}
+
+// workloadStates returns a snapshot that changes when a workload is created, changed or deleted.
+func (a *administrator) workloadStates(ctx context.Context) []string {
+	GinkgoHelper()
+	return (&instance{namespace: a.namespace}).workloadStates(ctx)
 }

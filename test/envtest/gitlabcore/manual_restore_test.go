@@ -22,9 +22,12 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		staging := newAdmin(ctx)
 		staging.name = "copy"
 
-		// The shell still has the variables from the backup of production.
-		drill := scriptsOf("backup.md", "Restore under another name or namespace")
-		variables := "namespace=gitlab name=gitlab\n" + drill[0]
+		drill := shellBlocksOf("backup.md", "Restore under another name or namespace")
+		nameBothInstances, copyRailsSecret, nameCopyAgain := drill[0], drill[1], drill[2]
+
+		// The shell still has these variables from the backup, so a careless restore would overwrite production.
+		const nameProduction = "namespace=gitlab name=gitlab\n"
+		variables := nameProduction + nameBothInstances
 
 		// Pairs of a text in the manual and its replacement.
 		namespaces := []string{
@@ -34,14 +37,14 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		}
 
 		By("installing the copy with the keys of production")
-		staging.run(ctx, variables+drill[1], namespaces...)
-		staging.create(ctx, "10.3.0", "spec: {postgresql: {host: staging.example.com}}")
+		staging.runShell(ctx, variables+copyRailsSecret, namespaces...)
+		staging.createAndSettle(ctx, "10.3.0", "spec: {postgresql: {host: staging.example.com}}")
 		staging.expectReady(ctx)
 		Expect(staging.railsKeysInPod()).To(Equal(production.railsKeysInPod()))
 
 		By("making the backup only now, which names production again")
-		variables += "namespace=gitlab name=gitlab\n" + drill[2]
-		output := staging.run(ctx, variables+strings.Join(restoreSteps(), ""), namespaces...)
+		variables += nameProduction + nameCopyAgain
+		output := staging.runShell(ctx, variables+strings.Join(restoreSteps(), ""), namespaces...)
 		Expect(output).To(ContainSubstring("copy-webservice-default scaled"))
 		Expect(output).To(ContainSubstring("copy-toolbox"))
 		Expect(output).NotTo(ContainSubstring("gitlab-toolbox"))
@@ -49,22 +52,25 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		Expect(production.resourceVersions(ctx)).To(Equal(before))
 	})
 
+	// No pod may use the database during a restore, but KEDA scales a Deployment up again unless it is paused.
 	It("restores while KEDA starts no pod", Label("slow"), func(ctx context.Context) {
 		admin := newAdminWithInstance(ctx, "10.3.0", withKEDA())
 		steps := restoreSteps()
+		const restoreArchive = 3 // The step that runs backup-utility --restore.
+		stopPods, restoreAndResume := steps[:restoreArchive], steps[restoreArchive:]
 
 		By("following the steps that stop webservice and Sidekiq")
-		admin.runRestoreSteps(ctx, steps[:3]...)
+		admin.runRestoreSteps(ctx, stopPods...)
 		admin.playKEDA(ctx)
-		replicas := admin.run(ctx, `kubectl -n gitlab get deployments -l 'app in (webservice,sidekiq)' \
+		replicas := admin.runShell(ctx, `kubectl -n gitlab get deployments -l 'app in (webservice,sidekiq)' \
 			-o 'jsonpath={.items[*].spec.replicas}'`)
-		Expect(replicas).To(Equal("0 0"))
+		Expect(replicas).To(Equal("0 0"), "replicas of Sidekiq and webservice")
 
 		By("following the remaining steps, after which KEDA scales again")
-		admin.runRestoreSteps(ctx, steps[3:]...)
+		admin.runRestoreSteps(ctx, restoreAndResume...)
 		admin.playKEDA(ctx)
-		Expect(admin.webservice(ctx).Spec.Replicas).To(HaveValue(BeEquivalentTo(2)))
-		output := admin.run(ctx, "kubectl -n gitlab get scaledobjects -o yaml")
+		Expect(admin.webservice(ctx).Spec.Replicas).To(HaveValue(BeEquivalentTo(2)), "KEDA's minReplicaCount")
+		output := admin.runShell(ctx, "kubectl -n gitlab get scaledobjects -o yaml")
 		Expect(output).To(ContainSubstring("gitlab-webservice-default"))
 		Expect(output).NotTo(ContainSubstring(pausedReplicas))
 		admin.expectReady(ctx)
@@ -74,14 +80,14 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 // restoreSteps returns the commands of a restore, without the first step, which sets the variables.
 func restoreSteps() []string {
 	GinkgoHelper()
-	return scriptsOf("backup.md", "Restore data at the same version")[1:]
+	return shellBlocksOf("backup.md", "Restore data at the same version")[1:]
 }
 
 // runRestoreSteps fills in the variables of a restore, and runs some of its steps.
 func (a *administrator) runRestoreSteps(ctx context.Context, steps ...string) {
 	GinkgoHelper()
-	variables := scriptsOf("backup.md", "Restore data at the same version")[0]
-	a.run(ctx, variables+strings.Join(steps, ""), "NAMESPACE", a.namespace, "NAME", a.name)
+	variables := shellBlocksOf("backup.md", "Restore data at the same version")[0]
+	a.runShell(ctx, variables+strings.Join(steps, ""), "NAMESPACE", a.namespace, "NAME", a.name)
 }
 
 // resourceVersions changes with every write to the instance, also with a write that is undone later.
@@ -131,5 +137,5 @@ func (a *administrator) playKEDA(ctx context.Context) {
 		Expect(w.Live.Patch(ctx, target, patch, client.FieldOwner("keda"))).To(Succeed())
 	}
 
-	a.settle(ctx)
+	a.reconcileUntilIdle(ctx)
 }

@@ -37,9 +37,9 @@ const shellPrelude = `kubectl() {
 portcullis() { test "$1" = status && case "$*" in *json*) cat status.json ;; *) cat status.txt ;; esac; }
 `
 
-// run runs a script of the manual in the namespace of the instance while the operator works, and returns its output.
-// Replacements are pairs of a placeholder and its value.
-func (a *administrator) run(ctx context.Context, script string, replacements ...string) string {
+// runShell runs a script of the manual in the namespace of the instance while the operator works, and returns its
+// output. Replacements are pairs of a placeholder and its value.
+func (a *administrator) runShell(ctx context.Context, script string, replacements ...string) string {
 	GinkgoHelper()
 	replacements = append(replacements, "-n gitlab", "-n "+a.namespace, "-n prod", "-n "+a.namespace)
 	script = strings.NewReplacer(replacements...).Replace(script)
@@ -69,32 +69,33 @@ func (a *administrator) run(ctx context.Context, script string, replacements ...
 		"PATH="+os.Getenv("KUBEBUILDER_ASSETS")+string(os.PathListSeparator)+os.Getenv("PATH"),
 	)
 
+	// A script may wait for the operator, as kubectl wait does, so reconcile beside it.
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Run() }()
 	for {
 		select {
 		case err := <-ended:
 			Expect(err).NotTo(HaveOccurred(), "%s\n%s\n%+v", script, &output, a.core(ctx).Status.Conditions)
-			a.settle(ctx)
+			a.reconcileUntilIdle(ctx)
 			return output.String()
 		case <-time.After(500 * time.Millisecond):
-			a.round(ctx)
+			a.reconcileOnce(ctx)
 		}
 	}
 }
 
-// followSection runs every script under a heading of a page.
-func (a *administrator) followSection(ctx context.Context, page, heading string, replacements ...string) string {
+// runManualSection runs every script under a heading of a page.
+func (a *administrator) runManualSection(ctx context.Context, page, heading string, replacements ...string) string {
 	GinkgoHelper()
 	var output strings.Builder
-	for _, script := range scriptsOf(page, heading) {
-		output.WriteString(a.run(ctx, script, replacements...))
+	for _, script := range shellBlocksOf(page, heading) {
+		output.WriteString(a.runShell(ctx, script, replacements...))
 	}
 	return output.String()
 }
 
-// scriptsOf returns the shell blocks under a heading of a page, in their order.
-func scriptsOf(page, heading string) []string {
+// shellBlocksOf returns the shell blocks under a heading of a page, in their order.
+func shellBlocksOf(page, heading string) []string {
 	GinkgoHelper()
 	scripts := manual.Procedures(GinkgoTB(), "../../../docs/gitlab/"+page)[heading]
 	Expect(scripts).NotTo(BeEmpty(), "%s has no commands under %q", page, heading)
@@ -105,7 +106,7 @@ func scriptsOf(page, heading string) []string {
 func (a *administrator) runAdvisedCommand(ctx context.Context, message string) {
 	GinkgoHelper()
 	Expect(message).To(ContainSubstring("kubectl "))
-	a.run(ctx, message[strings.LastIndex(message, "kubectl "):])
+	a.runShell(ctx, message[strings.LastIndex(message, "kubectl "):])
 }
 
 // writeFile writes a file into the working directory of the shell.
@@ -120,4 +121,10 @@ func (a *administrator) restartPodsAsAdvised(ctx context.Context) {
 	advice := a.expectTrue(ctx, v2alpha1.ConditionRestartRequired, v2alpha1.ReasonSecretChanged)
 	a.runAdvisedCommand(ctx, advice)
 	a.expectReady(ctx)
+}
+
+// changePasswordScript returns the command that writes NEW_PASSWORD into the Secret of PostgreSQL.
+func changePasswordScript() string {
+	GinkgoHelper()
+	return shellBlocksOf("secrets.md", "Rotate a password")[0]
 }

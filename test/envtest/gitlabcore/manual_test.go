@@ -21,37 +21,40 @@ const (
 	valuesFromConfigMap   = "spec: {chart: {valuesFrom: [{kind: ConfigMap, name: gitlab-values}]}}"
 )
 
-// The procedures in docs/gitlab work as written. followSection runs all shell blocks under a heading, with pairs of a
-// placeholder and its value, and scriptsOf returns the blocks one by one.
+// These specs run the shell blocks of docs/gitlab as written, on the GitLabCore of examples/gitlab.yaml. The arguments
+// after a heading are pairs of a placeholder and its value.
 var _ = Describe("By the manual, a person", Label("manual"), func() {
+	// A claim template is immutable. So the manual suspends the instance, enlarges the claim to 100Gi, deletes the
+	// StatefulSet, sets the size in the values, and resumes.
 	It("enlarges Gitaly's volume", func(ctx context.Context) {
 		admin := newAdmin(ctx)
 		admin.setReferencedValues(ctx, "{}")
-		admin.create(ctx, "10.2.1", valuesFromConfigMap)
-		hooks := admin.hooksRun
-		scripts := scriptsOf("operate.md", "Enlarge Gitaly's volumes")
+		admin.createAndSettle(ctx, "10.2.1", valuesFromConfigMap)
+		hooksBefore := admin.hooksRun
+		scripts := shellBlocksOf("operate.md", "Enlarge Gitaly's volumes")
 
 		By("following the section as it is written")
-		admin.followSection(ctx, "operate.md", "Enlarge Gitaly's volumes", "CLAIM", admin.createGitalyClaim(ctx))
+		admin.runManualSection(ctx, "operate.md", "Enlarge Gitaly's volumes", "CLAIM", admin.createGitalyClaim(ctx))
 		admin.expectReady(ctx)
 		Expect(admin.gitalySize(ctx)).To(Equal("100Gi"))
-		Expect(admin.hooksRun).To(BeNumerically(">", hooks))
+		Expect(admin.hooksRun).To(BeNumerically(">", hooksBefore))
 
 		By("doing the same with a size from valuesFrom")
 		suspend := scripts[0]
 		deleteStatefulSet := scripts[2]
-		admin.run(ctx, suspend+deleteStatefulSet)
+		admin.runShell(ctx, suspend+deleteStatefulSet)
 		admin.setReferencedValues(ctx, "gitlab: {gitaly: {persistence: {size: 200Gi}}}")
-		admin.patch(ctx, "spec: {suspend: null, chart: {values: {gitlab: {gitaly: null}}}}")
+		admin.patchAndSettle(ctx, "spec: {suspend: null, chart: {values: {gitlab: {gitaly: null}}}}")
 		admin.expectReady(ctx)
 		Expect(admin.gitalySize(ctx)).To(Equal("200Gi"))
 	})
 
+	// The chart's shared-secrets hook generates the Secret of Pages, which webservice then mounts.
 	It("turns Pages on through valuesFrom, and its Secret exists before a pod changes", func(ctx context.Context) {
 		admin := newAdmin(ctx)
 		admin.setReferencedValues(ctx, "global: {time_zone: UTC}")
-		admin.create(ctx, "10.2.1", valuesFromConfigMap)
-		hooks := admin.hooksRun
+		admin.createAndSettle(ctx, "10.2.1", valuesFromConfigMap)
+		hooksBefore := admin.hooksRun
 		before := admin.webservice(ctx).Generation
 
 		By("leaving webservice unchanged until the hook has run")
@@ -59,13 +62,14 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 global:
   pages: {enabled: true, objectStore: {enabled: true, bucket: gitlab-pages}}
 `)
-		for admin.hooksRun == hooks {
-			Expect(admin.round(ctx)).To(BeTrue(), "no hook runs")
+		for admin.hooksRun == hooksBefore {
+			progressed := admin.reconcileOnce(ctx)
+			Expect(progressed).To(BeTrue(), "no hook runs")
 			Expect(admin.webservice(ctx).Generation).To(Equal(before))
 		}
 
 		By("rolling out after the hook")
-		admin.settle(ctx)
+		admin.reconcileUntilIdle(ctx)
 		admin.expectReady(ctx)
 		if os.Getenv("PUBLISHED_CHARTS") != "" { // The stand-in runs no Pages.
 			Expect(mountedSecrets(admin.webservice(ctx))).To(ContainElement("gitlab-gitlab-pages-secret"))
@@ -76,22 +80,22 @@ global:
 
 		By("not running the hook again after a restart of the operator")
 		admin.startOperator()
-		admin.settle(ctx)
-		Expect(admin.hooksRun).To(Equal(hooks + 1))
+		admin.reconcileUntilIdle(ctx)
+		Expect(admin.hooksRun).To(Equal(hooksBefore + 1))
 	})
 
 	It("rotates a password, also while an edit is refused", Label("slow"), func(ctx context.Context) {
 		admin := newAdminWithInstance(ctx, "10.3.0")
 
 		By("restarting the pods by hand")
-		advice := admin.followSection(ctx, "secrets.md", "Rotate a password")
+		advice := admin.runManualSection(ctx, "secrets.md", "Rotate a password")
 		admin.runAdvisedCommand(ctx, advice)
 		admin.expectReady(ctx)
 
 		By("letting the operator restart them, while it refuses another Rails Secret")
 		admin.setReferencedValues(ctx, "{}")
-		admin.patch(ctx, valuesFromConfigMap)
-		admin.patch(ctx, restartOnSecretChange)
+		admin.patchAndSettle(ctx, valuesFromConfigMap)
+		admin.patchAndSettle(ctx, restartOnSecretChange)
 		admin.setReferencedValues(ctx, "global: {railsSecrets: {secret: other}}")
 		admin.rotatePasswordAndExpectRestart(ctx, "third")
 		admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonDataDetached)
@@ -102,13 +106,13 @@ global:
 		keys := admin.railsKeysInPod()
 
 		By("re-creating the instance under another name")
-		admin.run(ctx, "kubectl -n gitlab delete gitlabcore gitlab --cascade=foreground")
+		admin.runShell(ctx, "kubectl -n gitlab delete gitlabcore gitlab --cascade=foreground")
 		admin.name = "renamed"
-		admin.create(ctx, "10.3.0", "metadata: {annotations: {operator.gitlab.com/use-database-of: gitlab}}")
+		admin.createAndSettle(ctx, "10.3.0", "metadata: {annotations: {operator.gitlab.com/use-database-of: gitlab}}")
 		admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonWaitingForSecrets)
 
 		By("copying its Secrets")
-		admin.followSection(ctx, "backup.md", "Rename an instance", "OLD", "gitlab", "NEW", "renamed")
+		admin.runManualSection(ctx, "backup.md", "Rename an instance", "OLD", "gitlab", "NEW", "renamed")
 		admin.expectReady(ctx)
 		Expect(admin.railsKeysInPod()).To(Equal(keys))
 	})
@@ -136,9 +140,9 @@ func (a *administrator) setReferencedValues(ctx context.Context, text string) {
 // rotatePasswordAndExpectRestart changes the password of PostgreSQL, and expects the operator to restart webservice.
 func (a *administrator) rotatePasswordAndExpectRestart(ctx context.Context, password string) {
 	GinkgoHelper()
-	pods := a.podsStarted
-	a.run(ctx, scriptsOf("secrets.md", "Rotate a password")[0], "NEW_PASSWORD", password)
-	Expect(a.podsStarted).To(Equal(pods + 1))
+	podsBefore := a.podsStarted
+	a.runShell(ctx, changePasswordScript(), "NEW_PASSWORD", password)
+	Expect(a.podsStarted).To(Equal(podsBefore + 1))
 	expectNoCondition(a.core(ctx), v2alpha1.ConditionRestartRequired)
 }
 

@@ -13,31 +13,32 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-// The procedures for upgrades in docs/gitlab work as written. followSection runs all shell blocks under a heading,
-// with pairs of a text and its replacement. stalledJobs and stalledWorkloads name what the cluster does not finish.
+// These specs run the shell blocks of docs/gitlab as written. The arguments after a heading are pairs of a text in the
+// manual and its replacement. Values that are edited together with the version wait for the upgrade.
 var _ = Describe("By the manual, a person", Label("manual"), func() {
 	It("rotates a password and fails over while values wait for a window", func(ctx context.Context) {
 		admin := newAdminWithInstance(ctx, "10.2.1", restartOnSecretChange, closedWindow())
 
 		By("editing the values together with the version")
-		admin.patch(ctx, "spec: {version: {version: 10.3.0}, chart: {values: {global: {time_zone: Europe/Berlin}}}}")
-		Expect(admin.warnings).To(ContainElement(HavePrefix(
+		const edit = "spec: {version: {version: 10.3.0}, chart: {values: {global: {time_zone: Europe/Berlin}}}}"
+		admin.patchAndSettle(ctx, edit)
+		Expect(admin.webhookWarnings).To(ContainElement(HavePrefix(
 			"ChangePostponed: this edit is not applied until the upgrade begins, in the maintenance window",
 		)))
 		admin.rotatePasswordAndExpectRestart(ctx, "second")
 
 		By("changing the database host, which is postponed too")
-		admin.patch(ctx, "spec: {postgresql: {host: standby.example.com}}")
+		admin.patchAndSettle(ctx, "spec: {postgresql: {host: standby.example.com}}")
 		nextWindow := admin.core(ctx).Status.Upgrade.NextWindow.UTC().Format(time.RFC3339)
 		namesWindowAndRemedy := And(ContainSubstring(nextWindow), ContainSubstring("set spec.version to 10.2.1"))
-		Expect(admin.warnings).To(ContainElement(namesWindowAndRemedy))
+		Expect(admin.webhookWarnings).To(ContainElement(namesWindowAndRemedy))
 		Expect(admin.status(ctx).Text(time.Now())).To(ContainSubstring("ValuesHeld\n  Cause:"))
 
-		By("applying the change at once, as the manual describes")
-		admin.followSection(ctx, "upgrade.md", "While an upgrade waits")
+		By("applying the change at once, by asking for the running version again")
+		admin.runManualSection(ctx, "upgrade.md", "While an upgrade waits")
 		admin.expectReady(ctx)
-		Expect(admin.warnings).NotTo(ContainElement(HavePrefix("ChangePostponed")))
-		output := admin.run(ctx, "kubectl -n gitlab get configmap gitlab-webservice -o yaml")
+		Expect(admin.webhookWarnings).NotTo(ContainElement(HavePrefix("ChangePostponed")))
+		output := admin.runShell(ctx, "kubectl -n gitlab get configmap gitlab-webservice -o yaml")
 		Expect(output).To(ContainSubstring("standby.example.com"))
 		report := admin.status(ctx).Text(time.Now())
 		Expect(report).To(ContainSubstring("DataDetached"))
@@ -49,54 +50,55 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 
 		By("not taking another default of the operator for an edit of the values")
 		admin.reconciler.Reviewer.Settings.ManagerServiceAccount = "another-default"
-		admin.patch(ctx, `spec: {version: {type: Patch, minor: "10.2", version: null}}`)
+		admin.patchAndSettle(ctx, `spec: {version: {type: Patch, minor: "10.2", version: null}}`)
 		admin.expectReady(ctx)
 		pending := admin.core(ctx).Status.Upgrade
 		Expect(pending).To(HaveField("Version", "10.2.4"))
 		Expect(pending).To(HaveField("ValuesHeld", false))
 
 		By("applying an edit at once")
-		pods := admin.podsStarted
-		admin.patch(ctx, "spec: {chart: {values: {global: {extraEnv: {NEW: x}}}}}")
-		Expect(admin.podsStarted).To(BeNumerically(">", pods))
-		Expect(admin.warnings).NotTo(ContainElement(HavePrefix("ChangePostponed")))
+		podsBefore := admin.podsStarted
+		admin.patchAndSettle(ctx, "spec: {chart: {values: {global: {extraEnv: {NEW: x}}}}}")
+		Expect(admin.podsStarted).To(BeNumerically(">", podsBefore))
+		Expect(admin.webhookWarnings).NotTo(ContainElement(HavePrefix("ChangePostponed")))
 	})
 
 	It("upgrades with a backup, and rotates a password on the way", Label("slow"), func(ctx context.Context) {
 		const withBackup = "spec: {upgrade: {backup: {enabled: true}}}"
 		admin := newAdminWithInstance(ctx, "10.2.1", restartOnSecretChange, withBackup)
-		admin.followSection(ctx, "backup.md", "Back up an instance")
-		scripts := scriptsOf("upgrade.md", "Upgrade to a version") // The first one downloads charts.
+		admin.runManualSection(ctx, "backup.md", "Back up an instance")
+		scripts := shellBlocksOf("upgrade.md", "Upgrade to a version") // The first one downloads charts.
+		requestNextMinor, watchStatus := scripts[1], scripts[2]
 
 		By("asking for the upgrade, whose preflight fails")
-		admin.stalledJobs = "-preflight"
-		admin.run(ctx, scripts[1])
-		preflight := admin.jobNamed(ctx, admin.stalledJobs)
+		admin.stallJobsMatching = "-preflight"
+		admin.runShell(ctx, requestNextMinor)
+		preflight := admin.jobNamed(ctx, admin.stallJobsMatching)
 		Expect(world.EndJob(ctx, w.Live, client.ObjectKeyFromObject(preflight), batchv1.JobFailed)).To(Succeed())
-		admin.settle(ctx)
-		output := admin.followSection(ctx, "upgrade.md", "Fix a failed preflight")
+		admin.reconcileUntilIdle(ctx)
+		output := admin.runManualSection(ctx, "upgrade.md", "Fix a failed preflight")
 		Expect(output).To(ContainSubstring("PreflightFailed\n  Cause:"))
 
 		By("repeating the preflight, and rotating the password during the batched migrations")
-		admin.stalledJobs = "-bbm"
-		admin.run(ctx, "kubectl -n gitlab delete job "+preflight.GetName())
-		output = admin.followSection(ctx, "status.md", "Follow an upgrade")
+		admin.stallJobsMatching = batchedMigrationsJob
+		admin.runShell(ctx, "kubectl -n gitlab delete job "+preflight.GetName())
+		output = admin.runManualSection(ctx, "status.md", "Follow an upgrade")
 		Expect(output).To(MatchRegexp("BatchedMigrations +Running"))
 		admin.rotatePasswordAndExpectRestart(ctx, "second")
 
 		By("finishing the upgrade")
-		admin.stalledJobs = ""
-		admin.settle(ctx)
-		output = admin.run(ctx, scripts[2])
+		admin.stallJobsMatching = ""
+		admin.reconcileUntilIdle(ctx)
+		output = admin.runShell(ctx, watchStatus)
 		Expect(output).To(ContainSubstring("Last upgrade: Complete"))
 		Expect(output).To(ContainSubstring("(chart 10.3.0)"))
-		output = admin.followSection(ctx, "backup.md", "Back up before an upgrade")
+		output = admin.runManualSection(ctx, "backup.md", "Back up before an upgrade")
 		Expect(output).To(ContainSubstring(`"version":"10.2.1"`))
 
 		By("going back to the older database")
 		keys := admin.railsKeysInPod()
-		admin.followSection(ctx, "backup.md", "Restore an older database")
-		admin.create(ctx, "10.2.1")
+		admin.runManualSection(ctx, "backup.md", "Restore an older database")
+		admin.createAndSettle(ctx, "10.2.1")
 		admin.expectReady(ctx)
 		admin.runRestoreSteps(ctx, restoreSteps()...)
 		admin.expectReady(ctx)
@@ -107,32 +109,32 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		admin := newAdminWithInstance(ctx, "10.1.2", closedWindow(), "spec: {upgrade: {requireApproval: true}}")
 
 		By("canceling an upgrade that waits for its window")
-		admin.patch(ctx, "spec: {version: {version: 10.2.1}}")
-		output := admin.followSection(ctx, "upgrade.md", "Cancel an upgrade", "10.2.1", "10.1.2")
-		Expect(output).To(HavePrefix("10.1.2 Window\n"))
-		Expect(output).To(HaveSuffix("\n10.1.2\n"))
+		admin.patchAndSettle(ctx, "spec: {version: {version: 10.2.1}}")
+		output := admin.runManualSection(ctx, "upgrade.md", "Cancel an upgrade", "10.2.1", "10.1.2")
+		Expect(output).To(HavePrefix("10.1.2 Window\n"), "the version and the step before canceling")
+		Expect(output).To(HaveSuffix("\n10.1.2\n"), "the last attempted version afterwards")
 		admin.expectReady(ctx)
 
 		By("approving an upgrade of an unhealthy instance, and overriding its window")
-		admin.stalledWorkloads = "-webservice"
-		admin.patch(ctx, "spec: {chart: {values: {global: {extraEnv: {NEW: x}}}}}")
-		admin.patch(ctx, "spec: {version: {version: 10.2.1}}")
-		admin.followSection(ctx, "upgrade.md", "Approve an upgrade, or upgrade now", "10.4.1", "10.2.1")
+		admin.stallWorkloadsMatching = "-webservice"
+		admin.patchAndSettle(ctx, "spec: {chart: {values: {global: {extraEnv: {NEW: x}}}}}")
+		admin.patchAndSettle(ctx, "spec: {version: {version: 10.2.1}}")
+		admin.runManualSection(ctx, "upgrade.md", "Approve an upgrade, or upgrade now", "10.4.1", "10.2.1")
 		admin.expectFalse(ctx, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonInstanceUnhealthy)
 
 		By("overriding the health gate")
-		admin.followSection(ctx, "upgrade.md", "Health gates", "10.4.1", "10.2.1")
+		admin.runManualSection(ctx, "upgrade.md", "Health gates", "10.4.1", "10.2.1")
 
 		By("applying a patch during that upgrade")
-		admin.patch(ctx, "spec: {version: {version: 10.2.4}}")
-		Expect(admin.core(ctx).Status.RanVersion()).To(Equal("10.2.1"))
-		admin.followSection(ctx, "upgrade.md", "A patch during an upgrade", "10.4.2", "10.2.4")
-		admin.stalledWorkloads = ""
-		admin.settle(ctx)
+		admin.patchAndSettle(ctx, "spec: {version: {version: 10.2.4}}")
+		Expect(admin.core(ctx).Status.RanVersion()).To(Equal("10.2.1"), "the chart that was begun last")
+		admin.runManualSection(ctx, "upgrade.md", "A patch during an upgrade", "10.4.2", "10.2.4")
+		admin.stallWorkloadsMatching = ""
+		admin.reconcileUntilIdle(ctx)
 		Expect(admin.core(ctx).Status.Version).To(Equal("10.2.4"))
 
 		By("turning on automatic patches")
-		output = admin.followSection(ctx, "upgrade.md", "Turn on automatic patches", `"10.3"`, `"10.2"`)
+		output = admin.runManualSection(ctx, "upgrade.md", "Turn on automatic patches", `"10.3"`, `"10.2"`)
 		Expect(output).To(ContainSubstring("patched"))
 		admin.expectReady(ctx)
 		Expect(admin.status(ctx).Instances[0].Follows).To(Equal("Patch of 10.2"))

@@ -17,8 +17,6 @@ import (
 
 // Pods of the old version serve until the rollout, and may restart at any time. Their ConfigMaps must not change
 // before.
-//
-// In these specs, pass reconciles once.
 var _ = DescribeTable("An old pod restarts with its old files in each step before the rollout",
 	func(ctx context.Context, from, to string) {
 		gitlab := runningWithBackups(ctx, from, to)
@@ -42,19 +40,19 @@ var _ = DescribeTable("An old pod restarts with its old files in each step befor
 			v2alpha1.UpgradeWindow, v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup, v2alpha1.UpgradePreMigrations,
 		} {
 			By("reading the files in the step " + string(step))
-			gitlab.begin(ctx)
+			gitlab.reconcileUpToMigration(ctx)
 			Expect(gitlab.read(ctx).Status.Upgrade.Step).To(Equal(step))
 			Expect(gitlab.filesMountedBy(ctx, oldWebservice)).To(Equal(oldFiles))
 
+			// End the step: open the window, or complete the Job.
 			gitlab.now = opens
 			gitlab.completeJobs(ctx)
 		}
 
 		By("applying the new configuration with the rollout")
-		gitlab.pass(ctx)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcileTwice(ctx)
 		Expect(core.Status.Upgrade.Step).To(Equal(v2alpha1.UpgradeRollout))
-		Expect(gitlab.configMapData(ctx, webserviceConfig)).To(HaveKey("smime.yml.erb"))
+		Expect(gitlab.configMapData(ctx, webserviceConfig)).To(HaveKey("smime.yml.erb"), "the file of the new mount")
 	},
 	Entry("to a chart that drops a script", "10.3.0", "10.4.1"),
 	Entry("to a chart that mounts its Secrets directly", "10.5.0", "10.6.0"),
@@ -76,8 +74,7 @@ func (i *instance) filesMountedBy(ctx context.Context, deployment *appsv1.Deploy
 func runningWithBackups(ctx context.Context, version, nextVersion string) *instance {
 	GinkgoHelper()
 	gitlab := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
-		core := small(namespace)
-		core.Spec.Version.Version = version
+		core := minimalCore(namespace, version)
 		core.Spec.Upgrade = &v2alpha1.Upgrade{Backup: &v2alpha1.BackupBeforeUpgrade{Enabled: true}}
 		return core
 	})
@@ -93,9 +90,9 @@ gitlab:
 	catalogue := build.Catalogue(GinkgoTB(), archives)
 	gitlab.reconciler.Reviewer = engines.New(GinkgoTB(), w.Server, catalogue).Reviewer(gitlab.client)
 
-	gitlab.serverSecrets(ctx)
+	gitlab.createServerSecrets(ctx)
 	gitlab.reconcileAndStartPods(ctx)
-	core := gitlab.pass(ctx)
+	core := gitlab.reconcile(ctx)
 	Expect(core.Status.Version).To(Equal(version))
 	return gitlab
 }

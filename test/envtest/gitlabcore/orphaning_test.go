@@ -12,13 +12,14 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-// In these specs, pass reconciles once.
+// With --cascade=orphan, the garbage collector removes the owner references so that the objects stay. It races with the
+// operator's finalizer, which cleans up after an ordinary deletion.
 var _ = Describe("A GitLabCore that is deleted with --cascade=orphan", func() {
 	type installation struct{ hasInventory bool }
 
 	DescribeTable("keeps its objects if the garbage collector is faster", func(ctx context.Context, tt installation) {
-		gitlab := create(ctx, routed)
-		core := gitlab.pass(ctx)
+		gitlab := create(ctx, routed) // It also has a GatewayClass, which is cluster-scoped.
+		core := gitlab.reconcile(ctx)
 		if !tt.hasInventory {
 			gitlab.deleteConfigMap(ctx, "instance-gitlabcore-inventory")
 			gitlab.deleteConfigMap(ctx, versionRecord)
@@ -27,18 +28,18 @@ var _ = Describe("A GitLabCore that is deleted with --cascade=orphan", func() {
 
 		By("removing the owner references before the operator sees the deletion")
 		gitlab.deleteAndOrphan(ctx)
-		Expect(gitlab.gone(ctx)).To(BeTrue(), "the finalizer should be removed")
+		gitlab.reconcileAndExpectFinalizerRemoved(ctx)
 		Expect(inventory(ctx, gitlab.namespace, core.Status.RenderedKinds)).To(Equal(before))
 		Expect(gitlab.gatewayClass(ctx)).NotTo(BeNil())
 		gitlab.expectPresent(ctx, &corev1.ConfigMap{}, versionRecord)
 	},
 		Entry("installed by this operator", installation{hasInventory: true}),
-		Entry("installed by an earlier operator", installation{}),
+		Entry("installed by an earlier operator", installation{hasInventory: false}),
 	)
 
 	It("keeps its objects if a running reconcile puts the owner references back", func(ctx context.Context) {
-		gitlab := create(ctx, small)
-		gitlab.pass(ctx)
+		gitlab := newInstance(ctx, "10.4.0")
+		gitlab.reconcile(ctx)
 
 		By("deleting the resource just before the first apply of a reconcile")
 		var once sync.Once
@@ -48,11 +49,11 @@ var _ = Describe("A GitLabCore that is deleted with --cascade=orphan", func() {
 			}
 			return send()
 		})
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		Expect(gitlab.webservice(ctx).OwnerReferences).To(HaveLen(1))
 
 		By("removing the references again in the next reconcile")
-		Expect(gitlab.gone(ctx)).To(BeTrue(), "the finalizer should be removed")
+		gitlab.reconcileAndExpectFinalizerRemoved(ctx)
 		Expect(gitlab.webservice(ctx).OwnerReferences).To(BeEmpty())
 	})
 })

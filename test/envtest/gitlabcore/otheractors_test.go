@@ -20,13 +20,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/status"
 )
 
-// A history is an instance in a simulated cluster. Its methods do and doTo act, and then reconcile until nothing moves.
+// People, admission policies and failing APIs interfere with a Ready instance of chart 10.4.0. In the simulation, Jobs
+// and rollouts succeed before each reconcile. firstProblem is the cause that portcullis status shows.
 var _ = Describe("Beside another actor, the operator", Label("actors"), func() {
+	// A restore begins like this: the user suspends the instance, and stops webservice and Sidekiq.
 	It("gives no advice that starts pods in the middle of a restore", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
-		gitlab.do(ctx, toggleSuspend)
-		gitlab.doTo(ctx, scaleToZero, "webservice")
-		gitlab.doTo(ctx, scaleToZero, "sidekiq")
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
+		gitlab.actAndSettle(ctx, toggleSuspend)
+		gitlab.actOnAndSettle(ctx, scaleToZero, "webservice")
+		gitlab.actOnAndSettle(ctx, scaleToZero, "sidekiq")
 		Expect(gitlab.firstProblem(ctx).Reason).To(Equal(v2alpha1.ReasonSuspended))
 
 		report, err := status.Read(ctx, liveLister{}, status.Query{Namespace: gitlab.namespace, Now: time.Now()})
@@ -37,45 +39,47 @@ var _ = Describe("Beside another actor, the operator", Label("actors"), func() {
 		Expect(text).NotTo(MatchRegexp(`kubectl (scale|patch|rollout)|Scale up`))
 	})
 
+	// The dry run needs the API group policy for the PodDisruptionBudgets.
 	It("begins no upgrade whose dry run gets no answer", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
-		gitlab.act(ctx, historyStep{Action: takeAPIAway, Target: "policy"})
-		gitlab.do(ctx, requestUpgrade)
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
+		gitlab.act(ctx, historyStep{Action: makeAPIUnavailable, Target: "policy"})
+		gitlab.actOnAndSettle(ctx, requestUpgrade, "10.4.1")
 		expectFalse(gitlab.core(ctx), v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
-		Expect(gitlab.core(ctx).Status.RanVersion()).To(Equal("10.4.0"))
+		Expect(gitlab.core(ctx).Status.RanVersion()).To(Equal("10.4.0"), "the chart that was begun last")
 	})
 
 	It("begins no upgrade, not even a patch, while a Deployment is paused", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
-		gitlab.doTo(ctx, pauseDeployment, "sidekiq")
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
+		gitlab.actOnAndSettle(ctx, pauseDeployment, "sidekiq")
 		gitlab.expectNotReady(ctx, v2alpha1.ReasonWorkloadsNotReady)
 		resume := "kubectl rollout resume -n " + gitlab.namespace + " deployment/instance-sidekiq-all-in-1"
 		Expect(gitlab.firstProblem(ctx).Commands).To(ConsistOf(resume))
 
 		By("asking for a patch")
-		gitlab.do(ctx, requestUpgrade)
-		Expect(gitlab.core(ctx).Status.RanVersion()).To(Equal("10.4.0"))
+		gitlab.actOnAndSettle(ctx, requestUpgrade, "10.4.1")
+		Expect(gitlab.core(ctx).Status.RanVersion()).To(Equal("10.4.0"), "the chart that was begun last")
 
 		By("upgrading once the Deployment is resumed")
-		gitlab.stopInterferenceAndRecover(ctx)
+		gitlab.recoverByFollowingAdvice(ctx)
 		gitlab.expectReady(ctx)
 
 		By("repeating no Job of that upgrade")
-		gitlab.do(ctx, cleanUpJobs, restartOperator)
+		gitlab.actAndSettle(ctx, cleanUpJobs, restartOperator)
 		gitlab.expectReady(ctx)
 		Expect(gitlab.objects(ctx, "batch/v1/Job")).To(BeEmpty())
 	})
 
 	It("is not Ready at zero replicas, unless the values ask for that", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
 
 		By("setting Sidekiq to zero in the values")
-		gitlab.do(ctx, toggleSidekiq)
+		gitlab.actAndSettle(ctx, toggleSidekiq)
 		gitlab.expectReady(ctx)
 
 		By("scaling Gitaly to zero again and again")
-		for range 6 {
-			gitlab.doTo(ctx, scaleToZero, "gitaly")
+		const timesUntilContested = 6 // The operator reverts the first ones, and then gives way.
+		for range timesUntilContested {
+			gitlab.actOnAndSettle(ctx, scaleToZero, "gitaly")
 		}
 		message := gitlab.expectNotReady(ctx, v2alpha1.ReasonScaledToZero)
 		Expect(message).To(ContainSubstring("statefulset/" + gitalySet))
@@ -83,63 +87,64 @@ var _ = Describe("Beside another actor, the operator", Label("actors"), func() {
 	})
 
 	It("prunes while an API is away, or names the objects that are left", Label("guard"), func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
 
 		By("switching GitLab Shell off while an API that the chart does not use is away")
-		gitlab.doTo(ctx, takeAPIAway, "flowcontrol.apiserver.k8s.io")
-		gitlab.do(ctx, toggleShell)
+		gitlab.actOnAndSettle(ctx, makeAPIUnavailable, "flowcontrol.apiserver.k8s.io")
+		gitlab.actAndSettle(ctx, toggleShell)
 		gitlab.expectReady(ctx)
 		Expect(gitlab.get(ctx, shell, &appsv1.Deployment{})).To(BeFalse(), "%s should be gone", shell)
 		Expect(gitlab.transport.writes).To(BeEmpty(), "the operator should come to rest")
 
 		By("taking away an API that the chart asks for")
-		gitlab.do(ctx, toggleShell)
-		gitlab.doTo(ctx, takeAPIAway, "gateway.networking.k8s.io")
-		gitlab.do(ctx, toggleShell)
+		gitlab.actAndSettle(ctx, toggleShell)
+		gitlab.actOnAndSettle(ctx, makeAPIUnavailable, "gateway.networking.k8s.io")
+		gitlab.actAndSettle(ctx, toggleShell)
 		message := gitlab.expectReadyCondition(ctx, metav1.ConditionUnknown, v2alpha1.ReasonPruneIncomplete)
 		Expect(message).To(ContainSubstring("gateway.networking.k8s.io/v1"))
 		Expect(message).To(ContainSubstring(shell))
 		Expect(gitlab.transport.writes).To(BeEmpty(), "the operator should come to rest")
 
 		By("bringing the API back")
-		gitlab.stopInterferenceAndRecover(ctx)
+		gitlab.recoverByFollowingAdvice(ctx)
 		gitlab.expectReady(ctx)
 	})
 
 	It("stays Ready if a policy rewrites images, and Available if it refuses a Job", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", policies: startPolicyWebhook(ctx)})
-		gitlab.do(ctx, mirrorImages, restartOperator)
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0", policies: startPolicyWebhook(ctx)})
+		gitlab.actAndSettle(ctx, mirrorImages, restartOperator)
 		gitlab.expectReady(ctx)
 
-		gitlab.do(ctx, denyNewJobs, editValues)
+		gitlab.actAndSettle(ctx, denyNewJobs, editValues)
 		gitlab.expectNotReady(ctx, v2alpha1.ReasonApplyFailed)
 		expectTrue(gitlab.core(ctx), v2alpha1.ConditionAvailable, v2alpha1.ReasonWorkloadsReady)
 		Expect(gitlab.core(ctx).Status.Phase).To(Equal(v2alpha1.PhaseRunning))
 	})
 
 	It("begins no upgrade that a policy refuses, and repairs while a hook is refused", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", hooks: true, policies: startPolicyWebhook(ctx)})
+		options := installOptions{chart: "10.4.0", hooks: true, policies: startPolicyWebhook(ctx)}
+		gitlab := runningInSimulation(ctx, options)
 
 		By("asking for an upgrade while Deployments cannot be updated")
-		gitlab.doTo(ctx, denyUpdate, "Deployment")
-		gitlab.do(ctx, requestUpgrade)
+		gitlab.actOnAndSettle(ctx, denyUpdate, "Deployment")
+		gitlab.actOnAndSettle(ctx, requestUpgrade, "10.4.1")
 		gitlab.expectNotReady(ctx, v2alpha1.ReasonPreflightRejected)
-		Expect(gitlab.core(ctx).Status.RanVersion()).To(Equal("10.4.0"))
+		Expect(gitlab.core(ctx).Status.RanVersion()).To(Equal("10.4.0"), "the chart that was begun last")
 
 		By("canceling it, and deleting a Service while Jobs cannot be created")
 		gitlab.declare(ctx, gitlab.earlier)
-		gitlab.do(ctx, denyNewJobs)
-		gitlab.doTo(ctx, deleteObject, "Service instance-webservice")
+		gitlab.actAndSettle(ctx, denyNewJobs)
+		gitlab.actOnAndSettle(ctx, deleteObject, "Service instance-webservice")
 		gitlab.expectNotReady(ctx, v2alpha1.ReasonApplyFailed)
 		Expect(gitlab.get(ctx, webservice, &corev1.Service{})).To(BeTrue(), "%s should exist", webservice)
 
 		By("lifting the policies")
-		gitlab.stopInterferenceAndRecover(ctx)
+		gitlab.recoverByFollowingAdvice(ctx)
 		gitlab.expectReady(ctx)
 	})
 
 	It("names the cause of a hook without a pod", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", hooks: true})
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0", hooks: true})
 		gitlab.takeStep(ctx, historyStep{Action: editValues, Rounds: 1})
 
 		By("refusing the pod of the hook")
@@ -163,39 +168,40 @@ var _ = Describe("Beside another actor, the operator", Label("actors"), func() {
 	})
 
 	It("keeps an unedited instance Ready after a restart without its chart", func(ctx context.Context) {
-		gitlab := newHistory(ctx, historyOptions{chart: "10.4.0"})
+		gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0"})
 		for _, edit := range []string{editValuesFrom, editValues} {
 			By("repairing a Deployment while the chart repository is down")
 			gitlab.startOperator()
 			gitlab.operator.Reviewer.Facts = unpulledCharts{gitlab.operator.Reviewer.Facts}
-			gitlab.doTo(ctx, deleteObject, "Deployment instance-webservice")
+			gitlab.actOnAndSettle(ctx, deleteObject, "Deployment instance-webservice")
 			gitlab.expectReady(ctx)
 
 			By("reporting the repository once an edit needs the chart")
-			gitlab.do(ctx, edit)
+			gitlab.actAndSettle(ctx, edit)
 			gitlab.expectNotReady(ctx, v2alpha1.ReasonChartPullFailed)
-			gitlab.do(ctx, restartOperator)
+			gitlab.actAndSettle(ctx, restartOperator)
 		}
 	})
 
+	// This checks the simulation itself, which answers repeated requests from memory.
 	It("acts the same with and without the request cache of a history", Label("slow"), func(ctx context.Context) {
 		policies := startPolicyWebhook(ctx)
 		logOfHistory := func(cacheDisabled bool) string {
-			gitlab := newHistory(ctx, historyOptions{chart: "10.4.0", policies: policies})
+			gitlab := runningInSimulation(ctx, installOptions{chart: "10.4.0", policies: policies})
 			gitlab.transport.cacheDisabled = cacheDisabled
 			clear(gitlab.transport.answers)
 
-			gitlab.do(ctx, mirrorImages)
-			gitlab.doTo(ctx, restoreObject, "Deployment")
-			gitlab.doTo(ctx, changeObject, "ConfigMap")
-			gitlab.doTo(ctx, denyDelete, "Service")
-			gitlab.do(ctx, toggleShell)
-			gitlab.do(ctx, requestUpgrade)
-			gitlab.stopInterferenceAndRecover(ctx)
+			gitlab.actAndSettle(ctx, mirrorImages)
+			gitlab.actOnAndSettle(ctx, restoreObject, "Deployment")
+			gitlab.actOnAndSettle(ctx, changeObject, "ConfigMap")
+			gitlab.actOnAndSettle(ctx, denyDelete, "Service")
+			gitlab.actAndSettle(ctx, toggleShell)
+			gitlab.actOnAndSettle(ctx, requestUpgrade, "10.4.1")
+			gitlab.recoverByFollowingAdvice(ctx)
 			gitlab.expectReady(ctx)
 
-			messages := regexp.MustCompile(`(?m): .*$`)
-			return messages.ReplaceAllString(strings.Join(gitlab.log, "\n"), "")
+			messageAfterReason := regexp.MustCompile(`(?m): .*$`)
+			return messageAfterReason.ReplaceAllString(strings.Join(gitlab.log, "\n"), "")
 		}
 
 		cached := logOfHistory(false)

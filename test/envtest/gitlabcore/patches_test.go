@@ -32,9 +32,9 @@ var _ = Describe("An instance that gets no more patches", func() {
 	}
 
 	DescribeTable("stays Ready, and reports its old minor", func(ctx context.Context, version v2alpha1.VersionSpec) {
-		gitlab := create(ctx, small)
+		gitlab := newInstance(ctx, "10.4.0")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version = version })
-		gitlab.serverSecrets(ctx)
+		gitlab.createServerSecrets(ctx)
 		core := gitlab.runUntilReadyWithIndex(ctx, maintainedIndex)
 		expectNoPatchWarning(core)
 
@@ -44,7 +44,7 @@ var _ = Describe("An instance that gets no more patches", func() {
 		expectUnmaintained(core)
 
 		By("remembering that after a restart, before any index is read")
-		gitlab.restart()
+		gitlab.restartOperator()
 		core = gitlab.runUntilReadyWithIndex(ctx, chart.Releases{Unread: true})
 		expectUnmaintained(core)
 
@@ -56,13 +56,14 @@ var _ = Describe("An instance that gets no more patches", func() {
 		Entry("if it follows patches", v2alpha1.VersionSpec{Type: v2alpha1.VersionPatch, Minor: "10.4"}),
 	)
 
+	// Chart 10.4.1 would run GitLab 19.4.1, but the values pin 19.4.0.
 	It("names the value that holds its images back, until that is removed", func(ctx context.Context) {
-		gitlab := create(ctx, small)
+		gitlab := newInstance(ctx, "10.4.0")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Version.Version = "10.4.1"
 			core.Spec.Chart.Values.Raw = mergeYAML(build.MinimalValues, "global: {gitlabVersion: 19.4.0}")
 		})
-		gitlab.serverSecrets(ctx)
+		gitlab.createServerSecrets(ctx)
 		core := gitlab.runUntilReadyWithIndex(ctx, maintainedIndex)
 		message := expectTrue(core, v2alpha1.ConditionPatchesStopped, v2alpha1.ReasonImagesHeldBack)
 		Expect(message).To(ContainSubstring("global.gitlabVersion"))
@@ -86,13 +87,14 @@ func (f indexedFacts) Releases(string) chart.Releases { return f.releases }
 func (i *instance) runUntilReadyWithIndex(ctx context.Context, releases chart.Releases) *v2alpha1.GitLabCore {
 	GinkgoHelper()
 	i.reconciler.Reviewer.Facts = indexedFacts{i.reconciler.Reviewer.Facts, releases}
-	for range 2 {
-		i.pass(ctx)
+	const rolloutsUntilReady = 2
+	for range rolloutsUntilReady {
+		i.reconcile(ctx)
 		Expect(world.EndJobs(ctx, w.Live, i.namespace)).To(Succeed())
-		i.rolledOut(ctx)
+		i.finishRollouts(ctx)
 	}
 
-	core := i.pass(ctx)
+	core := i.reconcile(ctx)
 	expectReady(core)
 	Expect(core).To(expect.ObeyStatusLaws())
 	return core

@@ -2,7 +2,6 @@ package gitlabcore_test
 
 import (
 	"context"
-	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -12,22 +11,20 @@ import (
 
 // An upgrade pauses webservice while it migrates, and the old pods must still be able to restart. Here the new
 // configuration loses the script "configure", and gains the file "smime.yml.erb".
-//
-// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("The pods that an upgrade has paused", func() {
 	var gitlab *instance
 	var oldFiles map[string]string
 
 	BeforeEach(func(ctx context.Context) {
 		gitlab = runningInstance(ctx, "10.3.0")
-		gitlab.startWebservicePod(ctx, gitlab.now.Add(-time.Hour))
+		gitlab.createHourOldWebservicePod(ctx)
 		oldFiles = gitlab.configMapData(ctx, webserviceConfig)
 		Expect(oldFiles).To(HaveKey("configure"))
 
 		gitlab.createPartnerSecret(ctx, "tls.key")
 		gitlab.setValues(ctx, valuesMountingPartnerSecret)
 		gitlab.setVersion(ctx, "10.4.1")
-		gitlab.begin(ctx)
+		gitlab.reconcileUpToMigration(ctx)
 		Expect(gitlab.webservice(ctx).Spec.Paused).To(BeTrue(), "webservice should be paused")
 	})
 
@@ -35,25 +32,24 @@ var _ = Describe("The pods that an upgrade has paused", func() {
 		Expect(gitlab.configMapData(ctx, webserviceConfig)).To(Equal(oldFiles))
 
 		By("writing nothing while the migration runs")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.expectReconcileToWriteNothing(ctx)
 
 		By("restoring a deleted ConfigMap after a restart of the operator")
-		gitlab.restart()
+		gitlab.restartOperator()
 		gitlab.deleteConfigMap(ctx, webserviceConfig)
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		Expect(gitlab.configMapData(ctx, webserviceConfig)).To(Equal(oldFiles))
 
 		By("doing without the stored copy")
 		gitlab.deleteSecret(ctx, lastAppliedSecret)
-		gitlab.restart()
-		gitlab.pass(ctx)
+		gitlab.restartOperator()
+		gitlab.reconcile(ctx)
 		Expect(gitlab.configMapData(ctx, webserviceConfig)).To(Equal(oldFiles))
 
 		By("applying the new configuration with the rollout")
-		gitlab.completeJob(ctx, gitlab.job(ctx).Name)
-		gitlab.pass(ctx)
-		gitlab.pass(ctx)
+		gitlab.completeJob(ctx, gitlab.preMigrationJob(ctx).Name)
+		gitlab.reconcileTwice(ctx)
 		Expect(gitlab.webservice(ctx).Spec.Paused).To(BeFalse(), "webservice should be resumed")
 		newFiles := gitlab.configMapData(ctx, webserviceConfig)
 		Expect(newFiles).To(HaveKey("smime.yml.erb"))
@@ -61,11 +57,11 @@ var _ = Describe("The pods that an upgrade has paused", func() {
 	})
 
 	It("get a database address that is corrected after the migration has failed", func(ctx context.Context) {
-		gitlab.failJob(ctx, gitlab.job(ctx).Name)
-		gitlab.pass(ctx)
+		gitlab.failJob(ctx, gitlab.preMigrationJob(ctx).Name)
+		gitlab.reconcile(ctx)
 
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.PostgreSQL.Host = "standby.example.com" })
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 
 		files := gitlab.configMapData(ctx, webserviceConfig)
 		Expect(files["database.yml.erb"]).To(ContainSubstring("standby.example.com"))
@@ -73,10 +69,11 @@ var _ = Describe("The pods that an upgrade has paused", func() {
 		Expect(files).NotTo(HaveKey("smime.yml.erb"))
 	})
 
+	// kubectl rollout restart does not work on a paused Deployment, so the advice is to delete its pods.
 	It("are named if a password changes", func(ctx context.Context) {
 		gitlab.patchSecret(ctx, "redis", "stringData: {password: second}")
 
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 
 		message := expectTrue(core, v2alpha1.ConditionRestartRequired, v2alpha1.ReasonSecretChanged)
 		Expect(message).To(ContainSubstring("kubectl delete pod -n %s web-", gitlab.namespace))

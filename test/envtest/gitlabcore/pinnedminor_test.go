@@ -11,8 +11,6 @@ import (
 
 // global.gitlabVersion can raise GitLab without a new chart, which must not get around the approval of upgrades. Chart
 // 10.3.0 runs GitLab 19.3.0.
-//
-// In these specs, pass reconciles once.
 var _ = Describe("The next minor in valuesFrom, while upgrades need approval", func() {
 	var gitlab *instance
 
@@ -20,27 +18,27 @@ var _ = Describe("The next minor in valuesFrom, while upgrades need approval", f
 		pin := gitlab.newConfigMap("pin", map[string]string{"values.yaml": "global: {gitlabVersion: 19.4.9}"})
 		mustCreate(ctx, pin)
 		gitlab.takeValuesFromConfigMap(ctx, "pin")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 	}
 
 	expectNextMinorOnlyAfterApproval := func(ctx context.Context) {
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.3.0"))
 
 		gitlab.annotate(ctx, v2alpha1.AnnotationApproveUpgrade, "10.4.1")
-		gitlab.upgraded(ctx)
+		gitlab.reconcileUntilUpgraded(ctx)
 		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.4.9"))
 	}
 
 	BeforeEach(func(ctx context.Context) {
 		gitlab = runningInstance(ctx, "10.3.0")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = true })
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 	})
 
 	It("is refused until the chart is raised too", Label("guard"), func(ctx context.Context) {
 		pinNextMinor(ctx)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonUpgradePathBroken)
 
 		gitlab.setVersion(ctx, "10.4.1")
@@ -49,7 +47,7 @@ var _ = Describe("The next minor in valuesFrom, while upgrades need approval", f
 
 	It("does not reach the running chart while the upgrade waits", func(ctx context.Context) {
 		gitlab.setVersion(ctx, "10.4.1")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 
 		pinNextMinor(ctx)
 		expectNextMinorOnlyAfterApproval(ctx)
@@ -62,7 +60,7 @@ var _ = Describe("The next minor in valuesFrom, while upgrades need approval", f
 		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.4.9"))
 
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = true })
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectReady(core)
 	})
 })

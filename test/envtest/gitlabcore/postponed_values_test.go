@@ -13,9 +13,14 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
+// The instances start with the shared-secrets hooks switched off. A null restores the default, which is on.
+const (
+	enableHooks         = "shared-secrets: null"
+	hooksAndNewVariable = "{shared-secrets: null, global: {extraEnv: {NEW: x}}}"
+)
+
 // Values that are edited together with the version may be meant for the new chart, so they wait for the upgrade.
-//
-// In these specs, pass reconciles once, and restart restarts the operator.
+// Meanwhile the operator repairs drift from its copy of the old objects, the last-applied Secret.
 var _ = Describe("Values that are postponed with an upgrade", func() {
 	It("do not stop the repair of the running version until the upgrade begins", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
@@ -24,25 +29,25 @@ var _ = Describe("Values that are postponed with an upgrade", func() {
 
 		By("re-creating a deleted Service")
 		gitlab.deleteService(ctx, webservice)
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.expectPresent(ctx, &corev1.Service{}, webservice)
 		gitlab.expectEvents(v2alpha1.EventDriftCorrected, HaveLen(1))
 
 		By("re-creating a deleted Deployment with the old values, after a restart of the operator")
 		before := gitlab.webservice(ctx)
 		mustDelete(ctx, before)
-		gitlab.restart()
-		gitlab.pass(ctx)
+		gitlab.restartOperator()
+		gitlab.reconcile(ctx)
 		Expect(gitlab.webservice(ctx).Spec).To(Equal(before.Spec))
-		gitlab.rolledOut(ctx)
+		gitlab.finishRollouts(ctx)
 
 		By("beginning once the user overrides the window and approves")
 		gitlab.annotateAsAdvised(ctx, message)
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = true })
 		advice := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonWaitingForApproval)
 		gitlab.annotateAsAdvised(ctx, advice)
-		core := gitlab.pass(ctx)
-		Expect(core.Status.RanVersion()).To(Equal("10.4.1"))
+		core := gitlab.reconcile(ctx)
+		Expect(core.Status.RanVersion()).To(Equal("10.4.1"), "the chart that was begun last")
 	})
 
 	It("are not applied if the instance becomes unhealthy while the hooks run", func(ctx context.Context) {
@@ -51,18 +56,18 @@ var _ = Describe("Values that are postponed with an upgrade", func() {
 
 		By("asking for an upgrade with hooks and a new variable")
 		gitlab.setVersion(ctx, "10.4.1")
-		gitlab.setValues(ctx, "{shared-secrets: null, global: {extraEnv: {NEW: x}}}")
-		core := gitlab.pass(ctx)
+		gitlab.setValues(ctx, hooksAndNewVariable)
+		core := gitlab.reconcile(ctx)
 		expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonHooksRunning)
 
 		By("losing Gitaly")
-		gitlab.takeDown(ctx, "gitaly")
+		gitlab.makePodsUnavailable(ctx, "gitaly")
 		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonInstanceUnhealthy)
 		Expect(message).To(ContainSubstring("the changed values are postponed"))
 
 		By("still postponing the values after the hooks")
 		gitlab.completeJobs(ctx)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		Expect(core.Status.Upgrade).To(HaveField("ValuesHeld", true))
 		Expect(gitlab.webservice(ctx).Spec).To(Equal(before))
 	})
@@ -72,19 +77,19 @@ var _ = Describe("Values that are postponed with an upgrade", func() {
 		before := gitlab.webservice(ctx).Spec
 
 		By("blocking an upgrade without values")
-		gitlab.takeDown(ctx, "gitaly")
+		gitlab.makePodsUnavailable(ctx, "gitaly")
 		gitlab.setVersion(ctx, "10.4.0")
 		gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonInstanceUnhealthy)
-		gitlab.rolledOut(ctx)
+		gitlab.finishRollouts(ctx)
 
 		By("asking for another upgrade with hooks and a new variable")
 		gitlab.setVersion(ctx, "10.4.1")
-		gitlab.setValues(ctx, "{shared-secrets: null, global: {extraEnv: {NEW: x}}}")
-		core := gitlab.pass(ctx)
+		gitlab.setValues(ctx, hooksAndNewVariable)
+		core := gitlab.reconcile(ctx)
 		expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonHooksRunning)
 
 		By("losing Gitaly while the hooks run")
-		gitlab.takeDown(ctx, "gitaly")
+		gitlab.makePodsUnavailable(ctx, "gitaly")
 		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonInstanceUnhealthy)
 		Expect(message).To(ContainSubstring("the changed values are postponed"))
 		Expect(gitlab.webservice(ctx).Spec).To(Equal(before))
@@ -93,10 +98,10 @@ var _ = Describe("Values that are postponed with an upgrade", func() {
 	It("do not stop the repair of the running version while a hook is overdue", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
 		gitlab.setVersion(ctx, "10.4.1")
-		gitlab.setValues(ctx, "shared-secrets: null")
-		gitlab.pass(ctx)
+		gitlab.setValues(ctx, enableHooks)
+		gitlab.reconcile(ctx)
 
-		gitlab.now = gitlab.now.Add(time.Hour)
+		gitlab.advanceClock(time.Hour)
 		gitlab.deleteService(ctx, webservice)
 		_, err := gitlab.reconciler.Reconcile(ctx, request(gitlab.namespace))
 
@@ -117,7 +122,7 @@ var _ = Describe("Values that are postponed with an upgrade", func() {
 
 		By("deleting a Service")
 		gitlab.deleteService(ctx, webservice)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionAvailable, v2alpha1.ReasonObjectsMissing)
 		Expect(message).To(ContainSubstring("Service " + webservice))
 		Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseFailed), "the alert GitLabUnavailable asks for it")
@@ -140,15 +145,15 @@ global:
 
 		By("re-creating a deleted Deployment with the old values")
 		mustDelete(ctx, gitlab.webservice(ctx))
-		gitlab.restart()
-		core := gitlab.pass(ctx)
+		gitlab.restartOperator()
+		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionProgressing, v2alpha1.ReasonValuesHeld)
 		Expect(message).To(HaveSuffix("set spec.version to 10.3.0"))
 		Expect(gitlab.webserviceEnv(ctx)).NotTo(containNewVariable)
 
 		By("applying the values when the upgrade is canceled")
 		gitlab.setVersion(ctx, "10.3.0")
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectFalse(core, v2alpha1.ConditionProgressing, v2alpha1.ReasonUpgradeComplete)
 		Expect(gitlab.webserviceEnv(ctx)).To(containNewVariable)
 

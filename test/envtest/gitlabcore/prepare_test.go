@@ -9,7 +9,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 // exitCheckFailed is the exit code of a preflight that has found a problem, which its termination message names.
@@ -17,24 +16,22 @@ const exitCheckFailed = 10
 
 // A preflight is a Job with the new image that checks the servers before anything changes. The instance runs chart
 // 10.3.0, and chart 10.x runs GitLab 19.x.
-//
-// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("An upgrade that has not begun", func() {
 	It("changes nothing while its image cannot be pulled, and can be canceled", func(ctx context.Context) {
-		gitlab := runningWithPreflight(ctx)
+		gitlab := runningWithPreflight(ctx, "10.3.0")
 		before := gitlab.versionsAndGenerations(ctx)
 
 		By("starting the preflight with the image of the next minor")
 		gitlab.setVersion(ctx, "10.5.0")
 		gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}")
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionProgressing, string(v2alpha1.UpgradePreflight))
 		job := gitlab.preparationJob(ctx, v2alpha1.UpgradePreflight)
 		Expect(job.Spec.Template.Spec.Containers[0].Image).To(HaveSuffix("19.4.1"))
 
 		By("failing to pull that image")
 		gitlab.createJobPod(ctx, job, imagePullBackOff)
-		gitlab.restart()
+		gitlab.restartOperator()
 		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonPreflightFailed)
 		Expect(message).To(ContainSubstring("ImagePullBackOff"))
 		Expect(message).To(ContainSubstring("the changed values are postponed"))
@@ -44,7 +41,7 @@ var _ = Describe("An upgrade that has not begun", func() {
 		By("canceling the upgrade by going back to the old version")
 		gitlab.setVersion(ctx, "10.3.0")
 		gitlab.setValues(ctx, "global: null")
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectReady(core)
 		Expect(core.Status.Upgrade).To(BeNil())
 		Expect(core.Status.UpgradeHops).To(BeEmpty())
@@ -54,7 +51,7 @@ var _ = Describe("An upgrade that has not begun", func() {
 	})
 
 	It("reports what its preflight found, still repairs, and goes on by itself", func(ctx context.Context) {
-		gitlab := runningWithPreflight(ctx)
+		gitlab := runningWithPreflight(ctx, "10.3.0")
 
 		By("reporting a missing Secret")
 		gitlab.deleteSecret(ctx, "redis")
@@ -65,11 +62,12 @@ var _ = Describe("An upgrade that has not begun", func() {
 		Expect(message).To(ContainSubstring("Secret redis does not exist"))
 
 		By("reporting an old PostgreSQL but no other output, and repairing the running version")
-		gitlab.serverSecrets(ctx)
-		gitlab.pass(ctx)
+		gitlab.createServerSecrets(ctx)
+		gitlab.reconcile(ctx)
 		first := gitlab.preparationJob(ctx, v2alpha1.UpgradePreflight)
 		gitlab.discardEvents()
-		gitlab.exitJob(ctx, first, exitCheckFailed, "postgresql-version main 16\nhunter2")
+		const findingAndLeakedPassword = "postgresql-version main 16\nhunter2"
+		gitlab.endJobWithExitCode(ctx, first, exitCheckFailed, findingAndLeakedPassword)
 		mustDelete(ctx, gitlab.webservice(ctx))
 		message = gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonPreflightFailed)
 		Expect(message).To(ContainSubstring("PostgreSQL has version 16, and the new GitLab needs 17"))
@@ -78,14 +76,15 @@ var _ = Describe("An upgrade that has not begun", func() {
 		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("19.3.0"))
 
 		By("being Ready meanwhile, without another render")
-		gitlab.rolledOut(ctx)
+		gitlab.finishRollouts(ctx)
 		renders := w.Renders.Load()
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectReady(core)
 		Expect(w.Renders.Load()).To(Equal(renders))
 
 		By("repeating the preflight later, with no second event")
-		gitlab.now = gitlab.now.Add(9 * time.Minute)
+		const pastRetryDelay = 9 * time.Minute
+		gitlab.advanceClock(pastRetryDelay)
 		message = gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonPreflightFailed)
 		Expect(message).To(ContainSubstring("PostgreSQL has version 16"))
 		gitlab.expectEvents(v2alpha1.ReasonPreflightFailed, HaveLen(1))
@@ -93,24 +92,25 @@ var _ = Describe("An upgrade that has not begun", func() {
 		Expect(second.UID).NotTo(Equal(first.UID))
 
 		By("remembering the failure after a restart of the operator")
-		gitlab.restart()
+		gitlab.restartOperator()
 		message = gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonPreflightFailed)
 		Expect(message).To(HaveSuffix("Job %s does so now", second.Name))
 		gitlab.expectEvents(v2alpha1.ReasonPreflightFailed, BeEmpty())
 
 		By("beginning after a preflight that passes, with a warning for what it left out")
-		gitlab.exitJob(ctx, second, 0, "redis-unchecked main 0")
-		core = gitlab.pass(ctx)
+		gitlab.endJobWithExitCode(ctx, second, 0, "redis-unchecked main 0")
+		core = gitlab.reconcile(ctx)
 		Expect(core.Status.Upgrade.Step).To(Equal(v2alpha1.UpgradePreMigrations))
-		Expect(core.Status.UpgradeHops[0].Steps[0].Warning).To(Equal("not checked: Redis"))
+		preflightStep := core.Status.UpgradeHops[0].Steps[0]
+		Expect(preflightStep.Warning).To(Equal("not checked: Redis"))
 		gitlab.expectEvents(v2alpha1.EventPreflightIncomplete, HaveLen(1))
 	})
 
 	It("leaves a Helm release alone while its preflight fails", Label("slow"), func(ctx context.Context) {
-		gitlab := runningWithPreflight(ctx)
-		gitlab.restoreFromBackup(ctx, world.AsHelm)
+		gitlab := runningWithPreflight(ctx, "10.3.0")
+		gitlab.recreateAsHelmRelease(ctx)
 		gitlab.finishJobsAndRollouts(ctx)
-		gitlab.serverSecrets(ctx)
+		gitlab.createServerSecrets(ctx)
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Version.Version = "10.4.1"
 			core.Spec.AdoptHelmRelease = true
@@ -118,16 +118,16 @@ var _ = Describe("An upgrade that has not begun", func() {
 		before := gitlab.webservice(ctx)
 
 		By("failing the preflight")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		job := gitlab.preparationJob(ctx, v2alpha1.UpgradePreflight)
-		gitlab.exitJob(ctx, job, exitCheckFailed, "redis-login main 0")
+		gitlab.endJobWithExitCode(ctx, job, exitCheckFailed, "redis-login main 0")
 		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonPreflightFailed)
 		Expect(message).To(ContainSubstring("Redis refuses the login"))
 		Expect(gitlab.webservice(ctx)).To(Equal(before))
 
 		By("skipping the preflight")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.SkipPreflight = true })
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		Expect(core.Status.LastAttemptedVersion).To(Equal("10.4.1"))
 	})
 })

@@ -13,30 +13,31 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// In these specs, pass reconciles once.
+// The operator may itself be updated in the middle of an upgrade of GitLab. The recording has the objects that the
+// operator of commit fe1b9290 left at such a moment.
 var _ = Describe("An upgrade that the release fe1b9290 began", func() {
 	It("goes on in its step and ends at its target, without repeating a Job", func(ctx context.Context) {
 		By("loading an upgrade to 10.5.0 in the step Migrations, in which webservice skips its schema check")
 		gitlab := instanceFromRecording(ctx, "testdata/fe1b9290-in-migrations.jsonl")
-		gitlab.rolledOut(ctx)
-		Expect(dependencies(gitlab.webservice(ctx))).To(ContainElement("BYPASS_SCHEMA_VERSION"))
-		before := gitlab.stepJobs(ctx)
-		Expect(before).To(HaveLen(2))
+		gitlab.finishRollouts(ctx)
+		Expect(gitlab.webserviceInitVariables(ctx)).To(ContainElement("BYPASS_SCHEMA_VERSION"))
+		before := gitlab.upgradeMigrationJobs(ctx)
+		Expect(before).To(HaveLen(2), "the Jobs of PreMigrations and Migrations")
 
 		By("going on with the same two Jobs")
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionProgressing, string(v2alpha1.UpgradeMigrations))
-		after := gitlab.stepJobs(ctx)
+		after := gitlab.upgradeMigrationJobs(ctx)
 		Expect(after).To(HaveExactElements(HaveField("UID", before[0].UID), HaveField("UID", before[1].UID)))
 
 		By("finishing the upgrade with one Job for each step")
 		jobs := gitlab.finishUpgrade(ctx)
 		Expect(jobs).To(HaveExactElements("10.5.0 BatchedMigrations", "10.5.0 Migrations", "10.5.0 PreMigrations"))
-		Expect(dependencies(gitlab.webservice(ctx))).NotTo(ContainElement("BYPASS_SCHEMA_VERSION"))
+		Expect(gitlab.webserviceInitVariables(ctx)).NotTo(ContainElement("BYPASS_SCHEMA_VERSION"))
 
 		By("becoming Ready")
 		gitlab.reconcileAndStartPods(ctx)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectReady(core)
 		Expect(core.Status.UpgradeHops).To(HaveExactElements(HaveField("Version", "10.5.0")))
 	})
@@ -48,8 +49,8 @@ var _ = Describe("An upgrade that the release fe1b9290 began", func() {
 func instanceFromRecording(ctx context.Context, file string) *instance {
 	GinkgoHelper()
 	text := []byte(testfile.Text(GinkgoTB(), file))
-	gitlab := create(ctx, small)
-	gitlab.serverSecrets(ctx)
+	gitlab := newInstance(ctx, "10.4.0")
+	gitlab.createServerSecrets(ctx)
 	core := gitlab.read(ctx)
 
 	text = bytes.ReplaceAll(text, []byte("NAMESPACE"), []byte(gitlab.namespace))
@@ -72,4 +73,10 @@ func instanceFromRecording(ctx context.Context, file string) *instance {
 		}
 	}
 	return gitlab
+}
+
+// webserviceInitVariables returns the names of the variables of webservice's init containers.
+func (i *instance) webserviceInitVariables(ctx context.Context) []string {
+	GinkgoHelper()
+	return dependencies(i.webservice(ctx))
 }

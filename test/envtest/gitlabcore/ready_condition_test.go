@@ -16,8 +16,6 @@ import (
 )
 
 // Flux waits for Ready. An edit of a ConfigMap in valuesFrom changes no generation, so only Ready can show it.
-//
-// In these specs, pass reconciles once.
 var _ = Describe("The condition Ready", func() {
 	It("is not True from before the render of an edited ConfigMap until its rollout", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
@@ -31,15 +29,15 @@ var _ = Describe("The condition Ready", func() {
 		}
 		mustCreate(ctx, source)
 		gitlab.takeValuesFromConfigMap(ctx, "mail")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		gitlab.finishJobsAndRollouts(ctx)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectReady(core)
 
 		By("staying True when a key without values changes")
 		source.Data["unrelated"] = "key"
 		mustUpdate(ctx, source)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectReady(core)
 
 		By("reading the status during the next render and during each apply")
@@ -60,7 +58,7 @@ var _ = Describe("The condition Ready", func() {
 		By("changing the values in the ConfigMap")
 		source.Data["values.yaml"] = "global: {extraEnv: {MAIL: smtp.example.com}, ingress: {enabled: true}}"
 		mustUpdate(ctx, source)
-		afterApply := gitlab.pass(ctx)
+		afterApply := gitlab.reconcile(ctx)
 
 		Expect(duringRender).NotTo(BeNil(), "the chart should be rendered")
 		message := expectUnknown(duringRender, v2alpha1.ConditionReady, v2alpha1.ReasonRenderPending)
@@ -71,7 +69,7 @@ var _ = Describe("The condition Ready", func() {
 	It("stays True while a running instance is suspended", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Suspend = true })
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionReady, v2alpha1.ReasonSuspended)
 	})
 })

@@ -13,21 +13,22 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// jobsOfBothHops are the Jobs of an upgrade from 10.3.0 to 10.5.0, in alphabetical order.
-var jobsOfBothHops = []string{
+// migrationJobsOfBothMinors are the Jobs of an upgrade from 10.3.0 to 10.5.0, in alphabetical order.
+var migrationJobsOfBothMinors = []string{
 	"10.4.1 BatchedMigrations", "10.4.1 Migrations", "10.4.1 PreMigrations",
 	"10.5.0 BatchedMigrations", "10.5.0 Migrations", "10.5.0 PreMigrations",
 }
 
-// In these specs, pass reconciles once.
+// A backup tool such as Velero re-creates objects without their status, UIDs and owners. The operator must learn its
+// state from the version record, a ConfigMap, or else from the objects.
 var _ = Describe("An instance that is restored from a backup of its objects", func() {
 	type backup struct{ hasVersionRecord bool }
 
 	DescribeTable("finishes the upgrade that was under way", Label("slow"), func(ctx context.Context, tt backup) {
 		gitlab := runningInstance(ctx, "10.3.0")
 		gitlab.setVersion(ctx, "10.5.0")
-		gitlab.begin(ctx)
-		first := gitlab.job(ctx).Name
+		gitlab.reconcileUpToMigration(ctx)
+		first := gitlab.preMigrationJob(ctx).Name
 
 		By("restoring it during the first migration")
 		gitlab.restoreFromBackup(ctx, func(obj *unstructured.Unstructured) bool {
@@ -37,22 +38,22 @@ var _ = Describe("An instance that is restored from a backup of its objects", fu
 
 		By("running every Job of the upgrade")
 		jobs := gitlab.finishUpgrade(ctx)
-		Expect(jobs).To(Equal(jobsOfBothHops))
-		gitlab.pass(ctx)
+		Expect(jobs).To(Equal(migrationJobsOfBothMinors))
+		gitlab.reconcile(ctx)
 		Expect(gitlab.webservice(ctx).Spec.Paused).To(BeFalse(), "webservice should be resumed")
 		gitlab.expectAbsent(ctx, &batchv1.Job{}, first) // A restored object is pruned like any other.
 	},
 		Entry("by its version record", backup{hasVersionRecord: true}),
-		Entry("by its objects alone", backup{}),
+		Entry("by its objects alone", backup{hasVersionRecord: false}),
 	)
 
 	type restore struct{ hasManagedFields bool }
 
 	DescribeTable("loses a removed variable, and keeps what kubectl added", func(ctx context.Context, tt restore) {
 		const restarted = "kubectl.kubernetes.io/restartedAt"
-		gitlab := create(ctx, small)
+		gitlab := newInstance(ctx, "10.4.0")
 		gitlab.setValues(ctx, "global: {extraEnv: {OLD: x}}")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 
 		By("annotating webservice as kubectl would")
 		deployment := gitlab.webservice(ctx)
@@ -61,26 +62,27 @@ var _ = Describe("An instance that is restored from a backup of its objects", fu
 		mustUpdate(ctx, deployment)
 
 		By("changing nothing after the restore")
-		gitlab.restoreFromBackup(ctx, nil)
+		gitlab.restoreAllFromBackup(ctx)
 		if !tt.hasManagedFields {
 			mustPatch(ctx, deployment, "metadata: {managedFields: [{}]}")
 		}
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		Expect(gitlab.webservice(ctx).Spec).To(Equal(deployment.Spec))
 
 		By("removing the variable from the values")
 		gitlab.setValues(ctx, "global: {extraEnv: null}")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		deployment = gitlab.webservice(ctx)
 		Expect(deployment.Spec.Template.Spec.Containers[0].Env).NotTo(ContainElement(HaveField("Name", "OLD")))
 		Expect(deployment.Spec.Template.Annotations).To(HaveKey(restarted))
 		Expect(deployment.Annotations).To(HaveKey("note"))
 	},
 		Entry("with the managed fields of the restore", restore{hasManagedFields: true}),
-		Entry("without any managed fields", restore{}),
+		Entry("without any managed fields", restore{hasManagedFields: false}),
 	)
 })
 
+// The spec asks for a later version, but an upgrade needs a running instance to start from.
 var _ = Describe("An instance that is restored without its workloads", func() {
 	type pendingUpgrade struct {
 		version         string
@@ -105,8 +107,8 @@ var _ = Describe("An instance that is restored without its workloads", func() {
 
 		By("completing the hook")
 		gitlab.completeJobs(ctx)
-		core := gitlab.pass(ctx)
-		Expect(core.Status.RanVersion()).To(Equal("10.4.0"))
+		core := gitlab.reconcile(ctx)
+		Expect(core.Status.RanVersion()).To(Equal("10.4.0"), "the chart that was begun last")
 		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.4.0"))
 	},
 		Entry("while an upgrade waits for approval", pendingUpgrade{

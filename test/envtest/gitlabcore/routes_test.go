@@ -13,7 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
-// In these specs, pass reconciles once, and restart restarts the operator.
+// A route is what makes HTTP or SSH reachable from outside: an Ingress, a Gateway or a load balancer. A new instance
+// here has none.
 var _ = Describe("A GitLabCore without a route", func() {
 	const (
 		httpIngress     = "global: {ingress: {enabled: true, class: nginx, tls: {secretName: tls}}}"
@@ -21,18 +22,18 @@ var _ = Describe("A GitLabCore without a route", func() {
 	)
 
 	It("has a warning with the fix, until an annotation declares external routes", func(ctx context.Context) {
-		gitlab := create(ctx, small)
-		core := gitlab.pass(ctx)
+		gitlab := newInstance(ctx, "10.4.0")
+		core := gitlab.reconcile(ctx)
 		message := expectTrue(core, v2alpha1.ConditionConfigWarning, "NoRoute")
 		Expect(message).To(ContainSubstring("global.ingress.enabled"))
 
 		gitlab.annotate(ctx, gitlabchart.AnnotationExternalRoutes, "http,ssh")
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		expectNoCondition(core, v2alpha1.ConditionConfigWarning)
 	})
 
 	It("warns after a change removes SSH, but not if it has always run without", func(ctx context.Context) {
-		gitlab := create(ctx, small)
+		gitlab := newInstance(ctx, "10.4.0")
 		core := gitlab.reconcileWithOnlyValues(ctx, httpIngress, sshLoadBalancer)
 		expectNoCondition(core, v2alpha1.ConditionConfigWarning)
 
@@ -42,15 +43,15 @@ var _ = Describe("A GitLabCore without a route", func() {
 		Expect(message).To(ContainSubstring("SSH"))
 
 		By("still warning after a restart of the operator")
-		gitlab.restart()
-		core = gitlab.pass(ctx)
+		gitlab.restartOperator()
+		core = gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionConfigWarning, "NoRoute")
 
 		By("not warning if the status has no warning, as an earlier operator left it")
 		apimeta.RemoveStatusCondition(&core.Status.Conditions, v2alpha1.ConditionConfigWarning)
 		mustUpdateStatus(ctx, core)
-		gitlab.restart()
-		core = gitlab.pass(ctx)
+		gitlab.restartOperator()
+		core = gitlab.reconcile(ctx)
 		expectNoCondition(core, v2alpha1.ConditionConfigWarning)
 
 		By("not warning after an unrelated change either")
@@ -59,7 +60,7 @@ var _ = Describe("A GitLabCore without a route", func() {
 	})
 
 	It("may name its own Gateway as an external one only if the Gateway is kept", func(ctx context.Context) {
-		gitlab := create(ctx, small)
+		gitlab := newInstance(ctx, "10.4.0")
 		gitlab.reconcileWithOnlyValues(ctx, "global: {gatewayApi: {enabled: true}}")
 		gateway := parseObject("{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway}")
 		gitlab.mustGet(ctx, gateway, "instance-gw")
@@ -68,7 +69,7 @@ var _ = Describe("A GitLabCore without a route", func() {
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Networking = &v2alpha1.Networking{Gateway: &v2alpha1.Gateway{Name: "instance-gw"}}
 		})
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonAdmissionRefused)
 		Expect(message).To(ContainSubstring("[RouteRemoved]"))
 		gitlab.mustGet(ctx, gateway, "instance-gw")
@@ -76,8 +77,8 @@ var _ = Describe("A GitLabCore without a route", func() {
 		By("applying it once the Gateway has the policy keep")
 		gateway.SetAnnotations(map[string]string{"helm.sh/resource-policy": "keep"})
 		mustUpdate(ctx, gateway)
-		gitlab.restart()
-		core = gitlab.pass(ctx)
+		gitlab.restartOperator()
+		core = gitlab.reconcile(ctx)
 		initialized := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionInitialized)
 		Expect(initialized).To(HaveField("Status", metav1.ConditionTrue))
 		gitlab.mustGet(ctx, gateway, "instance-gw")
@@ -89,5 +90,5 @@ func (i *instance) reconcileWithOnlyValues(ctx context.Context, texts ...string)
 	GinkgoHelper()
 	layers := append([]string{build.MinimalValues}, texts...)
 	i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Chart.Values.Raw = mergeYAML(layers...) })
-	return i.pass(ctx)
+	return i.reconcile(ctx)
 }

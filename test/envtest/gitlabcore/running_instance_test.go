@@ -14,7 +14,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render/sandbox"
 )
 
-// In these specs, pass reconciles once, and restart restarts the operator.
 var _ = Describe("A running instance", func() {
 	It("is neither repaired nor upgraded while it is suspended", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
@@ -27,10 +26,10 @@ var _ = Describe("A running instance", func() {
 		scaledDown := gitlab.webservice(ctx)
 		scaledDown.Spec.Replicas = new(int32(0))
 		mustUpdate(ctx, scaledDown)
-		gitlab.rolledOut(ctx)
+		gitlab.finishRollouts(ctx)
 
 		By("reporting the outage, and changing nothing")
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionSuspended, v2alpha1.ReasonSuspended)
 		expectFalse(core, v2alpha1.ConditionAvailable, v2alpha1.ReasonScaledToZero)
 		expectTrue(core, v2alpha1.ConditionStalled, v2alpha1.ReasonSuspended)
@@ -39,38 +38,46 @@ var _ = Describe("A running instance", func() {
 
 		By("taking up the upgrade when it is resumed")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Suspend = false })
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		Expect(core.Status.Upgrade).NotTo(BeNil())
 		expectNoCondition(core, v2alpha1.ConditionSuspended)
 	})
 
+	// A reconcile of an unchanged instance renders nothing, so only the request counts.
 	It("is rendered again once for each reconcile request", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
 		renders := w.Renders.Load()
 
 		gitlab.annotate(ctx, v2alpha1.AnnotationReconcileRequest, "now")
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		Expect(core.Status.LastHandledReconcileAt).To(Equal("now"))
 
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		Expect(w.Renders.Load()).To(Equal(renders + 1))
 	})
 
 	It("stays Running while the render queue is full", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
-		gitlab.restart()
+		gitlab.restartOperator() // A new operator has to render.
 		gitlab.reconciler.Reviewer.Tools.Renderer = busyRenderer{}
 
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionReconciling, v2alpha1.ReasonRenderPending)
 		Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseRunning))
 	})
 
+	// An optional Secret may be absent. One that exists but may not be read must not count as absent, or its values
+	// would vanish from the pods.
 	It("keeps the values of an optional Secret that it may no longer read", func(ctx context.Context) {
-		gitlab := create(ctx, small)
-		mark := map[string]string{object.AnnotationConfigSource: "true"}
+		gitlab := newInstance(ctx, "10.4.0")
+		allowReading := map[string]string{object.AnnotationConfigSource: "true"}
 		source := &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Namespace: gitlab.namespace, Name: "mail", Labels: mark, Annotations: mark},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace:   gitlab.namespace,
+				Name:        "mail",
+				Labels:      allowReading,
+				Annotations: allowReading,
+			},
 			StringData: map[string]string{"values.yaml": "global: {extraEnv: {MAIL: smtp.example.com}}"},
 		}
 		mustCreate(ctx, source)
@@ -79,12 +86,12 @@ var _ = Describe("A running instance", func() {
 				{Kind: v2alpha1.ValuesReferenceSecret, Name: "mail", Optional: true},
 			}
 		})
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 
 		By("removing the annotation that lets the operator read the Secret")
 		source.Annotations = nil
 		mustUpdate(ctx, source)
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonValuesReferenceNotFound)
 		Expect(message).To(ContainSubstring("kubectl annotate secret mail"))
 		Expect(gitlab.webserviceEnv(ctx)).To(ContainElement(HaveField("Name", "MAIL")))

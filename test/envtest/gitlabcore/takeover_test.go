@@ -31,7 +31,7 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 
 		const newVersion = "spec: {version: {version: 10.3.0}}"
 		const newValues = "spec: {chart: {values: {global: {time_zone: Europe/Berlin}}}}"
-		states := []struct{ name, patch, stalledJobs, progressReason string }{
+		states := []struct{ name, patch, stallJobsMatching, progressReason string }{
 			{
 				name:           "at rest",
 				patch:          "{}",
@@ -43,22 +43,23 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 				progressReason: v2alpha1.ReasonWaitingForWindow,
 			},
 			{
-				name:           "in the batched migrations",
-				patch:          newVersion,
-				stalledJobs:    "-bbm",
-				progressReason: string(v2alpha1.UpgradeBatchedMigrations),
+				name:              "in the batched migrations",
+				patch:             newVersion,
+				stallJobsMatching: batchedMigrationsJob,
+				progressReason:    string(v2alpha1.UpgradeBatchedMigrations),
 			},
 		}
 		for _, state := range states {
 			By("letting the previous manager leave an instance " + state.name)
 			admin := newAdmin(ctx)
-			admin.reconciler = nil
-			admin.stalledJobs = state.stalledJobs
-			admin.create(ctx, "10.2.1", restartOnSecretChange)
+			admin.stopOperator()
+			admin.stallJobsMatching = state.stallJobsMatching
+			admin.createAndSettle(ctx, "10.2.1", restartOnSecretChange)
+			// Wait for Ready, apply the patch once, and then wait for the state that it leads to.
 			patched := false
 			admin.runPreviousManagerUntil(ctx, manualCharts(), func(core *v2alpha1.GitLabCore) bool {
 				if !patched && apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady) {
-					admin.patch(ctx, state.patch)
+					admin.patchAndSettle(ctx, state.patch)
 					patched = true
 					return false
 				}
@@ -66,40 +67,40 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 				return patched && progress.Reason == state.progressReason
 			})
 
-			workloads := (&instance{namespace: admin.namespace}).workloadStates
-			before := workloads(ctx)
-			hooks := admin.hooksRun
+			before := admin.workloadStates(ctx)
+			hooksBefore := admin.hooksRun
 			statusBefore := admin.core(ctx).Status
 			admin.createGitalyClaim(ctx)
-			jobs := len(admin.jobRounds)
+			jobsSeen := len(admin.jobRounds)
 
 			By("taking it over")
 			admin.startOperator()
-			admin.settle(ctx)
-			Expect(workloads(ctx)).To(Equal(before))
-			Expect(admin.hooksRun).To(Equal(hooks))
-			Expect(admin.jobRounds).To(HaveLen(jobs), "a Job has run")
+			admin.reconcileUntilIdle(ctx)
+			Expect(admin.workloadStates(ctx)).To(Equal(before))
+			Expect(admin.hooksRun).To(Equal(hooksBefore))
+			Expect(admin.jobRounds).To(HaveLen(jobsSeen), "no further Job should run")
 			ready := apimeta.FindStatusCondition(statusBefore.Conditions, v2alpha1.ConditionReady)
+			// Ready keeps its status and reason.
 			says(admin.core(ctx), ready.Type, ready.Status, ready.Reason)
 			Expect(admin.core(ctx).Status.Upgrade).To(Equal(statusBefore.Upgrade))
 			admin.expectTrue(ctx, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonKeysFound)
 
 			By("finishing any upgrade")
-			admin.stalledJobs = ""
-			admin.patch(ctx, "metadata: {annotations: {operator.gitlab.com/upgrade-now: 10.3.0}}")
+			admin.stallJobsMatching = ""
+			admin.patchAndSettle(ctx, "metadata: {annotations: {operator.gitlab.com/upgrade-now: 10.3.0}}")
 			admin.expectReady(ctx)
 
 			By("going back to the previous manager")
-			before = workloads(ctx)
-			jobs = len(admin.jobRounds)
-			admin.reconciler = nil
-			admin.patch(ctx, "metadata: {annotations: {"+v2alpha1.AnnotationReconcileRequest+": back}}")
+			before = admin.workloadStates(ctx)
+			jobsSeen = len(admin.jobRounds)
+			admin.stopOperator()
+			admin.patchAndSettle(ctx, "metadata: {annotations: {"+v2alpha1.AnnotationReconcileRequest+": back}}")
 			admin.runPreviousManagerUntil(ctx, manualCharts(), func(core *v2alpha1.GitLabCore) bool {
 				return core.Status.LastHandledReconcileAt == "back"
 			})
 			admin.expectReady(ctx)
-			Expect(workloads(ctx)).To(Equal(before))
-			Expect(admin.jobRounds).To(HaveLen(jobs), "a Job has run")
+			Expect(admin.workloadStates(ctx)).To(Equal(before))
+			Expect(admin.jobRounds).To(HaveLen(jobsSeen), "no further Job should run")
 		}
 	})
 
@@ -123,13 +124,13 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 		By("installing chart 10.3.0 with the registry and OpenBao")
 		admin := newAdmin(ctx)
 		admin.releases = engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), archives))
-		admin.reconciler = nil
+		admin.stopOperator()
 		admin.writeSecret(ctx, "gitlab-object-storage", "registry", "s3: {bucket: registry}")
 		mustCreate(ctx, &corev1.ServiceAccount{ObjectMeta: objectMeta(admin.namespace, "openbao")})
 		// The played hook writes no real key, from which a GitLabSecrets could derive the public one.
 		admin.writeSecret(ctx, "gitlab-gitlab-shell-host-keys", "ssh_host_rsa_key", "private")
 		admin.writeSecret(ctx, "gitlab-gitlab-shell-host-keys", "ssh_host_rsa_key.pub", "public")
-		admin.create(ctx, "10.3.0", components)
+		admin.createAndSettle(ctx, "10.3.0", components)
 		if os.Getenv("PREVIOUS_MANAGER") != "" { // Otherwise this operator installs it.
 			admin.runPreviousManagerUntil(ctx, archives, func(core *v2alpha1.GitLabCore) bool {
 				return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady)
@@ -139,10 +140,10 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 			Expect(record.Data["bindings"]).To(ContainSubstring("unseal-key"))
 		}
 		admin.startOperator()
-		admin.settle(ctx)
+		admin.reconcileUntilIdle(ctx)
 		admin.expectReady(ctx)
 
-		keys := func() []string {
+		railsSSHAndUnsealKeys := func() []string {
 			_, railsKey, _ := strings.Cut(admin.railsKeysInPod(), "db_key_base:")
 			return []string{
 				strings.Fields(railsKey)[0],
@@ -150,27 +151,27 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 				string(admin.secret(ctx, "gitlab-openbao-unseal")["key"]),
 			}
 		}
-		before := keys()
+		before := railsSSHAndUnsealKeys()
 		Expect(before).NotTo(ContainElement(BeEmpty()))
 
 		for _, version := range []string{"10.4.1", "10.5.0", "10.6.0"} {
 			By("upgrading to " + version)
-			admin.patch(ctx, "spec: {version: {version: "+version+"}}")
+			admin.patchAndSettle(ctx, "spec: {version: {version: "+version+"}}")
 			settledVersion := func() string { // The keys of a GitLabSecrets are generated in the background.
-				admin.settle(ctx)
+				admin.reconcileUntilIdle(ctx)
 				return admin.core(ctx).Status.Version
 			}
 			conditions := func() string { return fmt.Sprint(admin.core(ctx).Status.Conditions) }
 			Eventually(settledVersion, 3*time.Minute, time.Second).Should(Equal(version), conditions)
 
-			for _, warning := range admin.warnings {
+			for _, warning := range admin.webhookWarnings {
 				Expect(warning).To(Or(HavePrefix("ObjectSkipped"), HavePrefix("MinorUnmaintained")))
 			}
 			expectNoCondition(admin.core(ctx), v2alpha1.ConditionConfigWarning)
 			expectNoCondition(admin.core(ctx), v2alpha1.ConditionChangeWarning)
 			admin.expectTrue(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonReconcileSucceeded)
 			admin.expectTrue(ctx, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonKeysFound)
-			Expect(keys()).To(Equal(before))
+			Expect(railsSSHAndUnsealKeys()).To(Equal(before))
 		}
 	})
 })
@@ -206,6 +207,6 @@ func (a *administrator) runPreviousManagerUntil(
 		_ = cmd.Wait() // It was killed.
 	}()
 
-	restsInState := func() bool { return !a.round(ctx) && reached(a.core(ctx)) }
+	restsInState := func() bool { return !a.reconcileOnce(ctx) && reached(a.core(ctx)) }
 	Eventually(restsInState, 5*time.Minute, time.Second).Should(BeTrue(), "the previous manager should reach the state")
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// toleratedErrors is a patch with two errors that the published chart renders without complaint.
-// The manager of 1600aa5e stored toleratedRecord for them.
+// toleratedErrors is a patch with two errors that the published chart renders without complaint: an unknown time
+// zone, and a registry that shares the storage key of Rails.
 const toleratedErrors = `spec:
   chart:
     values:
@@ -28,6 +28,7 @@ const toleratedErrors = `spec:
         time_zone: Mars
       registry: {enabled: true, storage: {secret: gitlab-object-storage, key: connection}}`
 
+// toleratedRecord has the digests that the operator of commit 1600aa5e stored for those errors.
 const toleratedRecord = "testdata/1600aa5e-tolerated.txt"
 
 // The operator records the errors that an instance already runs with, and blocks only new ones. A later operator must
@@ -38,33 +39,32 @@ var _ = Describe("An instance with errors that the release 1600aa5e tolerated", 
 
 	It("is taken over, edited and upgraded, and only another error is blocked", func(ctx context.Context) {
 		admin := runningWithErrors(ctx)
-		workloads := (&instance{namespace: admin.namespace}).workloadStates
-		before := workloads(ctx)
+		before := admin.workloadStates(ctx)
 		skipped := admin.core(ctx).Status.SkippedObjectsDigest
 
 		By("taking it over")
 		admin.startOperator()
-		admin.settle(ctx)
+		admin.reconcileUntilIdle(ctx)
 		admin.expectReady(ctx)
-		Expect(workloads(ctx)).To(Equal(before))
+		Expect(admin.workloadStates(ctx)).To(Equal(before))
 		Expect(admin.core(ctx).Status.SkippedObjectsDigest).To(Equal(skipped))
 
 		By("editing it")
-		admin.patch(ctx, edit)
+		admin.patchAndSettle(ctx, edit)
 		admin.expectReady(ctx)
-		Expect(workloads(ctx)).NotTo(Equal(before))
-		Expect(admin.warnings).To(ContainElement(HavePrefix("SettingInvalid")))
-		Expect(admin.warnings).NotTo(ContainElement(HavePrefix("ObjectSkipped")))
+		Expect(admin.workloadStates(ctx)).NotTo(Equal(before))
+		Expect(admin.webhookWarnings).To(ContainElement(HavePrefix("SettingInvalid")))
+		Expect(admin.webhookWarnings).NotTo(ContainElement(HavePrefix("ObjectSkipped")))
 
 		By("upgrading it")
-		admin.patch(ctx, patchUpgrade)
+		admin.patchAndSettle(ctx, patchUpgrade)
 		admin.expectReady(ctx)
 		Expect(admin.core(ctx).Status.Version).To(Equal("10.2.4"))
 		admin.expectToleratedRecord(ctx)
 
 		By("writing another wrong value while the webhook is down")
-		admin.admitted = nil
-		admin.patch(ctx, "spec: {chart: {values: {global: {time_zone: Venus}}}}")
+		admin.skipWebhookForNextEdit()
+		admin.patchAndSettle(ctx, "spec: {chart: {values: {global: {time_zone: Venus}}}}")
 		refusal := admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonAdmissionRefused)
 		Expect(refusal).To(ContainSubstring("global.time_zone"))
 		Expect(refusal).NotTo(ContainSubstring("registry.storage"))
@@ -73,17 +73,17 @@ var _ = Describe("An instance with errors that the release 1600aa5e tolerated", 
 	// No reconcile of an unchanged spec comes first, which would write the record again.
 	It("is edited and upgraded before the first reconcile, and can go back", Label("slow"), func(ctx context.Context) {
 		admin := runningWithErrors(ctx)
-		admin.patch(ctx, edit)
-		admin.patch(ctx, patchUpgrade)
+		admin.patchAndSettle(ctx, edit)
+		admin.patchAndSettle(ctx, patchUpgrade)
 
 		admin.startOperator()
-		admin.settle(ctx)
+		admin.reconcileUntilIdle(ctx)
 		admin.expectReady(ctx)
 		Expect(admin.core(ctx).Status.Version).To(Equal("10.2.4"))
 
 		By("going back to the earlier operator with another edit")
-		admin.reconciler = nil
-		admin.patch(ctx, "spec: {chart: {values: {gitlab: {webservice: {extraEnv: {EDITED: twice}}}}}}")
+		admin.stopOperator()
+		admin.patchAndSettle(ctx, "spec: {chart: {values: {gitlab: {webservice: {extraEnv: {EDITED: twice}}}}}}")
 		admin.runEarlierOperator(ctx)
 		admin.expectToleratedRecord(ctx)
 	})
@@ -94,13 +94,15 @@ var _ = Describe("An instance with errors that the release 1600aa5e tolerated", 
 func runningWithErrors(ctx context.Context) *administrator {
 	GinkgoHelper()
 	admin := newAdmin(ctx)
-	admin.reconciler = nil
+	admin.stopOperator()
 
-	// An instance with a warning that loses its record takes its next errors for old ones.
-	admin.create(ctx, "10.2.1", restartOnSecretChange, "spec: {chart: {values: {gitlab-runner: {install: true}}}}")
+	// New errors would be refused. But an instance that has a warning, here for the runner, and loses its last-applied
+	// Secret takes its next errors for old ones.
+	const withRunner = "spec: {chart: {values: {gitlab-runner: {install: true}}}}"
+	admin.createAndSettle(ctx, "10.2.1", restartOnSecretChange, withRunner)
 	admin.runEarlierOperator(ctx)
 	mustDelete(ctx, admin.lastAppliedSecret(ctx))
-	admin.patch(ctx, toleratedErrors)
+	admin.patchAndSettle(ctx, toleratedErrors)
 	admin.runEarlierOperator(ctx)
 
 	admin.expectToleratedRecord(ctx)
@@ -110,13 +112,13 @@ func runningWithErrors(ctx context.Context) *administrator {
 // runEarlierOperator applies the spec without asking the webhook, and stops the operator again.
 func (a *administrator) runEarlierOperator(ctx context.Context) {
 	GinkgoHelper()
-	a.admitted = nil
+	a.skipWebhookForNextEdit()
 
 	if os.Getenv("PREVIOUS_MANAGER") == "" {
 		a.startOperator()
-		a.settle(ctx)
+		a.reconcileUntilIdle(ctx)
 	} else {
-		a.reconciler = nil
+		a.stopOperator()
 		a.runPreviousManagerUntil(ctx, manualCharts(), func(core *v2alpha1.GitLabCore) bool {
 			ready := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionReady)
 			return ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == core.Generation
@@ -124,7 +126,7 @@ func (a *administrator) runEarlierOperator(ctx context.Context) {
 	}
 
 	a.expectReady(ctx)
-	a.reconciler = nil
+	a.stopOperator()
 	a.admitted = a.core(ctx)
 }
 

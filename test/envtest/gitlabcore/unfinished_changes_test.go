@@ -13,24 +13,27 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// These specs stop a change halfway: stalledJobs and stalledWorkloads name what the simulated cluster does not finish.
+// Each spec stops a change halfway, with a Job or a rollout that does not end or with a full render queue, and then
+// lets a second change arrive.
 var _ = Describe("While a change is unfinished, the operator", Label("manual", "slow"), func() {
 	const hook = "-shared-secrets"
 	hasHookName := HaveKeyWithValue("name", ContainSubstring(hook))
 	containHookJob := ContainElement(HaveField("Object", HaveKeyWithValue("metadata", hasHookName)))
 
+	// The running pods mount the old name until the upgrade begins. Without that Secret they could not restart, and the
+	// hook would fill it with new keys.
 	It("keeps the pods of a deleted Rails Secret whose renaming is postponed", func(ctx context.Context) {
 		admin := newAdminWithInstance(ctx, "10.2.1", restartOnSecretChange, closedWindow())
 		keys := admin.railsKeysInPod()
-		pods := admin.podsStarted
+		podsBefore := admin.podsStarted
 
 		By("starting a hook that does not end")
-		admin.stalledJobs = hook
-		admin.patch(ctx, "spec: {chart: {values: {global: {time_zone: Europe/Berlin}}}}")
+		admin.stallJobsMatching = hook
+		admin.patchAndSettle(ctx, "spec: {chart: {values: {global: {time_zone: Europe/Berlin}}}}")
 
 		By("renaming the Secret together with an upgrade that waits for its window")
 		admin.writeSecret(ctx, "gitlab-keys", "secrets.yml", keys)
-		admin.patch(ctx, `
+		admin.patchAndSettle(ctx, `
 metadata:
   annotations: {operator.gitlab.com/accept-data-change: rails-keys.4c5af47d}
 spec:
@@ -40,26 +43,26 @@ spec:
 		Expect(admin.list(ctx, "batch/v1/Job")).To(containHookJob)
 
 		By("stopping the hook when the original Secret is deleted")
-		admin.run(ctx, "kubectl -n gitlab delete secret gitlab-rails-secret")
+		admin.runShell(ctx, "kubectl -n gitlab delete secret gitlab-rails-secret")
 		message := admin.expectKeysLost(ctx)
 		Expect(message).To(HaveSuffix("Copy Secret gitlab-keys to the name gitlab-rails-secret"))
 		Expect(admin.list(ctx, "batch/v1/Job")).NotTo(containHookJob)
 
 		By("restarting no pod for a changed password")
 		admin.writeSecret(ctx, "gitlab-postgresql", "password", "second")
-		admin.settle(ctx)
-		Expect(admin.podsStarted).To(Equal(pods))
+		admin.reconcileUntilIdle(ctx)
+		Expect(admin.podsStarted).To(Equal(podsBefore))
 
 		By("copying it back")
 		admin.writeSecret(ctx, "gitlab-rails-secret", "secrets.yml", keys)
-		admin.settle(ctx)
+		admin.reconcileUntilIdle(ctx)
 		admin.expectTrue(ctx, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonKeysFound)
 
-		By("applying the change instead")
-		admin.run(ctx, "kubectl -n gitlab delete secret gitlab-rails-secret")
+		By("deleting it again, and applying the new name by canceling the upgrade")
+		admin.runShell(ctx, "kubectl -n gitlab delete secret gitlab-rails-secret")
 		admin.expectKeysLost(ctx)
-		admin.stalledJobs = ""
-		admin.patch(ctx, "spec: {version: {version: 10.2.1}}")
+		admin.stallJobsMatching = ""
+		admin.patchAndSettle(ctx, "spec: {version: {version: 10.2.1}}")
 		admin.expectReady(ctx)
 		admin.expectTrue(ctx, v2alpha1.ConditionKeysPresent, v2alpha1.ReasonKeysFound)
 		Expect(mountedSecrets(admin.webservice(ctx))).To(ContainElement("gitlab-keys"))
@@ -68,45 +71,48 @@ spec:
 
 	It("continues and cleans up the hook of an earlier operator", func(ctx context.Context) {
 		admin := newAdmin(ctx)
-		admin.stalledJobs = hook
-		admin.create(ctx, "10.2.1")
+		admin.stallJobsMatching = hook
+		admin.createAndSettle(ctx, "10.2.1")
 		started := admin.jobNamed(ctx, hook).GetUID()
 
 		By("keeping the running Job")
 		admin.restartWithStateOfEarlierOperator(ctx, "10.2.1")
-		admin.settle(ctx)
-		admin.settle(ctx)
+		admin.reconcileUntilIdle(ctx)
+		admin.reconcileUntilIdle(ctx) // A later reconcile must keep it too.
 		Expect(admin.jobNamed(ctx, hook).GetUID()).To(Equal(started))
 
 		By("letting the Job finish")
-		admin.stalledJobs = ""
+		admin.stallJobsMatching = ""
 		for admin.core(ctx).Status.HooksVersion == "" {
-			Expect(admin.round(ctx)).To(BeTrue(), "the operator came to rest before the hook finished")
+			progressed := admin.reconcileOnce(ctx)
+			Expect(progressed).To(BeTrue(), "the operator came to rest before the hook finished")
 		}
 		Expect(admin.list(ctx, "batch/v1/Job")).To(containHookJob)
 
 		By("deleting the finished Job without running it again")
 		admin.restartWithStateOfEarlierOperator(ctx, "10.2.1")
-		admin.settle(ctx)
+		admin.reconcileUntilIdle(ctx)
 		Expect(admin.list(ctx, "batch/v1/Job")).NotTo(containHookJob)
 		Expect(admin.hooksRun).To(Equal(1))
 	})
 
+	// The user deletes the StatefulSet because its claim template is immutable. A repair would undo that.
 	It("does not put Gitaly's old StatefulSet back while a render waits", func(ctx context.Context) {
 		admin := newAdminWithInstance(ctx, "10.2.1")
-		admin.patch(ctx, "spec: {suspend: true}")
-		admin.run(ctx, "kubectl -n gitlab delete statefulset gitlab-gitaly")
+		admin.patchAndSettle(ctx, "spec: {suspend: true}")
+		admin.runShell(ctx, "kubectl -n gitlab delete statefulset gitlab-gitaly")
 
 		By("resuming with a larger volume while the render queue is full")
 		admin.reconciler.Reviewer.Tools.Renderer = busyRenderer{}
-		admin.admitted = nil
-		admin.patch(ctx, "spec: {suspend: null, chart: {values: {gitlab: {gitaly: {persistence: {size: 100Gi}}}}}}")
+		admin.skipWebhookForNextEdit()
+		const resume = "spec: {suspend: null, chart: {values: {gitlab: {gitaly: {persistence: {size: 100Gi}}}}}}"
+		admin.patchAndSettle(ctx, resume)
 		admin.expectTrue(ctx, v2alpha1.ConditionReconciling, v2alpha1.ReasonRenderPending)
 		admin.expectDeletedServiceToReturn(ctx)
 
 		By("creating the new StatefulSet once the chart renders")
 		admin.startOperator()
-		admin.settle(ctx)
+		admin.reconcileUntilIdle(ctx)
 		admin.expectReady(ctx)
 		Expect(admin.gitalySize(ctx)).To(Equal("100Gi"))
 	})
@@ -115,22 +121,22 @@ spec:
 		admin := newAdminWithInstance(ctx, "10.2.1", restartOnSecretChange)
 
 		By("changing a password during the migrations")
-		admin.stalledJobs = "-migrations"
-		admin.patch(ctx, "spec: {version: {version: 10.3.0}}")
-		admin.run(ctx, scriptsOf("secrets.md", "Rotate a password")[0], "NEW_PASSWORD", "second")
+		admin.stallJobsMatching = "-migrations"
+		admin.patchAndSettle(ctx, "spec: {version: {version: 10.3.0}}")
+		admin.runShell(ctx, changePasswordScript(), "NEW_PASSWORD", "second")
 
 		By("leaving the restart to the rollout")
-		admin.stalledJobs = ""
-		admin.stalledWorkloads = "-webservice"
-		admin.settle(ctx)
+		admin.stallJobsMatching = ""
+		admin.stallWorkloadsMatching = "-webservice"
+		admin.reconcileUntilIdle(ctx)
 		Expect(admin.core(ctx).Status.Upgrade.Step).To(Equal(v2alpha1.UpgradeRollout))
 		message := admin.expectTrue(ctx, v2alpha1.ConditionRestartRequired, v2alpha1.ReasonRestarting)
 		Expect(message).To(HaveSuffix("replaces them"))
 		Expect(admin.webservice(ctx).Spec.Template.Annotations).NotTo(HaveKey("kubectl.kubernetes.io/restartedAt"))
 
 		By("finishing the rollout")
-		admin.stalledWorkloads = ""
-		admin.settle(ctx)
+		admin.stallWorkloadsMatching = ""
+		admin.reconcileUntilIdle(ctx)
 		admin.expectReady(ctx)
 	})
 })
@@ -140,6 +146,7 @@ spec:
 func (a *administrator) restartWithStateOfEarlierOperator(ctx context.Context, chart string) {
 	GinkgoHelper()
 	core := a.core(ctx)
+	// That release identified a run of the hooks by the UID, the generation and the chart.
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%d/%s", core.UID, core.Generation, chart))
 	patch := fmt.Sprintf(`metadata: {annotations: {%s: "%x"}}`, object.AnnotationHookRun, sum[:8])
 

@@ -19,7 +19,7 @@ import (
 // The API server fills in the field rollingUpdate, and refuses it beside any other strategy.
 var _ = Describe("The update strategy of a workload", Label("actors"), func() {
 	It("changes to Recreate or OnDelete and back, in a dry run too", func(ctx context.Context) {
-		gitlab := create(ctx, small)
+		gitlab := newInstance(ctx, "10.4.0")
 		core := gitlab.read(ctx)
 		owner := release.OwnerOf(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore)
 

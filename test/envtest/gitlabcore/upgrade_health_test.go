@@ -9,14 +9,13 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// An upgrade goes through each minor: from 10.3.0 to 10.4.1, and then to 10.5.0. RanVersion is the chart that was
-// begun last, and Version the chart that was completed last.
-//
-// In these specs, pass reconciles once, and restart restarts the operator.
+// An upgrade goes through each minor: from 10.3.0 to 10.4.1, and then to 10.5.0. It checks the health of the instance
+// at both ends of each, unless an annotation waives that. RanVersion is the chart that was begun last, and Version the
+// chart that was completed last.
 var _ = Describe("The upgrade of an unhealthy instance", func() {
 	It("begins and completes only with an annotation, and migrates only after Gitaly", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
-		gitlab.takeDown(ctx, "gitaly")
+		gitlab.makePodsUnavailable(ctx, "gitaly")
 		gitlab.setVersion(ctx, "10.5.0")
 		gitlab.setValues(ctx, `
 extraResources:
@@ -33,22 +32,22 @@ extraResources:
 		By("not beginning while Gitaly is down")
 		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonInstanceUnhealthy)
 		Expect(message).To(ContainSubstring("StatefulSet instance-gitaly"))
-		Expect(gitlab.read(ctx).Status.RanVersion()).To(Equal("10.3.0"))
+		Expect(gitlab.read(ctx).Status.RanVersion()).To(Equal("10.3.0"), "the chart that was begun last")
 
 		By("beginning with the annotation, but not migrating without Gitaly")
 		gitlab.annotateAsAdvised(ctx, message)
-		gitlab.pass(ctx)
-		core := gitlab.pass(ctx)
-		Expect(core.Status.RanVersion()).To(Equal("10.4.1"))
+		core := gitlab.reconcileTwice(ctx)
+		Expect(core.Status.RanVersion()).To(Equal("10.4.1"), "the chart that was begun last")
 		message = expectFalse(core, v2alpha1.ConditionReady, v2alpha1.ReasonUpgrading)
 		Expect(message).To(ContainSubstring("instance-gitaly"))
-		Expect(gitlab.stepJobs(ctx)).To(BeEmpty())
+		Expect(gitlab.upgradeMigrationJobs(ctx)).To(BeEmpty())
 
 		By("not completing 10.4.1 while a Job of the chart has failed")
 		gitlab.failJob(ctx, "registry-migrations")
-		for range 10 {
+		const enoughForAllSteps = 10
+		for range enoughForAllSteps {
 			gitlab.finishJobsAndRollouts(ctx)
-			core = gitlab.pass(ctx)
+			core = gitlab.reconcile(ctx)
 		}
 		Expect(core.Status.Version).To(Equal("10.3.0"))
 		message = expectFalse(core, v2alpha1.ConditionProgressing, v2alpha1.ReasonJobFailed)
@@ -56,7 +55,7 @@ extraResources:
 
 		By("completing it with the annotation")
 		gitlab.annotateAsAdvised(ctx, message)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		Expect(core.Status.Version).To(Equal("10.4.1"))
 
 		By("not going on to 10.5.0, which the annotation does not cover")
@@ -68,11 +67,11 @@ extraResources:
 		gitlab := runningInstance(ctx, "10.3.0")
 		gitlab.deleteSecret(ctx, lastAppliedSecret)
 		mustDelete(ctx, gitlab.webservice(ctx))
-		gitlab.restart()
+		gitlab.restartOperator()
 
 		gitlab.setVersion(ctx, "10.4.1")
 		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonInstanceUnhealthy)
 		Expect(message).To(ContainSubstring(webservice))
-		Expect(gitlab.read(ctx).Status.RanVersion()).To(Equal("10.3.0"))
+		Expect(gitlab.read(ctx).Status.RanVersion()).To(Equal("10.3.0"), "the chart that was begun last")
 	})
 })

@@ -14,11 +14,10 @@ import (
 )
 
 // An upgrade takes one hop for each minor: here from chart 10.3.0 to 10.4.1, and then to 10.5.0.
-//
-// In these specs, pass reconciles once.
 var _ = Describe("An upgrade with a weekly maintenance window", func() {
 	It("begins each hop only in a window, and after a fresh backup", Label("slow"), func(ctx context.Context) {
-		gitlab := runningWithPreflight(ctx)
+		gitlab := runningWithPreflight(ctx, "10.3.0")
+		const longerThanWindow = 3 * time.Hour
 		opens := gitlab.now.UTC().Add(48 * time.Hour).Truncate(time.Hour)
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Version.Version = "10.5.0"
@@ -37,31 +36,31 @@ var _ = Describe("An upgrade with a weekly maintenance window", func() {
 
 		By("applying a later change of the values at once")
 		gitlab.setValues(ctx, "global: {extraEnv: {URGENT: x}}")
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 		Expect(gitlab.webserviceEnv(ctx)).To(ContainElement(HaveField("Name", "URGENT")))
 		gitlab.finishJobsAndRollouts(ctx)
 		before := gitlab.versionsAndGenerations(ctx)
 
 		By("running the preflight in the window, and then a backup with the old version")
 		gitlab.now = opens
-		core := gitlab.pass(ctx)
+		core := gitlab.reconcile(ctx)
 		Expect(core.Status.Upgrade.NextWindow).To(BeNil())
-		gitlab.completeJobs(ctx)
-		gitlab.pass(ctx)
+		gitlab.completeJobs(ctx) // The preflight.
+		gitlab.reconcile(ctx)
 		backup := gitlab.preparationJob(ctx, v2alpha1.UpgradeBackup)
 		Expect(backup.Spec.Template.Spec.Containers[0].Image).To(HaveSuffix("19.3.0"))
 
 		By("reporting a failed backup, and repeating it once its Job is deleted")
-		gitlab.exitJob(ctx, backup, 2, "")
+		gitlab.endJobWithExitCode(ctx, backup, 2, "")
 		message := gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonBackupFailed)
 		Expect(message).To(ContainSubstring("exit code 2"))
 		Expect(message).To(ContainSubstring("kubectl logs"))
 		mustDelete(ctx, &backup, client.PropagationPolicy(metav1.DeletePropagationBackground))
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
 
 		By("not beginning after a backup that outlasted the window")
-		gitlab.now = opens.Add(3 * time.Hour)
-		core = gitlab.pass(ctx)
+		gitlab.now = opens.Add(longerThanWindow)
+		core = gitlab.reconcile(ctx)
 		expectTrue(core, v2alpha1.ConditionProgressing, string(v2alpha1.UpgradeBackup))
 		gitlab.completeJobs(ctx)
 		message = gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonWaitingForWindow)
@@ -70,24 +69,22 @@ var _ = Describe("An upgrade with a weekly maintenance window", func() {
 		By("making a new backup in the next window, a week later")
 		backup = gitlab.preparationJob(ctx, v2alpha1.UpgradeBackup)
 		gitlab.now = opens.AddDate(0, 0, 7)
-		gitlab.pass(ctx)
-		gitlab.completeJobs(ctx)
-		gitlab.pass(ctx)
+		gitlab.reconcile(ctx)
+		gitlab.completeJobs(ctx) // The preflight.
+		gitlab.reconcile(ctx)
 		Expect(gitlab.preparationJob(ctx, v2alpha1.UpgradeBackup).UID).NotTo(Equal(backup.UID))
 		Expect(gitlab.versionsAndGenerations(ctx)).To(Equal(before))
 
 		By("beginning after that backup")
 		gitlab.completeJobs(ctx)
-		core = gitlab.pass(ctx)
+		core = gitlab.reconcile(ctx)
 		Expect(core.Status.Upgrade.Step).To(Equal(v2alpha1.UpgradePreMigrations))
 
 		By("finishing that hop outside the window")
-		gitlab.now = gitlab.now.Add(3 * time.Hour)
-		for n := 0; n < 20 && gitlab.pass(ctx).Status.Upgrade.Step != v2alpha1.UpgradeWindow; n++ {
-			gitlab.finishJobsAndRollouts(ctx)
-		}
+		gitlab.advanceClock(longerThanWindow)
+		gitlab.reconcileUntilStep(ctx, v2alpha1.UpgradeWindow)
 		core = gitlab.read(ctx)
-		Expect(core.Status.RanVersion()).To(Equal("10.4.1"))
+		Expect(core.Status.RanVersion()).To(Equal("10.4.1"), "the chart that was begun last")
 
 		By("waiting for the next window with the second hop")
 		Expect(core.Status.Upgrade.Version).To(Equal("10.5.0"))
@@ -96,9 +93,9 @@ var _ = Describe("An upgrade with a weekly maintenance window", func() {
 
 		hops := core.Status.UpgradeHops
 		Expect(hops).To(HaveLen(2))
-		Expect(hops[0].Steps).To(HaveLen(8))
+		Expect(hops[0].Steps).To(HaveLen(8), "every step from Window to BatchedMigrations")
 		Expect(hops[0].Steps).To(HaveEach(HaveField("FinishedAt", Not(BeNil()))))
-		Expect(hops[1].Steps).To(HaveLen(1))
+		Expect(hops[1].Steps).To(HaveLen(1), "only the step Window")
 
 		hasEnded := HaveField("Status.Conditions", Not(BeEmpty()))
 		Expect(gitlab.allJobs(ctx)).To(HaveEach(hasEnded), "the migrations should not run again")

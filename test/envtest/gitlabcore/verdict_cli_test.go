@@ -22,7 +22,7 @@ import (
 
 // This file asks the commands validate and upgrade plan for their findings on an edit of the values.
 
-// runCLI runs the command in a folder and returns the findings of its JSON.
+// runCLI runs the command in a folder and returns the findings of its JSON. It must fail exactly if one is an error.
 func runCLI(ctx context.Context, folder string, args ...string) []reportedFinding {
 	GinkgoHelper()
 	var stdout, stderr bytes.Buffer
@@ -69,7 +69,7 @@ func writeCore(folder string, core *v2alpha1.GitLabCore) {
 	Expect(os.WriteFile(filepath.Join(folder, "gitlab.yaml"), text, 0o600)).To(Succeed())
 }
 
-// writeChart writes the stand-in with more defaults.
+// writeChart writes the GitLab chart of test/charts, with YAML merged into its default values.
 func writeChart(folder, version, defaults string) {
 	GinkgoHelper()
 	dir := filepath.Join(folder, "charts", "gitlab-"+version)
@@ -95,6 +95,8 @@ func (edit valuesEdit) validateBaseFindings(ctx context.Context, accepted string
 func (edit valuesEdit) upgradePlanFindings(ctx context.Context) []reportedFinding {
 	GinkgoHelper()
 	folder := GinkgoT().TempDir()
+	// The command renders one manifest with both charts. An edit that shows only in a comparison must therefore be a
+	// difference between their defaults.
 	valuesYAML := edit.after
 	defaults := ""
 	if edit.needsComparison {

@@ -21,11 +21,10 @@ import (
 
 // This file asks the webhook and the reconciler for their verdicts on an edit of a running instance.
 
-// coreWithValues returns a small GitLabCore with further values.
+// coreWithValues returns a minimalCore with further values.
 func coreWithValues(namespace, version, valuesYAML string) *v2alpha1.GitLabCore {
-	core := small(namespace)
+	core := minimalCore(namespace, version)
 	core.TypeMeta = metav1.TypeMeta{APIVersion: v2alpha1.GroupVersion.String(), Kind: v2alpha1.KindGitLabCore}
-	core.Spec.Version.Version = version
 	core.Spec.Chart.Values.Raw = mergeYAML(build.MinimalValues, valuesYAML)
 	return core
 }
@@ -56,7 +55,7 @@ func runningWithValuesFrom(ctx context.Context, valuesYAML string) *instance {
 func (i *instance) installBesideConfigMap(ctx context.Context, valuesYAML string) {
 	GinkgoHelper()
 	mustCreate(ctx, i.newConfigMap("more", map[string]string{"values.yaml": string(mergeYAML(valuesYAML))}))
-	i.serverSecrets(ctx)
+	i.createServerSecrets(ctx)
 	i.patchSecret(ctx, "storage", "stringData: {password: 'provider: AWS'}")
 	i.install(ctx)
 }
@@ -121,15 +120,16 @@ func (i *instance) webhookFindings(ctx context.Context, next, stored *v2alpha1.G
 	return found
 }
 
-// reconcilerVerdict returns the verdict of the reconciler, which has to last through a restart and say why in a
-// condition.
-func (edit valuesEdit) reconcilerVerdict(ctx context.Context, i *instance) string {
+// verdictAfterReconciles reconciles before and after a restart of the operator. It returns "refused" if the instance is
+// Stalled for the edit's finding with its workloads unchanged, and describes any other stall. Otherwise it returns
+// "warned" if a warning has the finding, or "passed".
+func (edit valuesEdit) verdictAfterReconciles(ctx context.Context, i *instance) string {
 	GinkgoHelper()
 	before := i.workloadStates(ctx)
 	for range 2 {
 		_, _ = i.reconciler.Reconcile(ctx, request(i.namespace)) // The conditions tell of a failure.
-		i.now = i.now.Add(time.Minute)
-		i.restart()
+		i.advanceClock(time.Minute)
+		i.restartOperator()
 	}
 
 	conditions := i.read(ctx).Status.Conditions

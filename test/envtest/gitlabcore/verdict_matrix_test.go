@@ -45,7 +45,8 @@ type exception struct{ verdict, because string }
 // The CLI, the webhook and the reconciler run the same checks, so an edit gets the same verdict from each.
 var _ = Describe("The checks of an edit", func() {
 	for n, edit := range valuesEdits() {
-		It("give "+edit.name+" the same verdict everywhere", spec.SlowUnless(n%4 == 0), func(ctx context.Context) {
+		inQuickRun := n%4 == 0
+		It("give "+edit.name+" the same verdict everywhere", spec.SlowUnless(inQuickRun), func(ctx context.Context) {
 			By("asking the CLI")
 			got := map[string]string{
 				byBase:        edit.verdictOf(edit.validateBaseFindings(ctx, "")),
@@ -63,19 +64,19 @@ var _ = Describe("The checks of an edit", func() {
 
 			By("asking the reconciler about an edit of the spec")
 			gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec = next.Spec })
-			got[byUnseenWrite] = edit.reconcilerVerdict(ctx, gitlab)
+			got[byUnseenWrite] = edit.verdictAfterReconciles(ctx, gitlab)
 
 			By("asking it about an edit of valuesFrom")
 			gitlab = runningWithValuesFrom(ctx, edit.before)
 			gitlab.setReferencedValues(ctx, edit.after)
-			got[byValuesFrom] = edit.reconcilerVerdict(ctx, gitlab)
+			got[byValuesFrom] = edit.verdictAfterReconciles(ctx, gitlab)
 
 			By("asking it about an edit that comes with an upgrade")
 			gitlab = runningWithValues(ctx, edit.before)
 			gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
 				core.Spec = coreWithValues(gitlab.namespace, "10.4.0", edit.after).Spec
 			})
-			got[byLateChart] = edit.reconcilerVerdict(ctx, gitlab)
+			got[byLateChart] = edit.verdictAfterReconciles(ctx, gitlab)
 
 			By("comparing the verdicts")
 			var wrong []string
