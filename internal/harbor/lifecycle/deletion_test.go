@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
+// Each case runs for every kind. It starts with one Ready resource, which has created one object in Harbor.
 func TestDeletedResourceDeletesItsObjectUnlessOrphanedOrSuspended(t *testing.T) {
 	tests := []struct {
 		name         string
@@ -17,7 +18,8 @@ func TestDeletedResourceDeletesItsObjectUnlessOrphanedOrSuspended(t *testing.T) 
 		wantInHarbor int
 	}{
 		{
-			name: "deletes by default",
+			name:         "deletes by default",
+			wantInHarbor: 0,
 		},
 		{
 			name:         "keeps with Orphan",
@@ -30,9 +32,10 @@ func TestDeletedResourceDeletesItsObjectUnlessOrphanedOrSuspended(t *testing.T) 
 			wantInHarbor: 1,
 		},
 		{
-			name:   "deletes after a change to Delete",
-			fields: orphan,
-			edit:   `"deletionPolicy":"Delete"`,
+			name:         "deletes after a change to Delete",
+			fields:       orphan,
+			edit:         `"deletionPolicy":"Delete"`,
+			wantInHarbor: 0,
 		},
 		{
 			name:         "keeps while suspended",
@@ -44,7 +47,7 @@ func TestDeletedResourceDeletesItsObjectUnlessOrphanedOrSuspended(t *testing.T) 
 		for _, tt := range tests {
 			t.Run(kindName+"/"+tt.name, func(t *testing.T) {
 				env := newWorld(t)
-				if kindName != "Project" {
+				if kindName != "Project" { // The other kinds belong to a project.
 					env.createReady("Project", oldNamespace)
 				}
 				subject := env.createReady(kindName, oldNamespace, tt.fields)
@@ -59,6 +62,7 @@ func TestDeletedResourceDeletesItsObjectUnlessOrphanedOrSuspended(t *testing.T) 
 	}
 }
 
+// Both Projects name the project shop. The second neither created nor adopted it, so it may not delete it.
 func TestDeletingAProjectInConflictLeavesTheObject(t *testing.T) {
 	env := newWorld(t)
 	owner := env.createReady("Project", oldNamespace, orphan)
@@ -73,6 +77,7 @@ func TestDeletingAProjectInConflictLeavesTheObject(t *testing.T) {
 	env.expectCountInHarbor("Project", 1)
 }
 
+// Both Projects name the project shop. The second cannot adopt it while the first manages it.
 func TestDeletingAProjectLeavesTheObjectThatAnotherOwns(t *testing.T) {
 	env := newWorld(t)
 	env.createReady("Project", oldNamespace, orphan)
@@ -85,6 +90,7 @@ func TestDeletingAProjectLeavesTheObjectThatAnotherOwns(t *testing.T) {
 	env.expectCountInHarbor("Project", 1)
 }
 
+// A Project that is being deleted blocks no adoption. Once its project is adopted, it must stop trying to delete it.
 func TestADeletedProjectLeavesWhatAnotherHasAdopted(t *testing.T) {
 	tests := []struct {
 		name           string
@@ -114,7 +120,7 @@ func TestADeletedProjectLeavesWhatAnotherHasAdopted(t *testing.T) {
 			}
 
 			// Without the image, Harbor would allow the deletion.
-			env.harbor.Remove("artifacts")
+			env.deleteImages()
 			env.reconcileExpecting(original, gone)
 
 			env.expectCountInHarbor("Project", 1)

@@ -16,13 +16,15 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
+// This file simulates the GitOps tool for plan_test.go.
+
 // commit is what Git says of a team, which has one resource of each of teamKinds.
 type commit struct {
-	namespace string
-	removed   bool // Git has none of the resources.
-	orphans   bool // They have deletionPolicy Orphan.
-	adopts    bool // They have creationPolicy CreateOrAdopt.
-	edits     bool // The Project has a changed setting.
+	namespace      string
+	removed        bool // Git has none of the resources.
+	orphans        bool // They have deletionPolicy Orphan.
+	adopts         bool // They have creationPolicy CreateOrAdopt.
+	changesProject bool // The Project turns on prevent_vul.
 }
 
 // teamKinds returns the kinds of a team's resources, the Project first.
@@ -40,7 +42,7 @@ func (c commit) fields(kindName string) string {
 		fields = append(fields, adopting)
 	}
 	if kindName == "Project" {
-		fields = append(fields, fmt.Sprintf("metadata: {prevent_vul: '%t'}", c.edits))
+		fields = append(fields, fmt.Sprintf("metadata: {prevent_vul: '%t'}", c.changesProject))
 	}
 	return strings.Join(fields, ", ")
 }
@@ -61,73 +63,73 @@ func newTeam(t *testing.T, seed uint64, prunesFirst bool) *gitOpsTeam {
 }
 
 // sync applies and prunes a commit, and lets the operator finish.
-func (m *gitOpsTeam) sync(c commit) {
-	steps := []func(commit){m.applyCommit, m.prune}
-	if m.prunesFirst {
+func (team *gitOpsTeam) sync(c commit) {
+	steps := []func(commit){team.applyCommit, team.prune}
+	if team.prunesFirst {
 		slices.Reverse(steps)
 	}
 
 	// A deleted resource waits for a successor until both steps are done.
-	m.settings.RenameGrace = time.Hour
+	team.settings.RenameGrace = time.Hour
 	for _, step := range steps {
 		step(c)
-		m.settle(1)
+		team.reconcileRounds(1)
 	}
-	m.settings.RenameGrace = 0
-	m.settle(3)
+	team.settings.RenameGrace = 0
+	team.reconcileRounds(3) // A resource may have to wait for another that comes later in a round.
 
 	// A plan does not try the token that a deleted Robot has left, so remove its Secret.
 	for _, namespace := range []string{oldNamespace, newNamespace} {
-		if m.ready(shop("Robot", namespace)).Reason == gone {
+		if team.readyCondition(sampleOf("Robot", namespace)).Reason == gone {
 			secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop-secret"}}
-			m.must(client.IgnoreNotFound(m.cluster.Delete(m.t.Context(), secret)))
+			team.must(client.IgnoreNotFound(team.cluster.Delete(team.t.Context(), secret)))
 		}
 	}
 }
 
 // applyCommit creates or updates the resources that a commit has.
-func (m *gitOpsTeam) applyCommit(c commit) {
+func (team *gitOpsTeam) applyCommit(c commit) {
 	if c.removed {
 		return
 	}
 	for _, kindName := range teamKinds() {
-		if r := shop(kindName, c.namespace); m.ready(r).Reason == gone {
-			m.apply(kindName, c.namespace, c.fields(kindName))
+		if r := sampleOf(kindName, c.namespace); team.readyCondition(r).Reason == gone {
+			team.apply(kindName, c.namespace, c.fields(kindName))
 		} else {
-			m.replace(r, c.fields(kindName))
+			team.replace(r, c.fields(kindName))
 		}
 	}
 }
 
 // prune deletes the resources that a commit lacks.
-func (m *gitOpsTeam) prune(c commit) {
-	for _, object := range m.export() {
+func (team *gitOpsTeam) prune(c commit) {
+	for _, object := range team.export() {
 		if object.GetKind() != "HarborConnection" && (c.removed || object.GetNamespace() != c.namespace) {
-			m.delete(resource{object.GetKind(), object.GetNamespace(), object.GetName()})
+			team.delete(resource{object.GetKind(), object.GetNamespace(), object.GetName()})
 		}
 	}
 }
 
-// settle reconciles every resource several times, in a random order.
-func (m *gitOpsTeam) settle(rounds int) {
+// reconcileRounds reconciles every resource several times, in a random order.
+func (team *gitOpsTeam) reconcileRounds(rounds int) {
 	for range rounds {
-		all := m.export()
-		m.random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+		all := team.export()
+		team.random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 		for _, object := range all {
 			if object.GetKind() != "HarborConnection" {
-				m.reconcile(resource{object.GetKind(), object.GetNamespace(), object.GetName()})
+				team.reconcile(resource{object.GetKind(), object.GetNamespace(), object.GetName()})
 			}
 		}
 	}
 }
 
 // export is what kubectl get harbor -A prints.
-func (m *gitOpsTeam) export() []*unstructured.Unstructured {
+func (team *gitOpsTeam) export() []*unstructured.Unstructured {
 	var objects []*unstructured.Unstructured
 	for _, kindName := range append(teamKinds(), "HarborConnection") {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kindName + "List"))
-		m.must(m.cluster.List(m.t.Context(), list))
+		team.must(team.cluster.List(team.t.Context(), list))
 		for i := range list.Items {
 			objects = append(objects, &list.Items[i])
 		}
@@ -135,11 +137,11 @@ func (m *gitOpsTeam) export() []*unstructured.Unstructured {
 	return objects
 }
 
-// ids returns the id of each kind's object in Harbor. The simulated Harbor gives out no id twice.
-func (m *gitOpsTeam) ids() map[string]string {
+// harborIDs returns the id of each kind's object in Harbor. The simulated Harbor gives out no id twice.
+func (team *gitOpsTeam) harborIDs() map[string]string {
 	ids := map[string]string{}
 	for _, kindName := range teamKinds() {
-		for _, o := range m.objects(kindName) {
+		for _, o := range team.objectsInHarbor(kindName) {
 			ids[kindName] += fmt.Sprint(o["id"])
 		}
 	}

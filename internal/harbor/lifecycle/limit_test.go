@@ -10,8 +10,11 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// The policy allows 5 deletions, which is just what its run deletes. A burst of pushes would make that 17, so the
-// operator has to remove the schedule in time. All times count from the scheduled run.
+// Harbor runs a retention policy on its own schedule and knows no limit. The operator enforces spec.maxDeletions by
+// forecasting the run, and removes the schedule if the forecast exceeds the limit or cannot be made in time.
+//
+// The policy keeps 3 of 8 images, so its run deletes just the 5 that it may. A burst of 12 excess pushes would make
+// that 17. All times count from the scheduled run.
 func TestRunStaysWithinMaxDeletionsWhenAReconcileFails(t *testing.T) {
 	const shortlyBefore = -130 * time.Second
 
@@ -19,39 +22,42 @@ func TestRunStaysWithinMaxDeletionsWhenAReconcileFails(t *testing.T) {
 		name          string
 		given         scenario
 		wantDeleted   int
-		wantUnchecked string // The reason of the condition LimitUnchecked at the time of the run.
+		wantUnchecked string // The reason of the condition LimitUnchecked at the time of the run, empty for none.
 	}{
 		{
 			name:        "runs if nothing fails",
-			wantDeleted: limit,
+			wantDeleted: maxDeletions,
 		},
 		{
-			name:  "does not run after a burst",
-			given: scenario{burstAt: shortlyBefore},
+			name:        "does not run after a burst",
+			given:       scenario{excessPushesAt: shortlyBefore},
+			wantDeleted: 0,
 		},
 		{
 			name: "does not run if the repositories cannot be listed",
 			given: scenario{
-				burstAt: shortlyBefore,
+				excessPushesAt: shortlyBefore,
 				outages: []outage{
 					{from: -32 * time.Second, to: -24 * time.Second, requests: "/repositories", status: unavailable},
 				},
 			},
+			wantDeleted:   0,
 			wantUnchecked: "ScheduleRemoved",
 		},
 		{
 			name: "notices a burst although Harbor is down for eight seconds",
 			given: scenario{
-				burstAt: shortlyBefore,
-				outages: []outage{{from: -32 * time.Second, to: -24 * time.Second, status: unavailable}},
+				excessPushesAt: shortlyBefore,
+				outages:        []outage{{from: -32 * time.Second, to: -24 * time.Second, status: unavailable}},
 			},
+			wantDeleted: 0,
 		},
 		{
 			name: "runs after a short outage",
 			given: scenario{
 				outages: []outage{{from: -32 * time.Second, to: -24 * time.Second, status: unavailable}},
 			},
-			wantDeleted: limit,
+			wantDeleted: maxDeletions,
 		},
 		{
 			name: "runs after a failed forecast long before",
@@ -60,7 +66,7 @@ func TestRunStaysWithinMaxDeletionsWhenAReconcileFails(t *testing.T) {
 					{from: -50 * time.Minute, to: -20 * time.Minute, requests: "/artifacts", status: unavailable},
 				},
 			},
-			wantDeleted: limit,
+			wantDeleted: maxDeletions,
 		},
 		{
 			name: "runs if a failed forecast is made up for",
@@ -69,90 +75,103 @@ func TestRunStaysWithinMaxDeletionsWhenAReconcileFails(t *testing.T) {
 					{from: -16 * time.Minute, to: -10 * time.Minute, requests: "/artifacts", status: unavailable},
 				},
 			},
-			wantDeleted: limit,
+			wantDeleted: maxDeletions,
 		},
 		{
 			name: "does not run if the last forecast fails",
 			given: scenario{
-				burstAt: -10 * time.Second,
-				outages: []outage{{from: -5 * time.Second, to: forever, requests: "/artifacts", status: unavailable}},
+				excessPushesAt: -10 * time.Second,
+				outages: []outage{
+					{from: -5 * time.Second, to: forever, requests: "/artifacts", status: unavailable},
+				},
 			},
+			wantDeleted:   0,
 			wantUnchecked: "ScheduleRemoved",
 		},
 		{
 			name: "does not run if a forecast hangs",
 			given: scenario{
-				burstAt: shortlyBefore,
-				outages: []outage{{from: -time.Minute, to: forever, requests: "/artifacts", status: noAnswer}},
+				excessPushesAt: shortlyBefore,
+				outages:        []outage{{from: -time.Minute, to: forever, requests: "/artifacts", status: noAnswer}},
 			},
+			wantDeleted:   0,
 			wantUnchecked: "ScheduleRemoved",
 		},
 		{
 			name: "does not run if the project cannot be read",
 			given: scenario{
-				burstAt: shortlyBefore,
-				outages: []outage{{from: -time.Minute, to: forever, requests: "/projects", status: unavailable}},
+				excessPushesAt: shortlyBefore,
+				outages:        []outage{{from: -time.Minute, to: forever, requests: "/projects", status: unavailable}},
 			},
+			wantDeleted:   0,
 			wantUnchecked: "ScheduleRemoved",
 		},
 		{
 			name: "notices a burst without the Project",
 			given: scenario{
-				burstAt:  shortlyBefore,
-				removals: []removal{{from: shortlyBefore, to: forever, of: "Project"}},
+				excessPushesAt: shortlyBefore,
+				missing:        []missingReference{{from: shortlyBefore, to: forever, reference: "Project"}},
 			},
+			wantDeleted: 0,
 		},
 		{
-			name:        "runs without the Project",
-			given:       scenario{removals: []removal{{from: shortlyBefore, to: forever, of: "Project"}}},
-			wantDeleted: limit,
+			name: "runs without the Project",
+			given: scenario{
+				missing: []missingReference{{from: shortlyBefore, to: forever, reference: "Project"}},
+			},
+			wantDeleted: maxDeletions,
 		},
 		{
 			name: "notices a burst for an adopted policy without the Project",
 			given: scenario{
-				burstAt:  shortlyBefore,
-				adopted:  true,
-				removals: []removal{{from: shortlyBefore, to: forever, of: "Project"}},
+				excessPushesAt: shortlyBefore,
+				adopted:        true,
+				missing:        []missingReference{{from: shortlyBefore, to: forever, reference: "Project"}},
 			},
+			wantDeleted: 0,
 		},
 		{
 			name: "notices a burst without the Secret",
 			given: scenario{
-				burstAt:  shortlyBefore,
-				removals: []removal{{from: shortlyBefore, to: forever, of: "Secret"}},
+				excessPushesAt: shortlyBefore,
+				missing:        []missingReference{{from: shortlyBefore, to: forever, reference: "Secret"}},
 			},
+			wantDeleted: 0,
 		},
 		{
 			name: "notices a burst with a misspelled connection",
 			given: scenario{
-				burstAt:  shortlyBefore,
-				removals: []removal{{from: shortlyBefore, to: forever, of: "connection"}},
+				excessPushesAt: shortlyBefore,
+				missing:        []missingReference{{from: shortlyBefore, to: forever, reference: "connection"}},
 			},
+			wantDeleted: 0,
 		},
 		{
 			name: "can only report the run if Harbor never answers",
 			given: scenario{
-				burstAt: shortlyBefore,
-				outages: []outage{{from: shortlyBefore, to: forever, status: unavailable}},
+				excessPushesAt: shortlyBefore,
+				outages:        []outage{{from: shortlyBefore, to: forever, status: unavailable}},
 			},
-			wantDeleted:   17,
+			wantDeleted:   maxDeletions + excessImages,
 			wantUnchecked: "ScheduleNotRemoved",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				env := newScheduler(t, tt.given)
+				env := startHourBeforeRun(t, tt.given)
 
-				env.operateUntil(0)
+				env.reconcileUntil(timeOfRun)
 
-				if env.deleted != tt.wantDeleted {
-					t.Errorf("the run deleted %d artifacts, want %d", env.deleted, tt.wantDeleted)
+				if env.deletedByRun != tt.wantDeleted {
+					t.Errorf("the run deleted %d artifacts, want %d", env.deletedByRun, tt.wantDeleted)
 				}
 				if got := env.condition(v1alpha1.ConditionLimitUnchecked); got.Reason != tt.wantUnchecked {
 					t.Errorf("LimitUnchecked = %q, want %q: %s", got.Reason, tt.wantUnchecked, got.Message)
 				}
-				if ready := env.ready(env.policy); env.deleted != limit && ready.Status == metav1.ConditionTrue {
+				missedOrExcessive := env.deletedByRun != maxDeletions
+				ready := env.readyCondition(env.policy)
+				if missedOrExcessive && ready.Status == metav1.ConditionTrue {
 					t.Errorf("Ready = %v, want it not to be True after a missed or excessive run", ready)
 				}
 				env.expectStatusSchedule(env.harborSchedule())

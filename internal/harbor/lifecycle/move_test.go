@@ -11,6 +11,11 @@ import (
 // A team moves to another namespace, whose resources adopt. In any order of the reconciles, what a Ready resource
 // manages exists, and images keep their immutable tag rule.
 func TestMoveToAnotherNamespaceKeepsManagedObjectsAndImageProtection(t *testing.T) {
+	const (
+		steps           = 30 // Each step reconciles one random resource.
+		syncSteps       = 12 // The move is applied and pruned within these first steps.
+		minStepsOfImage = 6  // The image stays at least this long, and may outlast all steps.
+	)
 	kinds := []string{"Project", "ImmutableTagRule", "Label"}
 	for seed := range *seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -19,18 +24,18 @@ func TestMoveToAnotherNamespaceKeepsManagedObjectsAndImageProtection(t *testing.
 			var originals, all []resource
 			for _, kindName := range kinds {
 				originals = append(originals, env.createReady(kindName, oldNamespace))
-				all = append(all, shop(kindName, oldNamespace), shop(kindName, newNamespace))
+				all = append(all, sampleOf(kindName, oldNamespace), sampleOf(kindName, newNamespace))
 			}
-			env.pushImage()
-			if seed%3 == 2 {
-				env.patchSpec(originals[0], setOrphan)
+			env.pushImage() // Harbor refuses to delete a project with an image.
+			if orphansProject := seed%3 == 2; orphansProject {
+				env.patchSpec(sampleOf("Project", oldNamespace), setOrphan)
 			}
 
 			// At random steps, the new resources are applied, the old ones are pruned, and the image is deleted.
-			applyAt := random.IntN(12)
-			pruneAt := random.IntN(12)
-			emptyAt := 6 + random.IntN(30)
-			for step := range 30 {
+			applyAt := random.IntN(syncSteps)
+			pruneAt := random.IntN(syncSteps)
+			deleteImageAt := minStepsOfImage + random.IntN(steps)
+			for step := range steps {
 				if step == applyAt {
 					for _, kindName := range kinds {
 						env.apply(kindName, newNamespace, adopting)
@@ -39,8 +44,8 @@ func TestMoveToAnotherNamespaceKeepsManagedObjectsAndImageProtection(t *testing.
 				if step == pruneAt {
 					env.delete(originals...)
 				}
-				if step == emptyAt {
-					env.harbor.Remove("artifacts")
+				if step == deleteImageAt {
+					env.deleteImages()
 				}
 
 				next := all[random.IntN(len(all))]
@@ -48,8 +53,9 @@ func TestMoveToAnotherNamespaceKeepsManagedObjectsAndImageProtection(t *testing.
 				t.Logf("step %d: %v is %s", step, next, ready.Reason)
 
 				for _, kindName := range kinds {
-					protectsImage := kindName == "ImmutableTagRule" && step < emptyAt
-					isAdopted := env.ready(shop(kindName, newNamespace)).Reason == v1alpha1.ReasonReconciled
+					protectsImage := kindName == "ImmutableTagRule" && step < deleteImageAt
+					adopter := sampleOf(kindName, newNamespace)
+					isAdopted := env.readyCondition(adopter).Reason == v1alpha1.ReasonReconciled
 					if protectsImage || isAdopted {
 						env.expectCountInHarbor(kindName, 1)
 					}
@@ -58,8 +64,8 @@ func TestMoveToAnotherNamespaceKeepsManagedObjectsAndImageProtection(t *testing.
 
 			// In the end, the new namespace has every object.
 			for _, kindName := range kinds {
-				env.reconcileExpecting(shop(kindName, newNamespace), v1alpha1.ReasonReconciled)
-				env.reconcileExpecting(shop(kindName, oldNamespace), gone)
+				env.reconcileExpecting(sampleOf(kindName, newNamespace), v1alpha1.ReasonReconciled)
+				env.reconcileExpecting(sampleOf(kindName, oldNamespace), gone)
 				env.expectCountInHarbor(kindName, 1)
 			}
 		})

@@ -17,9 +17,12 @@ func TestDryRunLeavesTheDefaultScheduleOfAProxyCache(t *testing.T) {
 		t.Run(fields, func(t *testing.T) {
 			env := newWorld(t)
 			env.createReady("Project", oldNamespace)
+
+			// A project with a registry is a proxy cache, to which Harbor gives a nightly policy.
 			env.harbor.Change("projects", func(o fakeharbor.Object) { o["registry_id"] = 1.0 })
 			env.harbor.Add("retentions", defaultProxyCachePolicy())
 
+			// The first reconcile starts the dry run, and the second reads its result.
 			policy := env.apply("RetentionPolicy", oldNamespace, fields)
 			env.reconcileExpecting(policy, v1alpha1.ReasonDryRunRunning)
 			env.reconcileExpecting(policy, v1alpha1.ReasonReconciled)

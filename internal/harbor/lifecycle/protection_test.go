@@ -13,15 +13,17 @@ import (
 
 // When a Project and its ImmutableTagRule are deleted together, images that stay in Harbor must stay protected. Each
 // case starts with both resources and one image, and ends when the rule's resource is gone.
+// Harbor refuses to delete a project that has images, and an orphaned or suspended Project does not ask it to.
 func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing.T) {
 	tests := []struct {
-		name     string
-		steps    func(env *world, project, rule resource)
-		wantKept bool
+		name             string
+		steps            func(env *world, project, rule resource)
+		wantRuleInHarbor bool
 	}{
 		{
-			name:  "only the rule is deleted",
-			steps: func(env *world, _, rule resource) { env.delete(rule) },
+			name:             "only the rule is deleted",
+			steps:            func(env *world, _, rule resource) { env.delete(rule) },
+			wantRuleInHarbor: false,
 		},
 		{
 			name: "only the rule is deleted, and the project has Orphan",
@@ -29,6 +31,7 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 				env.patchSpec(project, setOrphan)
 				env.delete(rule)
 			},
+			wantRuleInHarbor: false,
 		},
 		{
 			name: "the project is orphaned",
@@ -36,7 +39,7 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 				env.patchSpec(project, setOrphan)
 				env.delete(project, rule)
 			},
-			wantKept: true,
+			wantRuleInHarbor: true,
 		},
 		{
 			name: "the orphaned project is gone before the rule",
@@ -45,15 +48,16 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 				env.delete(project, rule)
 				env.reconcileExpecting(project, gone)
 			},
-			wantKept: true,
+			wantRuleInHarbor: true,
 		},
 		{
 			name: "the orphaned project has no images",
 			steps: func(env *world, project, rule resource) {
 				env.patchSpec(project, setOrphan)
-				env.harbor.Remove("artifacts")
+				env.deleteImages()
 				env.delete(project, rule)
 			},
+			wantRuleInHarbor: false,
 		},
 		{
 			name: "the project is suspended",
@@ -61,9 +65,10 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 				env.patchSpec(project, `"suspend":true`)
 				env.delete(project, rule)
 			},
-			wantKept: true,
+			wantRuleInHarbor: true,
 		},
 		{
+			// This looks like a renamed Project, so only the rule counts as deleted.
 			name: "the orphaned project is about to be adopted again",
 			steps: func(env *world, project, rule resource) {
 				env.patchSpec(project, setOrphan)
@@ -71,8 +76,10 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 				env.reconcileExpecting(project, gone)
 				env.apply("Project", oldNamespace, adopting)
 			},
+			wantRuleInHarbor: false,
 		},
 		{
+			// A Project in Conflict manages nothing, so the project is still an orphan.
 			name: "the orphaned project comes back in Conflict",
 			steps: func(env *world, project, rule resource) {
 				env.patchSpec(project, setOrphan)
@@ -80,25 +87,27 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 				env.reconcileExpecting(project, gone)
 				env.reconcileExpecting(env.apply("Project", oldNamespace), v1alpha1.ReasonConflict)
 			},
-			wantKept: true,
+			wantRuleInHarbor: true,
 		},
 		{
 			name: "the images are deleted later",
 			steps: func(env *world, project, rule resource) {
 				deleteBothAndExpectBlocked(env, project, rule)
-				env.harbor.Remove("artifacts")
+				env.deleteImages()
 			},
+			wantRuleInHarbor: false,
 		},
 		{
 			name: "the rule is disabled in Harbor, as advised",
 			steps: func(env *world, project, rule resource) {
 				deleteBothAndExpectBlocked(env, project, rule)
 				const advice = "disable the rule in Harbor"
-				if message := env.ready(rule).Message; !strings.Contains(message, advice) {
+				if message := env.readyCondition(rule).Message; !strings.Contains(message, advice) {
 					env.t.Errorf("Ready message = %q, want it to contain %q", message, advice)
 				}
 				env.harbor.Change("tagrules", func(o map[string]any) { o["disabled"] = true })
 			},
+			wantRuleInHarbor: false,
 		},
 		{
 			name: "the project is orphaned later",
@@ -107,7 +116,7 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 				env.patchSpec(project, setOrphan)
 				env.reconcileExpecting(project, gone)
 			},
-			wantKept: true,
+			wantRuleInHarbor: true,
 		},
 		{
 			name: "another namespace adopts the project first",
@@ -116,7 +125,7 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 				env.createReady("Project", newNamespace, adopting)
 				env.reconcileExpecting(project, gone)
 			},
-			wantKept: true,
+			wantRuleInHarbor: true,
 		},
 		{
 			name: "the namespace is deleted, and the wait times out",
@@ -125,9 +134,9 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 				env.must(env.cluster.Delete(env.t.Context(), namespace))
 				env.delete(rule)
 				env.reconcileExpecting(rule, deletionBlocked)
-				env.clockAhead = 3 * time.Minute
+				env.clockAhead = 3 * time.Minute // A deleted namespace is kept waiting for two minutes.
 			},
-			wantKept: true,
+			wantRuleInHarbor: true,
 		},
 	}
 	for _, tt := range tests {
@@ -140,7 +149,7 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 			tt.steps(env, project, rule)
 			env.reconcileExpecting(rule, gone)
 
-			if tt.wantKept {
+			if tt.wantRuleInHarbor {
 				env.expectCountInHarbor("ImmutableTagRule", 1)
 				env.expectEvent(v1alpha1.EventLeftInHarbor)
 			} else {

@@ -27,18 +27,18 @@ func TestPublicProjectStaysPublicWhenAnAdoptingSpecOmitsPublic(t *testing.T) {
 			project := env.createReady("Project", oldNamespace)
 			env.patchSpec(project, `"public":true`)
 			env.reconcileExpecting(project, v1alpha1.ReasonReconciled)
-			env.settings.Client = withoutPublic{env.cluster}
+			env.settings.Client = publicOmittingClient{env.cluster}
 			if tt.renamed {
 				project = renameProject(env, project, "store")
 			}
 
-			// Through withoutPublic, the operator sees this edit as the removal of spec.public.
+			// Through publicOmittingClient, the operator sees this edit as the removal of spec.public.
 			env.patchSpec(project, `"public":false,"creationPolicy":"Adopt"`)
-			for range 2 {
+			for range 2 { // The second reconcile starts from the status that the first has written.
 				env.reconcileExpecting(project, v1alpha1.ReasonReconciled)
 			}
 
-			metadata, _ := env.objects("Project")[0]["metadata"].(fakeharbor.Object)
+			metadata, _ := env.objectsInHarbor("Project")[0]["metadata"].(fakeharbor.Object)
 			if metadata["public"] != "true" {
 				t.Errorf("metadata.public in Harbor = %v, want true", metadata["public"])
 			}
@@ -59,15 +59,15 @@ func renameProject(env *world, project resource, name string) resource {
 	env.patchSpec(successor, `"creationPolicy":"Adopt"`)
 
 	env.delete(project)
-	env.reconcile(project)
+	env.reconcile(project) // Hands the project over to the successor.
 	return successor
 }
 
-// withoutPublic reads an adopting Project as if it omitted spec.public. The cluster in memory stores Go types, which
-// cannot omit it.
-type withoutPublic struct{ client.Client }
+// publicOmittingClient reads an adopting Project as if it omitted spec.public. The cluster in memory stores Go
+// types, which cannot omit it.
+type publicOmittingClient struct{ client.Client }
 
-func (c withoutPublic) Get(
+func (c publicOmittingClient) Get(
 	ctx context.Context,
 	key client.ObjectKey,
 	o client.Object,

@@ -48,8 +48,8 @@ var samples = map[string]string{
 // resource identifies a resource in the cluster.
 type resource struct{ kind, namespace, name string }
 
-// shop identifies the sample of a kind. All samples are named shop.
-func shop(kindName, namespace string) resource {
+// sampleOf identifies the sample of a kind. All samples are named shop.
+func sampleOf(kindName, namespace string) resource {
 	return resource{kind: kindName, namespace: namespace, name: "shop"}
 }
 
@@ -85,9 +85,11 @@ func (w *world) apply(kindName, namespace string, fields ...string) resource {
 	object := w.manifest(kindName, namespace, strings.Join(fields, ", "))
 	object.SetUID(types.UID(fmt.Sprint("uid-", w.created)))
 	object.SetGeneration(1)
+
+	// Each resource is a second younger than the last.
 	object.SetCreationTimestamp(metav1.Unix(int64(1e9+w.created), 0))
 	w.must(w.cluster.Create(w.t.Context(), object))
-	return shop(kindName, namespace)
+	return sampleOf(kindName, namespace)
 }
 
 // replace gives a resource the spec of a manifest.
@@ -127,8 +129,8 @@ func (w *world) patchSpec(r resource, spec string) {
 	w.must(w.cluster.Patch(w.t.Context(), r.object(), patch))
 }
 
-// ready returns the condition Ready of a resource.
-func (w *world) ready(r resource) metav1.Condition {
+// readyCondition returns the condition Ready of a resource.
+func (w *world) readyCondition(r resource) metav1.Condition {
 	w.t.Helper()
 
 	empty, err := w.cluster.Scheme().New(v1alpha1.GroupVersion.WithKind(r.kind))
@@ -158,7 +160,7 @@ func (w *world) reconcile(r resource) metav1.Condition {
 
 	_, err := w.reconcileOnce(r)
 	w.must(err)
-	return w.ready(r)
+	return w.readyCondition(r)
 }
 
 // reconcileExpecting reconciles a resource once, and expects the reason of Ready.

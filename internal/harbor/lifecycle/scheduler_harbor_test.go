@@ -12,7 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
-// This file is Harbor's side of the scheduler: the network with its outages, the pushes and the scheduled run.
+// This file is Harbor's side of the simulation in scheduler_test.go: the outages, the pushes and the scheduled run.
 
 // outage is a time in which some requests fail. Its times count from the run.
 type outage struct {
@@ -29,16 +29,19 @@ const (
 	unavailable = http.StatusServiceUnavailable
 )
 
+// latency is how far each request of the operator advances the clock.
+const latency = 20 * time.Millisecond
+
 // RoundTrip is the network between the operator and Harbor.
-func (s *scheduler) RoundTrip(r *http.Request) (*http.Response, error) {
+func (s *simulation) RoundTrip(r *http.Request) (*http.Response, error) {
 	select {
 	case <-r.Context().Done():
 		return nil, r.Context().Err()
-	case <-time.After(20 * time.Millisecond):
+	case <-time.After(latency):
 	}
-	s.catchUp()
+	s.runDueEvents()
 
-	now := time.Since(s.run)
+	now := time.Since(s.runAt)
 	request := r.Method + " " + strings.TrimPrefix(r.URL.Path, fakeharbor.Prefix)
 	current := slices.IndexFunc(s.outages, func(o outage) bool {
 		return o.from <= now && now < o.to && strings.Contains(request, o.requests)
@@ -60,7 +63,7 @@ func (s *scheduler) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // serve passes a request to Harbor without a socket, which synctest's clock could not wait for.
-func (s *scheduler) serve(r *http.Request) (*http.Response, error) {
+func (s *simulation) serve(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	if r.Body == nil {
 		r.Body = http.NoBody
@@ -72,19 +75,19 @@ func (s *scheduler) serve(r *http.Request) (*http.Response, error) {
 	return answer.Result(), nil
 }
 
-// catchUp does what has become due in Harbor. Nothing else changes Harbor between two requests, so this is as exact as
-// a timer.
-func (s *scheduler) catchUp() {
-	if s.burstAt != 0 && time.Since(s.run) >= s.burstAt {
-		s.burstAt = 0
-		s.push(12)
+// runDueEvents makes the excess pushes and the scheduled run once their time has come. Nothing else changes Harbor
+// between two requests, so this is as exact as a timer.
+func (s *simulation) runDueEvents() {
+	if s.excessPushesAt != 0 && time.Since(s.runAt) >= s.excessPushesAt {
+		s.excessPushesAt = 0 // Push only once.
+		s.push(excessImages)
 	}
 
-	if s.ran || time.Now().Before(s.run) {
+	if s.runIsOver || time.Now().Before(s.runAt) {
 		return
 	}
-	s.ran = true
-	if s.harborSchedule() == "" {
+	s.runIsOver = true
+	if s.harborSchedule() == noSchedule {
 		return
 	}
 
@@ -93,11 +96,11 @@ func (s *scheduler) catchUp() {
 	for range 2 { // The simulated Harbor deletes when a run is listed again.
 		s.must(s.admin().Get(s.t.Context(), "/retentions/1/executions", new([]fakeharbor.Object)))
 	}
-	s.deleted = s.images - len(s.harbor.Objects("artifacts"))
+	s.deletedByRun = s.pushedImages - len(s.harbor.Objects("artifacts"))
 }
 
 // admin returns a client that no outage affects.
-func (s *scheduler) admin() *harborclient.Client {
+func (s *simulation) admin() *harborclient.Client {
 	c, err := harborclient.New(harborclient.Options{
 		BaseURL:   s.harbor.URL,
 		Username:  fakeharbor.Admin,
@@ -110,20 +113,20 @@ func (s *scheduler) admin() *harborclient.Client {
 }
 
 // push adds images, each newer than the last.
-func (s *scheduler) push(count int) {
+func (s *simulation) push(count int) {
 	for range count {
-		s.images++
+		s.pushedImages++
 		s.harbor.Add("artifacts", fakeharbor.Object{
 			"repository": "shop/app",
-			"digest":     fmt.Sprint("sha256:", s.images),
-			"tags":       []any{fakeharbor.Object{"name": fmt.Sprint("build-", s.images)}},
-			"push_time":  time.Unix(int64(s.images), 0).UTC().Format(time.RFC3339),
+			"digest":     fmt.Sprint("sha256:", s.pushedImages),
+			"tags":       []any{fakeharbor.Object{"name": fmt.Sprint("build-", s.pushedImages)}},
+			"push_time":  time.Unix(int64(s.pushedImages), 0).UTC().Format(time.RFC3339),
 		})
 	}
 }
 
 // harborSchedule is the schedule in Harbor.
-func (s *scheduler) harborSchedule() string {
+func (s *simulation) harborSchedule() string {
 	trigger, _ := s.harbor.Objects("retentions")[0]["trigger"].(fakeharbor.Object)
 	settings, _ := trigger["settings"].(fakeharbor.Object)
 	cron, _ := settings["cron"].(string)
@@ -131,7 +134,7 @@ func (s *scheduler) harborSchedule() string {
 }
 
 // removeOwnershipMarker makes the policy in Harbor look hand-made. The operator's marker is in the trigger.
-func (s *scheduler) removeOwnershipMarker() {
+func (s *simulation) removeOwnershipMarker() {
 	s.harbor.Change("retentions", func(o fakeharbor.Object) {
 		o["trigger"] = fakeharbor.Object{"kind": "Schedule", "settings": fakeharbor.Object{"cron": hourly}}
 	})

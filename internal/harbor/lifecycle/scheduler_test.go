@@ -17,55 +17,60 @@ import (
 
 // The policy of these tests keeps 3 of 8 images, and has a rule for tags that do not exist yet.
 const (
-	limit         = 5
+	initialImages = 8
+	excessImages  = 12 // Pushed at scenario.excessPushesAt.
+	maxDeletions  = 5
 	hourly        = "0 0 * * * *"
 	noSchedule    = ""
 	limitedPolicy = "maxDeletions: 5, trigger: {settings: {cron: '" + hourly + "'}}"
 )
 
-// forever is the end of an outage or removal that outlasts the test.
+// timeOfRun is the origin of all times in a scenario. Negative times are before the run.
+const timeOfRun time.Duration = 0
+
+// forever is the end of an outage or a missing reference that outlasts the test.
 const forever = 24 * time.Hour
 
 // scenario is what happens around one scheduled run. Its times count from the run.
 type scenario struct {
-	// burstAt is when 12 more images arrive, zero for never.
-	burstAt  time.Duration
-	outages  []outage
-	removals []removal
+	// excessPushesAt is when so many images arrive that the run would exceed maxDeletions, zero for never.
+	excessPushesAt time.Duration
+	outages        []outage
+	missing        []missingReference
 	// adopted says that the policy was made by hand, so that it has no marker.
 	adopted bool
 }
 
-// removal is a time in which something that the policy refers to is missing.
-type removal struct {
+// missingReference is a time in which something that the policy refers to is missing.
+type missingReference struct {
 	from, to time.Duration
-	// of is "Project", "Secret" or "connection".
-	of string
+	// reference is "Project", "Secret" or "connection".
+	reference string
 }
 
-// scheduler is a Harbor that runs its retention schedule, on the clock of package synctest, with an operator that
+// simulation is a Harbor that runs its retention schedule, on the clock of package synctest, with an operator that
 // comes back when it asks to.
-type scheduler struct {
+type simulation struct {
 	*world
 	scenario
 
-	policy  resource
-	run     time.Time
-	ran     bool // The time of the run has passed.
-	images  int  // How many images were pushed.
-	deleted int  // How many artifacts the run deleted.
+	policy       resource
+	runAt        time.Time
+	runIsOver    bool // The time of the run has passed.
+	pushedImages int
+	deletedByRun int // How many artifacts the run deleted.
 }
 
-// newScheduler has a policy that is Ready an hour before its run.
-func newScheduler(t *testing.T, given scenario) *scheduler {
+// startHourBeforeRun returns a simulation with a policy that is Ready an hour before its run.
+func startHourBeforeRun(t *testing.T, given scenario) *simulation {
 	t.Helper()
 
 	harbor := fakeharbor.New()
 	harbor.URL = "http://harbor.invalid"
-	s := &scheduler{
+	s := &simulation{
 		world:    newWorldOf(t, harbor),
 		scenario: given,
-		run:      time.Now().Truncate(time.Hour).Add(2 * time.Hour),
+		runAt:    time.Now().Truncate(time.Hour).Add(2 * time.Hour),
 	}
 	s.settings.Connections.Guard = func(*http.Transport) http.RoundTripper { return s }
 	s.settings.Connections.Timeout = 30 * time.Second
@@ -73,6 +78,7 @@ func newScheduler(t *testing.T, given scenario) *scheduler {
 	s.createReady("Project", oldNamespace, orphan)
 	s.policy = s.createReady("RetentionPolicy", oldNamespace, orphan, limitedPolicy)
 	if given.adopted {
+		// Orphan the policy, make it look hand-made, and adopt it again.
 		s.delete(s.policy)
 		s.reconcileExpecting(s.policy, gone)
 		s.removeOwnershipMarker()
@@ -81,21 +87,21 @@ func newScheduler(t *testing.T, given scenario) *scheduler {
 
 	time.Sleep(time.Hour + time.Second) // After its first run, what a policy deletes is routine.
 	s.reconcileExpecting(s.policy, v1alpha1.ReasonReconciled)
-	s.push(8)
-	s.harbor.Requests()
+	s.push(initialImages)
+	s.harbor.Requests() // Forget the requests so far.
 	return s
 }
 
-// operateUntil reconciles the policy whenever it asks for that, until a time after the run. No event wakes it, so it
-// cannot rely on one.
-func (s *scheduler) operateUntil(until time.Duration) {
+// reconcileUntil advances the clock to a time that counts from the run, and reconciles the policy whenever it asks for
+// that. No event wakes it, so it cannot rely on one.
+func (s *simulation) reconcileUntil(until time.Duration) {
 	missing := map[string]bool{}
-	for time.Since(s.run) < until {
-		for _, gap := range s.removals {
-			now := time.Since(s.run)
-			if isMissing := gap.from <= now && now < gap.to; isMissing != missing[gap.of] {
-				missing[gap.of] = isMissing
-				s.setMissing(gap.of, isMissing)
+	for time.Since(s.runAt) < until {
+		for _, gap := range s.missing {
+			now := time.Since(s.runAt)
+			if isMissing := gap.from <= now && now < gap.to; isMissing != missing[gap.reference] {
+				missing[gap.reference] = isMissing
+				s.setMissing(gap.reference, isMissing)
 			}
 		}
 
@@ -103,26 +109,32 @@ func (s *scheduler) operateUntil(until time.Duration) {
 		if err != nil {
 			result.RequeueAfter = 30 * time.Second // The longest pause of the work queue.
 		}
-		time.Sleep(min(cmp.Or(result.RequeueAfter, time.Hour), time.Until(s.run.Add(until))))
-		s.catchUp()
+		time.Sleep(min(cmp.Or(result.RequeueAfter, time.Hour), time.Until(s.runAt.Add(until))))
+		s.runDueEvents()
 	}
 }
 
+// sleepUntil advances the clock to a time that counts from the run, without a reconcile.
+func (s *simulation) sleepUntil(until time.Duration) { time.Sleep(time.Until(s.runAt) + until) }
+
+// skipScheduledRun keeps the simulated Harbor from running the policy.
+func (s *simulation) skipScheduledRun() { s.runIsOver = true }
+
 // setMissing takes away what the policy refers to, or brings it back.
-func (s *scheduler) setMissing(of string, missing bool) {
-	project := shop("Project", oldNamespace)
+func (s *simulation) setMissing(reference string, missing bool) {
+	project := sampleOf("Project", oldNamespace)
 	secret := metav1.ObjectMeta{Namespace: oldNamespace, Name: "harbor"}
 
 	switch {
-	case of == "connection" && missing:
+	case reference == "connection" && missing:
 		s.patchSpec(s.policy, `"harborConnectionRef":{"name":"typo"}`)
-	case of == "connection":
+	case reference == "connection":
 		s.patchSpec(s.policy, `"harborConnectionRef":{"name":"harbor"}`)
-	case of == "Secret" && missing:
+	case reference == "Secret" && missing:
 		s.must(s.cluster.Delete(s.t.Context(), &corev1.Secret{ObjectMeta: secret}))
-	case of == "Secret":
+	case reference == "Secret":
 		s.must(s.cluster.Create(s.t.Context(), passwordSecret(secret)))
-	case missing:
+	case missing: // The Project.
 		s.delete(project)
 		s.reconcileExpecting(project, gone)
 	default:
@@ -132,19 +144,19 @@ func (s *scheduler) setMissing(of string, missing bool) {
 }
 
 // status returns the stored status of the policy.
-func (s *scheduler) status() v1alpha1.RetentionPolicyStatus {
+func (s *simulation) status() v1alpha1.RetentionPolicyStatus {
 	var policy v1alpha1.RetentionPolicy
 	s.must(s.cluster.Get(s.t.Context(), client.ObjectKeyFromObject(s.policy.object()), &policy))
 	return policy.Status
 }
 
 // condition returns a condition of the policy, or the zero value.
-func (s *scheduler) condition(conditionType string) metav1.Condition {
+func (s *simulation) condition(conditionType string) metav1.Condition {
 	return *cmp.Or(apimeta.FindStatusCondition(s.status().Conditions, conditionType), &metav1.Condition{})
 }
 
 // expectNoCondition expects the policy to lack a condition.
-func (s *scheduler) expectNoCondition(conditionType string) {
+func (s *simulation) expectNoCondition(conditionType string) {
 	s.t.Helper()
 
 	if got := s.condition(conditionType); got.Type != "" {
@@ -153,7 +165,7 @@ func (s *scheduler) expectNoCondition(conditionType string) {
 }
 
 // expectHarborSchedule expects the schedule that Harbor runs.
-func (s *scheduler) expectHarborSchedule(want string) {
+func (s *simulation) expectHarborSchedule(want string) {
 	s.t.Helper()
 
 	if got := s.harborSchedule(); got != want {
@@ -162,7 +174,7 @@ func (s *scheduler) expectHarborSchedule(want string) {
 }
 
 // expectStatusSchedule expects the schedule that the policy's status shows.
-func (s *scheduler) expectStatusSchedule(want string) {
+func (s *simulation) expectStatusSchedule(want string) {
 	s.t.Helper()
 
 	if got := s.status().Schedule; got != want {

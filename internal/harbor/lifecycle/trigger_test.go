@@ -9,7 +9,7 @@ import (
 // Without its Project, a policy cannot apply its spec, so Harbor keeps the schedule that the spec has dropped. The
 // operator must still enforce spec.maxDeletions. All times count from the scheduled run.
 func TestRemovingTheTriggerDoesNotSwitchTheLimitOff(t *testing.T) {
-	noProject := []removal{{from: -2 * time.Hour, to: forever, of: "Project"}}
+	noProject := []missingReference{{from: -2 * time.Hour, to: forever, reference: "Project"}}
 	tests := []struct {
 		name    string
 		adopted bool
@@ -25,19 +25,19 @@ func TestRemovingTheTriggerDoesNotSwitchTheLimitOff(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				env := newScheduler(t, scenario{
-					burstAt:  -130 * time.Second, // These pushes exceed the limit.
-					removals: noProject,
-					adopted:  tt.adopted,
-					outages:  tt.outages,
+				env := startHourBeforeRun(t, scenario{
+					excessPushesAt: -130 * time.Second,
+					missing:        noProject,
+					adopted:        tt.adopted,
+					outages:        tt.outages,
 				})
 
 				env.patchSpec(env.policy, `"trigger":null`)
-				time.Sleep(time.Minute)
-				env.operateUntil(0)
+				time.Sleep(time.Minute) // The test starts an hour before the run. Let the outage begin first.
+				env.reconcileUntil(timeOfRun)
 
-				if env.deleted != 0 {
-					t.Errorf("the run deleted %d artifacts, want none", env.deleted)
+				if env.deletedByRun != 0 {
+					t.Errorf("the run deleted %d artifacts, want none", env.deletedByRun)
 				}
 				env.expectHarborSchedule(noSchedule)
 				env.expectStatusSchedule(noSchedule)
@@ -46,10 +46,11 @@ func TestRemovingTheTriggerDoesNotSwitchTheLimitOff(t *testing.T) {
 	}
 }
 
+// The operator removes only a schedule that it manages. This one was in Harbor before the adoption.
 func TestTheLimitLeavesAScheduleThatTheSpecNeverHad(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		env := newScheduler(t, scenario{
-			removals: []removal{{from: -2 * time.Hour, to: forever, of: "Project"}},
+		env := startHourBeforeRun(t, scenario{
+			missing: []missingReference{{from: -2 * time.Hour, to: forever, reference: "Project"}},
 		})
 
 		// Orphan the hourly policy, and adopt it with a resource that has a limit but no trigger.
@@ -57,7 +58,7 @@ func TestTheLimitLeavesAScheduleThatTheSpecNeverHad(t *testing.T) {
 		env.reconcileExpecting(env.policy, gone)
 		env.createReady("RetentionPolicy", oldNamespace, adopting, "maxDeletions: 5")
 
-		env.operateUntil(-time.Second)
+		env.reconcileUntil(-time.Second)
 
 		env.expectHarborSchedule(hourly)
 	})

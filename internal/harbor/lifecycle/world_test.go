@@ -40,7 +40,8 @@ type world struct {
 	harbor   *fakeharbor.Harbor
 	events   *events.FakeRecorder
 	settings lifecycle.Settings
-	created  int
+	// created counts the applied resources, to give each its own UID and creation time.
+	created int
 	// clockAhead is how far the operator's clock is ahead.
 	clockAhead time.Duration
 }
@@ -76,14 +77,13 @@ func newWorldOf(t *testing.T, harbor *fakeharbor.Harbor) *world {
 	w.addNamespace(newNamespace)
 
 	w.settings = lifecycle.Settings{
-		Client:      w.cluster,
-		Cached:      w.cluster,
-		Connections: &connection.Resolver{Cached: w.cluster, Secrets: w.cluster, Timeout: time.Minute},
-		Events:      w.events, CreationPolicy: v1alpha1.CreationCreate, Now: func() time.Time {
-			return time.Now().Add(w.clockAhead)
-		}, Jitter: func() float64 {
-			return 0
-		},
+		Client:         w.cluster,
+		Cached:         w.cluster,
+		Connections:    &connection.Resolver{Cached: w.cluster, Secrets: w.cluster, Timeout: time.Minute},
+		Events:         w.events,
+		CreationPolicy: v1alpha1.CreationCreate,
+		Now:            func() time.Time { return time.Now().Add(w.clockAhead) },
+		Jitter:         func() float64 { return 0 },
 	}
 	return w
 }
@@ -132,8 +132,8 @@ var collections = map[string]string{
 	"Robot":            "robots",
 }
 
-// objects returns the objects of a kind in Harbor.
-func (w *world) objects(kindName string) []fakeharbor.Object {
+// objectsInHarbor returns the objects of a kind in Harbor.
+func (w *world) objectsInHarbor(kindName string) []fakeharbor.Object {
 	objects := w.harbor.Objects(collections[kindName])
 	if kindName != "Label" {
 		return objects
@@ -150,7 +150,7 @@ func (w *world) objects(kindName string) []fakeharbor.Object {
 func (w *world) expectCountInHarbor(kindName string, count int) {
 	w.t.Helper()
 
-	if got := len(w.objects(kindName)); got != count {
+	if got := len(w.objectsInHarbor(kindName)); got != count {
 		w.t.Fatalf("Harbor has %d of %s, want %d", got, collections[kindName], count)
 	}
 }
@@ -176,6 +176,9 @@ func (w *world) drainWrites() []string {
 		return strings.HasPrefix(request, "GET ") || strings.HasPrefix(request, "HEAD ")
 	})
 }
+
+// deleteImages empties the project, so that Harbor allows its deletion.
+func (w *world) deleteImages() { w.harbor.Remove("artifacts") }
 
 // pushImage adds shop/app:v1, so that Harbor refuses to delete the project.
 func (w *world) pushImage() {
