@@ -13,6 +13,7 @@ import (
 )
 
 // The other team uses the same Harbor from another cluster, so its objects are foreign to the operator under test.
+// A foreign object is a Conflict until the resource asks to adopt it.
 var _ = Describe("On any Harbor", func() {
 	var env *stage
 
@@ -30,7 +31,7 @@ var _ = Describe("On any Harbor", func() {
 
 		By("adopting the object on request")
 		patchSpec(ctx, resource, adopting)
-		env.expectReadyWithoutWrites(ctx, resource)
+		env.reconcileWithoutWrites(ctx, resource)
 
 		By("refusing a second resource for the same object")
 		env.createExpectingReason(ctx, env.sampleWith(kind, adopting+","+named), v1alpha1.ReasonOwnedByAnother)
@@ -39,6 +40,7 @@ var _ = Describe("On any Harbor", func() {
 		err := w.Live.Update(ctx, withSpec(resource, `"name":""`))
 		Expect(err).To(MatchError(ContainSubstring("cannot be changed")))
 	},
+		// Harbor allows these names, but metadata.name does not.
 		Entry(nil, "Project", "team_a"),
 		Entry(nil, "User", "Jane_Doe"),
 		Entry(nil, "Registry", "Docker Hub"),
@@ -48,9 +50,9 @@ var _ = Describe("On any Harbor", func() {
 	)
 
 	It("the policy and quota that a proxy cache starts with need no adoption", func(ctx context.Context) {
-		cache := withSpec(env.project().object, `"registryRef":{"name":"upstream"},"storage_limit":5000`)
-		env.createReady(ctx, env.registry().object, cache)
-		Expect(env.harbor.Objects("retentions")).To(HaveLen(1))
+		cache := env.alphaProjectWith(`"registryRef":{"name":"upstream"},"storage_limit":5000`)
+		env.createReady(ctx, env.upstreamRegistry(), cache)
+		Expect(env.harbor.Objects("retentions")).To(HaveLen(1), "the policy that Harbor gives a proxy cache")
 
 		env.createReady(ctx, env.sampleResource("RetentionPolicy"), env.sampleResource("Quota"))
 	})
@@ -58,10 +60,12 @@ var _ = Describe("On any Harbor", func() {
 	It("a setting that is added later needs adoption too", Label("guard"), func(ctx context.Context) {
 		configuration := env.sampleResource("Configuration")
 		env.createReady(ctx, configuration)
+
+		By("adding a setting to the spec that a person has already changed in Harbor")
 		env.harbor.Change("configurations", func(o fakeharbor.Object) { o["session_timeout"] = 90.0 })
 
 		patchSpec(ctx, configuration, `"settings":{"session_timeout":{"value":120}}`)
-		env.expectNoWrites(func() { env.expectReason(ctx, configuration, v1alpha1.ReasonConflict) })
+		env.expectNoWrites(func() { env.reconcileExpecting(ctx, configuration, v1alpha1.ReasonConflict) })
 
 		Expect(conditionOf(configuration, "Ready").Status).To(Equal(metav1.ConditionFalse))
 		Expect(readyMessage(configuration)).To(ContainSubstring("for session_timeout;"))
@@ -69,24 +73,25 @@ var _ = Describe("On any Harbor", func() {
 
 	It("an object that differs in an immutable field is not adopted", func(ctx context.Context) {
 		otherTeam := env.otherTeam(ctx)
-		otherTeam.createReady(ctx, otherTeam.project().object)
-		env.createReady(ctx, env.registry().object)
+		otherTeam.createReady(ctx, otherTeam.alphaProject())
+		env.createReady(ctx, env.upstreamRegistry())
 
 		env.expectNoWrites(func() {
 			By("asking for a proxy cache where Harbor has a plain project")
-			cache := withSpec(env.project().object, adopting+`,"registryRef":{"name":"upstream"}`)
+			cache := env.alphaProjectWith(adopting + `,"registryRef":{"name":"upstream"}`)
 			env.createExpectingReason(ctx, cache, v1alpha1.ReasonConflict)
 			env.deleteAndExpectGone(ctx, cache)
 
 			By("asking for a registry of another type")
-			registry := withSpec(otherTeam.registry().object, adopting+`,"type":"harbor"`)
+			registry := withSpec(otherTeam.upstreamRegistry(), adopting+`,"type":"harbor"`)
 			otherTeam.createExpectingReason(ctx, registry, v1alpha1.ReasonConflict)
 		})
 	})
 
 	It("an adopted registry follows the named fields, and keeps its credential", func(ctx context.Context) {
+		By("adopting an insecure registry that has a description and a credential")
 		otherTeam := env.otherTeam(ctx)
-		theirs := withSpec(otherTeam.registry().object, `"insecure":true`)
+		theirs := withSpec(otherTeam.upstreamRegistry(), `"insecure":true`)
 		registry := env.sampleWith("Registry", adopting)
 		setOptionalFields(theirs)
 		otherTeam.createReady(ctx, theirs)
@@ -95,12 +100,12 @@ var _ = Describe("On any Harbor", func() {
 		By("setting two fields, and removing one again")
 		for _, fields := range []string{`"insecure":false,"description":"ours"`, `"description":null`} {
 			patchSpec(ctx, registry, fields)
-			env.expectReady(ctx, registry)
+			env.reconcileToReady(ctx, registry)
 		}
 
 		By("refusing a new URL for a credential that the spec lacks")
 		patchSpec(ctx, registry, `"url":"`+outside+`/moved"`)
-		env.expectReason(ctx, registry, v1alpha1.ReasonInvalidSpec)
+		env.reconcileExpecting(ctx, registry, v1alpha1.ReasonInvalidSpec)
 		live := env.harbor.Objects("registries")[0]
 		Expect(live["insecure"]).To(BeZero())
 		Expect(live["description"]).To(BeZero())
@@ -108,7 +113,7 @@ var _ = Describe("On any Harbor", func() {
 
 		By("not recreating the registry from a partial spec")
 		env.harbor.Remove("registries")
-		env.expectReason(ctx, registry, v1alpha1.ReasonNotFound)
+		env.reconcileExpecting(ctx, registry, v1alpha1.ReasonNotFound)
 	})
 
 	It("an adopted user keeps the password until the Secret changes", func(ctx context.Context) {
@@ -127,7 +132,7 @@ var _ = Describe("On any Harbor", func() {
 
 		By("changing the Secret")
 		patch(ctx, secret, `{"stringData":{"access_secret":"Secret-456"}}`)
-		env.expectReady(ctx, user)
+		env.reconcileToReady(ctx, user)
 		Expect(env.asAdmin().Accepts(ctx, "bob", "Secret-456")).To(BeTrue(), "the new password works")
 	})
 })

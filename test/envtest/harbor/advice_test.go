@@ -18,6 +18,7 @@ import (
 )
 
 // Each spec makes a mistake, reads the advice in the Ready condition, follows it, and expects to become Ready.
+// fakeharbor.Guarded starts a remote registry or scanner that has a private CA and accepts only fakeharbor.Password.
 var _ = Describe("On any Harbor, the advice works", func() {
 	var env *stage
 
@@ -32,7 +33,8 @@ var _ = Describe("On any Harbor, the advice works", func() {
 		}
 		create(ctx, login)
 
-		registry := withSpec(env.registry().object, `"url":`+asJSON(address)+`,"caCertificateRef":{"name":"login"},
+		By("naming the login while the password is wrong")
+		registry := withSpec(env.upstreamRegistry(), `"url":`+asJSON(address)+`,"caCertificateRef":{"name":"login"},
 			"credential":{"type":"basic",
 				"accessKeySecretRef":{"name":"login"},
 				"accessSecretSecretRef":{"name":"login"}}`)
@@ -40,39 +42,39 @@ var _ = Describe("On any Harbor, the advice works", func() {
 		expectAdvice(registry, v1alpha1.ReasonHarborUnavailable, "check the login in spec.credential")
 
 		patch(ctx, login, `{"stringData":{"access_secret":"`+fakeharbor.Password+`"}}`)
-		env.expectReady(ctx, registry)
+		env.reconcileToReady(ctx, registry)
 
 		By("naming the path when the login is right")
 		patchSpec(ctx, registry, `"url":`+asJSON(address+"/team"))
 		env.reconcile(ctx, registry)
 		expectAdvice(registry, v1alpha1.ReasonHarborUnavailable, "give spec.url an address without a path")
-		env.followAdvice(ctx, registry, `"url":`+asJSON(address))
+		env.patchToReady(ctx, registry, `"url":`+asJSON(address))
 	})
 
 	It("for a registry without its CA", func(ctx context.Context) {
 		env.skipBefore("2.15.0", "caCertificate")
 		address, ca := fakeharbor.Guarded(GinkgoTB())
 
-		registry := withSpec(env.registry().object, `"url":`+asJSON(address))
+		registry := withSpec(env.upstreamRegistry(), `"url":`+asJSON(address))
 		env.createAndReconcile(ctx, registry)
 		expectAdvice(registry, v1alpha1.ReasonHarborUnavailable, "set spec.caCertificate")
 
-		env.followAdvice(ctx, registry, `"caCertificate":`+asJSON(ca))
+		env.patchToReady(ctx, registry, `"caCertificate":`+asJSON(ca))
 	})
 
 	It("for a scanner with a wrong token", func(ctx context.Context) {
 		address, _ := fakeharbor.Guarded(GinkgoTB())
 
-		scanner := withSpec(env.scanner().object,
+		scanner := withSpec(env.firstScanner(),
 			`"url":`+asJSON(address)+`,"skipCertVerify":true,"auth":"Bearer","accessCredential":"wrong"`)
 		env.createAndReconcile(ctx, scanner)
 		expectAdvice(scanner, v1alpha1.ReasonHarborUnavailable, "spec.accessCredential")
 
-		env.followAdvice(ctx, scanner, `"accessCredential":`+asJSON(fakeharbor.Password))
+		env.patchToReady(ctx, scanner, `"accessCredential":`+asJSON(fakeharbor.Password))
 	})
 
 	It("for the bare 500 that a schedule gets while the job service is down", func(ctx context.Context) {
-		env.createReady(ctx, env.project().object)
+		env.createReady(ctx, env.alphaProject())
 		env.harbor.Fail(fakeharbor.Fault{
 			Method: http.MethodPost,
 			Path:   "/retentions",
@@ -84,7 +86,7 @@ var _ = Describe("On any Harbor, the advice works", func() {
 		expectAdvice(policy, v1alpha1.ReasonHarborUnavailable, "job service and other components at /api/v2.0/health")
 
 		env.harbor.Heal()
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 	})
 
 	It("for a taken e-mail address", func(ctx context.Context) {
@@ -95,13 +97,13 @@ var _ = Describe("On any Harbor, the advice works", func() {
 		second := withSpec(env.user("second"), taken)
 		env.createAndReconcile(ctx, second)
 		expectAdvice(second, v1alpha1.ReasonConflict, "change spec.email")
-		env.followAdvice(ctx, second, `"email":"second@example.com"`)
+		env.patchToReady(ctx, second, `"email":"second@example.com"`)
 
 		By("changing a user to the address")
 		patchSpec(ctx, second, taken)
 		env.reconcile(ctx, second)
 		expectAdvice(second, v1alpha1.ReasonHarborUnavailable, "change spec.email")
-		env.followAdvice(ctx, second, `"email":"third@example.com"`)
+		env.patchToReady(ctx, second, `"email":"third@example.com"`)
 	})
 
 	It("for a taken scanner URL", func(ctx context.Context) {
@@ -112,13 +114,13 @@ var _ = Describe("On any Harbor, the advice works", func() {
 		second := withSpec(env.namedScanner("second"), taken)
 		env.createAndReconcile(ctx, second)
 		expectAdvice(second, v1alpha1.ReasonConflict, "change spec.url")
-		env.followAdvice(ctx, second, `"url":`+asJSON(outside+"/second"))
+		env.patchToReady(ctx, second, `"url":`+asJSON(outside+"/second"))
 
 		By("changing a scanner to the URL")
 		patchSpec(ctx, second, taken)
 		env.reconcile(ctx, second)
 		expectAdvice(second, v1alpha1.ReasonHarborUnavailable, "change spec.url")
-		env.followAdvice(ctx, second, `"url":`+asJSON(outside+"/third"))
+		env.patchToReady(ctx, second, `"url":`+asJSON(outside+"/third"))
 	})
 
 	It("for an account that is no administrator", func(ctx context.Context) {
@@ -127,19 +129,19 @@ var _ = Describe("On any Harbor, the advice works", func() {
 		otherTeam := env.otherTeam(ctx)
 		otherTeam.connectAs(ctx, "dev")
 
-		registry := otherTeam.registry().object
+		registry := otherTeam.upstreamRegistry()
 		otherTeam.createAndReconcile(ctx, registry)
 		expectAdvice(registry, v1alpha1.ReasonForbidden, "make it a Harbor administrator")
 
-		env.followAdvice(ctx, account, `"sysadmin":true`)
-		otherTeam.expectReady(ctx, registry)
+		env.patchToReady(ctx, account, `"sysadmin":true`)
+		otherTeam.reconcileToReady(ctx, registry)
 	})
 
 	It("after the default scanner is deleted", func(ctx context.Context) {
 		trial := withSpec(env.namedScanner("trial"), `"default":true`)
 		spare, next := env.namedScanner("spare"), env.namedScanner("next")
-		nightly := env.sampleResource("ScanAllSchedule")
-		env.createReady(ctx, trial, spare, next, nightly)
+		scanSchedule := env.sampleResource("ScanAllSchedule")
+		env.createReady(ctx, trial, spare, next, scanSchedule)
 
 		By("deleting a scanner that is not the default")
 		env.deleteAndExpectGone(ctx, spare)
@@ -148,8 +150,8 @@ var _ = Describe("On any Harbor, the advice works", func() {
 		By("deleting the default scanner")
 		env.deleteAndExpectGone(ctx, trial)
 		Expect(env.drainEvents()).To(MatchRegexp(`Warning DefaultScannerDeleted .*set spec\.default`))
-		env.reconcile(ctx, nightly)
-		expectAdvice(nightly, v1alpha1.ReasonConflict, "no default scanner: set spec.default")
+		env.reconcile(ctx, scanSchedule)
+		expectAdvice(scanSchedule, v1alpha1.ReasonConflict, "no default scanner: set spec.default")
 
 		By("planning and applying a new default")
 		promoted := withSpec(env.namedScanner("next"), `"default":true,`+adopting)
@@ -163,8 +165,8 @@ var _ = Describe("On any Harbor, the advice works", func() {
 		Expect(err).NotTo(HaveOccurred())
 		Expect(planned.Entries).To(HaveEach(HaveField("Reason", BeEmpty())), "the plan accepts the fix")
 
-		env.followAdvice(ctx, next, `"default":true`)
-		env.expectReadyWithoutWrites(ctx, nightly)
+		env.patchToReady(ctx, next, `"default":true`)
+		env.reconcileWithoutWrites(ctx, scanSchedule)
 	})
 })
 
@@ -173,23 +175,24 @@ var _ = Describe("On any Harbor, the advice works", func() {
 func expectAdvice(resource lifecycle.Managed, reason, advice string) {
 	GinkgoHelper()
 
+	const unrelatedAdvice = `baseURL|caBundle|adopt|upgrade`
 	ready := conditionOf(resource, "Ready")
 	Expect(ready.Reason).To(Equal(reason), ready.Message)
 	Expect(ready.Message).To(ContainSubstring(advice))
-	Expect(ready.Message + docs.HarborRemedy(reason)).NotTo(MatchRegexp(`baseURL|caBundle|adopt|upgrade`))
+	Expect(ready.Message + docs.HarborRemedy(reason)).NotTo(MatchRegexp(unrelatedAdvice))
 }
 
-// followAdvice sets fields of the spec, and expects the resource to become Ready.
-func (s *stage) followAdvice(ctx context.Context, resource lifecycle.Managed, fields string) {
+// patchToReady sets fields of the spec, and expects the resource to become Ready.
+func (s *stage) patchToReady(ctx context.Context, resource lifecycle.Managed, fields string) {
 	GinkgoHelper()
 
 	patchSpec(ctx, resource, fields)
-	s.expectReady(ctx, resource)
+	s.reconcileToReady(ctx, resource)
 }
 
 // namedScanner returns a scanner with a URL of its own.
 func (s *stage) namedScanner(name string) lifecycle.Managed {
-	scanner := s.scanner().object
+	scanner := s.firstScanner()
 	scanner.SetName(name)
 	return withSpec(scanner, `"url":`+asJSON(outside+"/"+name))
 }

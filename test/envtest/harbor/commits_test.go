@@ -11,7 +11,10 @@ import (
 
 // The repository has one manifest of each kind. Plans and syncs both return an action for each resource, such as
 // Label/stable: create.
+// A renamed resource hands its object in Harbor to its successor, so a rename needs no write and revokes no token.
 var _ = Describe("On any Harbor, with random commits,", Label("slow"), func() {
+	const rounds = 3
+
 	for seed := range seedCount(2) {
 		It(fmt.Sprintf("the plan comes true and renames write nothing, seed %d", seed), func(ctx context.Context) {
 			repo := newRepository(ctx, seed)
@@ -20,28 +23,31 @@ var _ = Describe("On any Harbor, with random commits,", Label("slow"), func() {
 			Expect(repo.planWithoutCluster(ctx)).To(Equal(repo.plan(ctx)), "an empty cluster adds nothing to a plan")
 			actions := repo.syncAsPlanned(ctx)
 			Expect(countBlocked(actions)).To(BeZero(), "blocked resources in %v", actions)
+
+			// Without the cluster, a plan cannot tell that the resources own their objects, and may plan to adopt
+			// them.
 			Expect(repo.planWithoutCluster(ctx)).To(HaveEach(BeElementOf("unchanged", "adopt")))
 
 			By("pushing images for the retention policy to delete")
-			repo.push(ctx,
-				image{repository: "web", tags: "v1", pushed: 3 * day},
-				image{repository: "web", tags: "pr-1", pushed: 2 * day},
-				image{repository: "web", tags: "pr-2", pushed: day},
+			repo.pushImages(ctx,
+				image{repository: "web", tags: "v1", pushedAgo: 3 * day},
+				image{repository: "web", tags: "pr-1", pushedAgo: 2 * day},
+				image{repository: "web", tags: "pr-2", pushedAgo: day},
 			)
 
-			for range 3 {
+			for range rounds {
 				By("renaming random resources")
-				token := repo.token(ctx)
+				token := repo.validRobotToken(ctx)
 				blockedBefore := countBlocked(actions)
-				repo.rename()
+				repo.renameAtRandom()
 				planned := repo.plan(ctx)
 				repo.expectNoWrites(func() { actions = repo.sync(ctx) })
 				Expect(actions).To(Equal(planned), "the operator's actions against the plan")
 				Expect(countBlocked(actions)).To(Equal(blockedBefore), "blocked resources in %v", actions)
-				Expect(repo.token(ctx)).To(Equal(token), "the robot's token")
+				Expect(repo.validRobotToken(ctx)).To(Equal(token), "the robot's token")
 
 				By("editing, removing and restoring random resources")
-				repo.edit()
+				repo.editAtRandom()
 				actions = repo.syncAsPlanned(ctx)
 			}
 		})

@@ -21,12 +21,13 @@ var _ = Describe("On any Harbor, a connection", func() {
 
 	BeforeEach(func(ctx context.Context) { env = open(ctx) })
 
+	// Harbor answers /ping without a login.
 	It("without credentials finds it reachable", func(ctx context.Context) {
 		anonymous := &v1alpha1.HarborConnection{ObjectMeta: env.at("anonymous")}
 		anonymous.Spec.BaseURL = env.harbor.URL
 		create(ctx, anonymous)
 
-		env.checkConnection(ctx, anonymous)
+		env.reconcileConnection(ctx, anonymous)
 
 		Expect(anonymous.Status.Conditions).To(ContainElement(And(
 			HaveField("Type", "Ready"),
@@ -50,6 +51,7 @@ var _ = Describe("On any Harbor, a connection", func() {
 		DeferCleanup(proxy.Close)
 
 		By("creating a project through it")
+		// The values end in a newline, as in a Secret that was made from files.
 		create(ctx, &corev1.Secret{
 			ObjectMeta: env.at("access"),
 			StringData: map[string]string{"access_secret": "t0ken\n", "headers": "x-access: s3cret\n"},
@@ -60,7 +62,7 @@ var _ = Describe("On any Harbor, a connection", func() {
 			HeadersSecretRef: &access,
 			Credentials:      &v1alpha1.Credentials{Type: v1alpha1.CredentialsBearer, PasswordSecretRef: access},
 		}})
-		env.createReady(ctx, env.projectWith(`"harborConnectionRef":{"name":"proxy"}`))
+		env.createReady(ctx, env.alphaProjectWith(`"harborConnectionRef":{"name":"proxy"}`))
 
 		By("importing through it, without revealing the token or the header")
 		options := importer.Options{URL: proxy.URL, Bearer: true, Password: "t0ken", Headers: "X-Access: s3cret"}

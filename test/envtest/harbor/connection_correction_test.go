@@ -20,13 +20,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// The ids that resources record are valid in one Harbor only. So spec.baseURL may be corrected only while a connection
+// is known never to have logged in. Each spec starts with a correct connection named harbor, not yet reconciled.
 var _ = Describe("Correcting a connection", func() {
 	var (
 		env              *stage
 		harborConnection *v1alpha1.HarborConnection
 		wrongAddress     string
 	)
-	outage := fakeharbor.Fault{Status: http.StatusNotFound, Proxy: true}
+	proxyAnswers404 := fakeharbor.Fault{Status: http.StatusNotFound, Proxy: true}
 	beRefused := MatchError(ContainSubstring("cannot be changed"))
 
 	BeforeEach(func(ctx context.Context) {
@@ -34,19 +36,20 @@ var _ = Describe("Correcting a connection", func() {
 		harborConnection = &v1alpha1.HarborConnection{ObjectMeta: env.at("harbor")}
 
 		notHarbor := fakeharbor.Start(GinkgoTB())
-		notHarbor.Fail(outage)
+		notHarbor.Fail(proxyAnswers404)
 		wrongAddress = notHarbor.URL
 	})
 
 	It("takes one edit for the address of a connection that never logged in", func(ctx context.Context) {
 		mistyped := env.addConnection(ctx, "mistyped", wrongAddress)
-		env.checkConnection(ctx, mistyped)
-		env.checkConnection(ctx, mistyped)
-		project := withSpec(env.project().object, `"harborConnectionRef":{"name":"mistyped"}`)
+		env.reconcileConnection(ctx, mistyped)
+		env.reconcileConnection(ctx, mistyped) // A repeated failure must not lock the address either.
+		project := env.alphaProjectWith(`"harborConnectionRef":{"name":"mistyped"}`)
 		env.createExpectingReason(ctx, project, v1alpha1.ReasonHarborUnavailable)
 
+		By("correcting the address")
 		Expect(setAddress(ctx, mistyped, env.harbor.URL)).To(Succeed())
-		env.expectReady(ctx, project)
+		env.reconcileToReady(ctx, project)
 		Expect(env.harbor.Objects("projects")).To(HaveLen(1))
 
 		By("keeping the address from then on, although the connection has not been checked again")
@@ -61,10 +64,10 @@ var _ = Describe("Correcting a connection", func() {
 			PasswordSecretRef: v1alpha1.SecretReference{Name: "harbor", Namespace: env.namespace},
 		}
 		create(ctx, shared)
-		env.checkConnection(ctx, shared)
+		env.reconcileConnection(ctx, shared)
 
 		Expect(setAddress(ctx, shared, env.harbor.URL)).To(Succeed())
-		env.checkConnection(ctx, shared)
+		env.reconcileConnection(ctx, shared)
 
 		Expect(shared.Status.Authenticated).To(BeTrue(), "status.authenticated")
 		Expect(setAddress(ctx, shared, wrongAddress)).To(beRefused)
@@ -72,9 +75,9 @@ var _ = Describe("Correcting a connection", func() {
 
 	It("keeps the address of a connection that has logged in, also without its status", func(ctx context.Context) {
 		By("logging in once before an outage")
-		env.checkConnection(ctx, harborConnection)
-		env.harbor.Fail(outage)
-		env.checkConnection(ctx, harborConnection)
+		env.reconcileConnection(ctx, harborConnection)
+		env.harbor.Fail(proxyAnswers404)
+		env.reconcileConnection(ctx, harborConnection)
 		Expect(setAddress(ctx, harborConnection, wrongAddress)).To(beRefused)
 
 		By("losing the status")
@@ -82,61 +85,62 @@ var _ = Describe("Correcting a connection", func() {
 		Expect(setAddress(ctx, harborConnection, wrongAddress)).To(beRefused)
 
 		By("checking the connection again during the outage")
-		env.checkConnection(ctx, harborConnection)
+		env.reconcileConnection(ctx, harborConnection)
 		Expect(setAddress(ctx, harborConnection, wrongAddress)).To(beRefused)
 	})
 
 	It("keeps the address of a connection that is restored from Git during an outage", func(ctx context.Context) {
-		env.createReady(ctx, env.project().object)
+		env.createReady(ctx, env.alphaProject())
 		requestDeletion(ctx, harborConnection)
-		env.harbor.Fail(outage)
+		env.harbor.Fail(proxyAnswers404)
 
 		restored := env.addConnection(ctx, "harbor", env.harbor.URL)
-		env.checkConnection(ctx, restored)
+		env.reconcileConnection(ctx, restored)
 
 		Expect(setAddress(ctx, restored, wrongAddress)).To(beRefused)
 	})
 
 	It("lets a resource with nothing in Harbor follow another connection", func(ctx context.Context) {
 		mistyped := env.addConnection(ctx, "mistyped", wrongAddress)
-		env.checkConnection(ctx, mistyped)
-		project := withSpec(env.project().object, `"harborConnectionRef":{"name":"mistyped"}`)
+		env.reconcileConnection(ctx, mistyped)
+		project := env.alphaProjectWith(`"harborConnectionRef":{"name":"mistyped"}`)
 		env.createAndReconcile(ctx, project)
 
+		By("deleting the mistyped connection, which advises to name another")
 		requestDeletion(ctx, mistyped)
-		env.checkConnection(ctx, mistyped)
+		env.reconcileConnection(ctx, mistyped)
 		Expect(mistyped.Status.Conditions).To(
 			ContainElement(HaveField("Message", ContainSubstring("name another connection"))))
 
-		env.followAdvice(ctx, project, `"harborConnectionRef":{"name":"harbor"}`)
+		env.patchToReady(ctx, project, `"harborConnectionRef":{"name":"harbor"}`)
 	})
 
 	It("keeps a resource with its connection if it lost its status during an outage", func(ctx context.Context) {
-		project := env.project().object
+		project := env.alphaProject()
 		env.createReady(ctx, project)
-		env.harbor.Fail(outage)
+		env.harbor.Fail(proxyAnswers404)
 		eraseStatus(ctx, project)
 		env.reconcile(ctx, project)
 
 		env.addConnection(ctx, "other", fakeharbor.Start(GinkgoTB()).URL)
 		patchSpec(ctx, project, `"harborConnectionRef":{"name":"other"}`)
 
-		env.expectReason(ctx, project, v1alpha1.ReasonHarborConnectionChanged)
+		env.reconcileExpecting(ctx, project, v1alpha1.ReasonHarborConnectionChanged)
 	})
 
 	It("names the username as a cause of a 401", func(ctx context.Context) {
 		patchSpec(ctx, harborConnection, `"credentials":{"username":"admni"}`)
-		registry := env.registry().object
+		registry := env.upstreamRegistry()
 		env.createAndReconcile(ctx, registry)
 		expectAdvice(registry, v1alpha1.ReasonUnauthorized, "check the username")
 
 		patchSpec(ctx, harborConnection, `"credentials":{"username":"admin"}`)
-		env.expectReady(ctx, registry)
+		env.reconcileToReady(ctx, registry)
 	})
 })
 
-// checkConnection reconciles a connection once, and reads it again.
-func (s *stage) checkConnection(ctx context.Context, resource client.Object) {
+// reconcileConnection reconciles a connection once, and reads it again.
+func (s *stage) reconcileConnection(ctx context.Context, resource client.Object) {
 	GinkgoHelper()
 
 	key := client.ObjectKeyFromObject(resource)

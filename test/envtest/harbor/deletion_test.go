@@ -9,24 +9,25 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// Harbor refuses to delete a project that has repositories. The operator keeps a deleted namespace waiting for two
+// minutes, and then leaves the project in Harbor.
 var _ = Describe("Deletion", func() {
 	var env *stage
 
 	BeforeEach(func(ctx context.Context) { env = open(ctx) })
 
 	It("lets a namespace go whose project still has images, and reports it", func(ctx context.Context) {
-		project := env.project().object
+		project := env.alphaProject()
 		env.createReady(ctx, project)
 		env.harbor.Change("projects", func(o fakeharbor.Object) { o["repo_count"] = 1.0 })
 
 		By("waiting at first")
 		env.deleteNamespace(ctx)
 		requestDeletion(ctx, project)
-		env.expectReason(ctx, project, v1alpha1.ReasonDeletionBlocked)
+		env.reconcileExpecting(ctx, project, v1alpha1.ReasonDeletionBlocked)
 
 		By("giving up after three minutes")
 		env.later(3 * time.Minute)
@@ -51,6 +52,7 @@ var _ = Describe("Deletion", func() {
 	)
 })
 
+// The operator remembers the last password in memory only. Without it, it gives up a deletion after five minutes.
 var _ = Describe("Deletion without the connection's Secret", Label("guard"), func() {
 	It("cleans up with the remembered password, until the operator restarts", func(ctx context.Context) {
 		env, fixture := begin(ctx, "Robot")
@@ -63,12 +65,11 @@ var _ = Describe("Deletion without the connection's Secret", Label("guard"), fun
 		By("deleting the Project and the connection, and restarting")
 		project := fixture.needs[0].object
 		harborConnection := &v1alpha1.HarborConnection{ObjectMeta: env.at("harbor")}
-		patch(ctx, harborConnection, `{"metadata":{"finalizers":["`+v1alpha1.Finalizer+`"]}}`)
+		addFinalizer(ctx, harborConnection)
 		requestDeletion(ctx, harborConnection)
 		requestDeletion(ctx, project)
-		env.settings.Connections = &connection.Resolver{Cached: operator, Secrets: operator}
-		env.restart()
-		env.expectReason(ctx, project, v1alpha1.ReasonDeletionBlocked)
+		env.restartForgettingPasswords()
+		env.reconcileExpecting(ctx, project, v1alpha1.ReasonDeletionBlocked)
 
 		By("giving up after six minutes, and reporting what stays")
 		env.later(6 * time.Minute)

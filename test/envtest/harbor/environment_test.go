@@ -20,12 +20,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
 // These helpers set up what surrounds the resources of a spec: Harbor, the connections and the cluster.
+// A stage (suite_test.go) is one namespace with its Harbor and its operator.
 
 // usesRealHarbor reports whether the suite runs against the Harbor at HARBOR_URL, instead of the simulator.
 func usesRealHarbor() bool { return os.Getenv("HARBOR_URL") != "" }
@@ -99,6 +101,12 @@ func (s *stage) connectAs(ctx context.Context, username string) {
 
 	harbor := &v1alpha1.HarborConnection{ObjectMeta: s.at("harbor")}
 	patchSpec(ctx, harbor, `"credentials":{"username":`+asJSON(username)+`}`)
+}
+
+// restartForgettingPasswords restarts the operator without the credentials that it has read so far.
+func (s *stage) restartForgettingPasswords() {
+	s.settings.Connections = &connection.Resolver{Cached: operator, Secrets: operator}
+	s.restart()
 }
 
 // trackWakeUps restarts the operator, and returns the queue in which it wakes the resources of a kind.

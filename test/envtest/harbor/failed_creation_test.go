@@ -16,12 +16,14 @@ import (
 // operator takes it only with evidence that its own request created it.
 var _ = Describe("Every kind", func() {
 	for _, name := range names() {
-		if (&stage{}).samples()[name].keeps {
+		if !isDeletableKind(name) {
 			continue // Harbor itself creates and keeps the objects of this kind.
 		}
 
 		It(name+" leaves alone what was created after its own request failed", func(ctx context.Context) {
 			env, fixture := begin(ctx, name)
+
+			By("failing our request at a proxy, so that its outcome is unknown")
 			env.harbor.Fail(fakeharbor.Fault{
 				Method: http.MethodPost,
 				Status: http.StatusBadGateway,
@@ -42,14 +44,16 @@ var _ = Describe("Every kind", func() {
 
 			By("reporting a conflict, and deleting nothing")
 			env.expectNoWrites(func() {
-				env.expectReason(ctx, fixture.object, v1alpha1.ReasonConflict)
+				env.reconcileExpecting(ctx, fixture.object, v1alpha1.ReasonConflict)
 				env.deleteAndExpectGone(ctx, fixture.object)
 			})
-			otherTeam.expectReadyWithoutWrites(ctx, theirs)
+			otherTeam.reconcileWithoutWrites(ctx, theirs)
 		})
 	}
 })
 
+// The evidence is a request whose outcome is unknown, and an equal object that Harbor created within a minute of it.
+// An object without a creation time must be found within five minutes.
 var _ = Describe("After a failed creation,", Label("guard"), func() {
 	type failure struct {
 		kind   string
@@ -63,11 +67,11 @@ var _ = Describe("After a failed creation,", Label("guard"), func() {
 		env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPost, Status: failed.status, Times: 1})
 		env.createAndReconcile(ctx, fixture.object)
 		env.harbor.Advance(failed.delay)
-		otherTeam, theirs := createByOtherTeam(ctx, env, failed.kind, false)
+		otherTeam, theirs := createByOtherTeam(ctx, env, failed.kind, equalObject)
 
 		env.expectNoWrites(func() { env.deleteAndExpectGone(ctx, fixture.object) })
 
-		otherTeam.expectReadyWithoutWrites(ctx, theirs)
+		otherTeam.reconcileWithoutWrites(ctx, theirs)
 	},
 		Entry("if Harbor itself refused the request", failure{kind: "Project", status: http.StatusInternalServerError}),
 		Entry("if it is younger than the request",
@@ -78,7 +82,7 @@ var _ = Describe("After a failed creation,", Label("guard"), func() {
 
 	It("Harbor's clock proves ownership, however long the operator was down", func(ctx context.Context) {
 		env, fixture := begin(ctx, "WebhookPolicy")
-		env.harbor.Advance(time.Hour)
+		env.harbor.Advance(time.Hour) // Harbor's clock is now ahead of the operator's.
 
 		By("losing the answer to a request that took effect")
 		env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPost, After: true, Times: 1})
@@ -94,11 +98,11 @@ var _ = Describe("After a failed creation,", Label("guard"), func() {
 			env, fixture := begin(ctx, "Project")
 			env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPost, Status: http.StatusGatewayTimeout, Times: 1})
 			env.createAndReconcile(ctx, fixture.object)
-			createByOtherTeam(ctx, env, "Project", false)
+			createByOtherTeam(ctx, env, "Project", equalObject)
 			env.harbor.Change(collection, change)
 
 			env.expectNoWrites(func() {
-				env.expectReason(ctx, fixture.object, v1alpha1.ReasonConflict)
+				env.reconcileExpecting(ctx, fixture.object, v1alpha1.ReasonConflict)
 				env.deleteAndExpectGone(ctx, fixture.object)
 			})
 		},
@@ -113,14 +117,17 @@ var _ = Describe("After a failed creation,", Label("guard"), func() {
 	)
 })
 
+// equalObject tells createByOtherTeam to create exactly what our resource asks for.
+const equalObject = false
+
 // createByOtherTeam lets another team create the object of a sample, as it is or with a difference.
 func createByOtherTeam(ctx context.Context, env *stage, kind string, different bool) (*stage, lifecycle.Managed) {
 	GinkgoHelper()
 
 	otherTeam := env.otherTeam(ctx)
 	theirs := otherTeam.samples()[kind]
-	for _, n := range theirs.needs {
-		otherTeam.createReady(ctx, withSpec(n.object, adopting))
+	for _, parent := range theirs.needs {
+		otherTeam.createReady(ctx, withSpec(parent.object, adopting))
 	}
 	if different {
 		theirs.change(theirs.object)

@@ -15,12 +15,13 @@ import (
 
 // This file makes the random commits that commits_test.go plans and syncs.
 
-// rename gives some resources another name, and with them those that refer to one: references are immutable.
-func (r *repository) rename() {
+// renameAtRandom renames some resources, and with them those that refer to one: references are immutable.
+func (r *repository) renameAtRandom() {
 	renamed := map[string]string{}
 	for _, file := range r.manifests {
 		content := cmp.Or(file.content, file.removed).DeepCopy()
-		if updateReferences(content.Object["spec"], renamed) || r.chance(2) {
+		if updateReferences(content.Object["spec"], renamed) || r.oneIn(2) {
+			// Pin the name in Harbor, which otherwise follows metadata.name.
 			if named, ok := asTyped(content).(interface{ HarborName() string }); ok {
 				setSpecField(content, "name", named.HarborName())
 			}
@@ -30,7 +31,8 @@ func (r *repository) rename() {
 			content.SetName(name)
 		}
 
-		if content.GetKind() == "Robot" && r.chance(2) {
+		// A Robot may also move its token to another Secret or key.
+		if content.GetKind() == "Robot" && r.oneIn(2) {
 			name := fmt.Sprint("token-", r.robots, "-", r.random.IntN(2))
 			key := fmt.Sprint("key", r.random.IntN(2))
 			setSpecField(content, "secretRef", map[string]any{"name": name, "key": key})
@@ -70,28 +72,39 @@ func updateReferences(value any, renamed map[string]string) bool {
 	return changed
 }
 
-// edit changes, removes and brings back resources, and lets people change objects in Harbor.
-func (r *repository) edit() {
-	for i, file := range r.manifests {
-		isLeaf := i >= referenced // No other manifest refers to it.
+// The edits that editAtRandom chooses from. An edit that does not suit a manifest leaves it as it is.
+const (
+	changeSpec    = iota
+	changeSpecToo // Makes a changed spec twice as likely.
+	removeManifest
+	driftInHarbor
+	rotateToken
+	setOrphan
+	editCount
+)
 
-		switch choice := r.random.IntN(6); {
+// editAtRandom changes, removes and brings back resources, and lets people change objects in Harbor.
+func (r *repository) editAtRandom() {
+	for i, file := range r.manifests {
+		isLeaf := i >= parentCount // No other manifest refers to it.
+
+		switch choice := r.random.IntN(editCount); {
 		case file.content == nil:
 			r.bringBack(file)
-		case choice <= 1 && file.change != nil:
+		case (choice == changeSpec || choice == changeSpecToo) && file.change != nil:
 			resource := asTyped(file.content)
 			file.change(resource)
 			file.content = asManifest(resource)
-		case choice == 2 && isLeaf:
+		case choice == removeManifest && isLeaf:
 			file.removed, file.content = file.content, nil
-		case choice == 3 && slices.Contains([]string{"labels", "webhooks", "members", "quotas"}, file.sort):
+		case choice == driftInHarbor && slices.Contains([]string{"labels", "webhooks", "members", "quotas"}, file.sort):
 			r.harbor.Change(file.sort, file.drift)
-		case choice >= 3 && file.sort == "retentions":
+		case choice >= driftInHarbor && file.sort == "retentions": // In place of the last three edits.
 			r.editRetention(file)
-		case choice == 4 && file.sort == "robots":
+		case choice == rotateToken && file.sort == "robots":
 			file.content = file.content.DeepCopy()
 			setSpecField(file.content, "tokenNonce", strconv.Itoa(r.random.Int()))
-		case choice == 5 && isLeaf:
+		case choice == setOrphan && isLeaf:
 			file.content = file.content.DeepCopy()
 			setSpecField(file.content, "deletionPolicy", "Orphan")
 		}
@@ -101,7 +114,7 @@ func (r *repository) edit() {
 // bringBack reverts the removal of a manifest, which then adopts half of the time.
 func (r *repository) bringBack(file *manifest) {
 	file.content = file.removed.DeepCopy()
-	if r.chance(2) {
+	if r.oneIn(2) {
 		setSpecField(file.content, "creationPolicy", "CreateOrAdopt")
 	}
 	if file.content.GetKind() == "Robot" { // The Secrets of the deleted one have stayed.
@@ -115,15 +128,15 @@ func (r *repository) bringBack(file *manifest) {
 // editRetention gives a retention policy a schedule, a random limit and a random rule.
 func (r *repository) editRetention(file *manifest) {
 	file.content = file.content.DeepCopy()
-	setSpecField(file.content, "trigger", map[string]any{"settings": map[string]any{"cron": "0 0 0 1 1 *"}})
+	setSpecField(file.content, "trigger", map[string]any{"settings": map[string]any{"cron": yearly}})
 	setSpecField(file.content, "maxDeletions", int64(r.random.IntN(4)))
 
 	selector := map[string]any{"pattern": oneOf(r.random, "v*", "w*", "**")}
 	setSpecField(file.content, "rules", []any{map[string]any{"template": "always", "tagSelectors": []any{selector}}})
 }
 
-// chance reports true once in oneIn calls, on average.
-func (r *repository) chance(oneIn int) bool { return r.random.IntN(oneIn) == 0 }
+// oneIn reports true once in n calls, on average.
+func (r *repository) oneIn(n int) bool { return r.random.IntN(n) == 0 }
 
 // setSpecField sets one field of a manifest's spec.
 func setSpecField(content *unstructured.Unstructured, field string, value any) {

@@ -17,6 +17,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/plan"
 )
 
+// This file plans a commit. commits_test.go compares the result, such as "Label/stable": "update description", with
+// what the operator does when the commit is synced.
+
 // plan returns the planned action for each KIND/NAME of the current commit, given an export of the cluster.
 func (r *repository) plan(ctx context.Context) map[string]string {
 	GinkgoHelper()
@@ -50,17 +53,17 @@ func (r *repository) planWith(ctx context.Context, options plan.Options) map[str
 		Expect(err).NotTo(HaveOccurred())
 		for _, entry := range made.Entries {
 			if entry.Forecast != nil {
-				r.forecast = entry.Forecast.WouldDelete
+				r.plannedDeletions = entry.Forecast.WouldDelete
 			}
 			detail := cmp.Or(entry.Reason, strings.Join(entry.Fields, ", "))
-			actions[entry.Kind+"/"+entry.Name] = summary(entry.Kind, entry.Action, detail)
+			actions[entry.Kind+"/"+entry.Name] = actionText(entry.Kind, entry.Action, detail)
 		}
 	})
 	return actions
 }
 
-// summary puts an action and its reason or changed fields into the form in which plans and syncs are compared.
-func summary(kind string, action lifecycle.Action, detail string) string {
+// actionText puts an action and its reason or changed fields into the form in which plans and syncs are compared.
+func actionText(kind string, action lifecycle.Action, detail string) string {
 	if kind == "Quota" && action == lifecycle.Update {
 		detail = "" // The plan cannot read the quota of a project that does not exist yet.
 	}
@@ -77,7 +80,7 @@ func (s *stage) export(ctx context.Context) []*unstructured.Unstructured {
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
 		Expect(w.Live.List(ctx, list, client.InNamespace(s.namespace))).To(Succeed())
 		for i := range list.Items {
-			if list.Items[i].GetNamespace() != "" {
+			if list.Items[i].GetNamespace() != "" { // Cluster-wide resources belong to other specs.
 				objects = append(objects, &list.Items[i])
 			}
 		}

@@ -24,8 +24,8 @@ type repository struct {
 	manifests []*manifest
 	// actions has the operator's action for each KIND/NAME in the last sync.
 	actions map[string]string
-	// forecast is how many artifacts the retention policy deletes, by the last plan.
-	forecast int64
+	// plannedDeletions is how many artifacts the retention policy deletes, by the last plan.
+	plannedDeletions int64
 	// renames and robots make names unique.
 	renames, robots int
 }
@@ -39,19 +39,22 @@ type manifest struct {
 	removed *unstructured.Unstructured // The last content, if Git has dropped the resource.
 }
 
-// referenced is how many manifests at the start others depend on.
-const referenced = 5
+// parentCount is how many manifests at the start others depend on.
+const parentCount = 5
 
 // newRepository has a resource of every kind, each after those that it refers to.
 func newRepository(ctx context.Context, seed uint64) *repository {
 	r := &repository{stage: open(ctx), random: rand.New(rand.NewPCG(seed, 4))}
 	all := r.samples()
+
+	// Give the Robot a second Secret, and replace read_only, with which Harbor would refuse the other resources.
 	withSpec(all["Robot"].object, `"pullSecret":"pull"`)
 	delete(all["Configuration"].object.(*v1alpha1.Configuration).Spec.Settings, "read_only")
 	withSpec(all["Configuration"].object, `"settings":{"session_timeout":{"value":90}}`)
 
+	// These are the first parentCount manifests.
 	samples := []sample{
-		{object: r.project().object},
+		{object: r.alphaProject()},
 		{object: r.user("alice")},
 		all["Registry"],
 		all["ScannerRegistration"],
@@ -63,6 +66,8 @@ func newRepository(ctx context.Context, seed uint64) *repository {
 			samples = append(samples, all[name])
 		}
 	}
+
+	// The sample Member is a user. Add one that is a group.
 	samples = append(samples, sample{object: &v1alpha1.Member{ObjectMeta: r.at("devs"), Spec: v1alpha1.MemberSpec{
 		OwnedSpec: owned(), ProjectRef: v1alpha1.ResourceReference{Name: "alpha"}, Role: "guest",
 		MemberGroup: &v1alpha1.MemberGroup{GroupClaimRef: v1alpha1.ResourceReference{Name: "devs"}},
@@ -74,16 +79,16 @@ func newRepository(ctx context.Context, seed uint64) *repository {
 	return r
 }
 
-// token returns the token in the Secret that the Robot names, which Harbor must accept. It is empty where no Robot has
-// one.
-func (r *repository) token(ctx context.Context) string {
+// validRobotToken returns the token in the Secret that the Robot names, which Harbor must accept. It is empty where
+// no Robot has one.
+func (r *repository) validRobotToken(ctx context.Context) string {
 	GinkgoHelper()
 
-	m := r.manifests[slices.IndexFunc(r.manifests, func(m *manifest) bool { return m.sort == "robots" })]
-	if m.applied == nil {
+	file := r.manifests[slices.IndexFunc(r.manifests, func(file *manifest) bool { return file.sort == "robots" })]
+	if file.applied == nil {
 		return ""
 	}
-	robot := asTyped(m.applied).(*v1alpha1.Robot)
+	robot := asTyped(file.applied).(*v1alpha1.Robot)
 	reload(ctx, robot)
 	if robot.Status.LastRotatedAt == nil {
 		return ""

@@ -17,6 +17,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/plan"
 )
 
+// This file syncs a commit, and reads the operator's actions from its events. commits_test.go compares them, such as
+// "Label/stable": "update description", with the plan.
+
+// maxRounds is how often a resource is reconciled before it counts as blocked. It may have to wait for others.
+const maxRounds = 8
+
 // sync creates, updates and prunes in any order, while the operator looks at any resource in between. It returns what
 // the operator did.
 func (r *repository) sync(ctx context.Context) map[string]string {
@@ -30,17 +36,17 @@ func (r *repository) sync(ctx context.Context) map[string]string {
 	r.setRenameGrace(time.Hour)
 	for _, step := range steps {
 		step()
-		if r.chance(2) {
-			r.observeIfNewOrDeleted(ctx, oneOf(r.random, resources...))
+		if r.oneIn(2) {
+			r.reconcileIfNewOrDeleted(ctx, oneOf(r.random, resources...))
 		}
 	}
 
 	// Reconcile in rounds, dropping each resource that is Ready or gone.
 	r.setRenameGrace(0)
 	r.random.Shuffle(len(resources), func(i, j int) { resources[i], resources[j] = resources[j], resources[i] })
-	for range 8 {
+	for range maxRounds {
 		resources = slices.DeleteFunc(resources, func(resource lifecycle.Managed) bool {
-			return r.observe(ctx, resource)
+			return r.reconcileAndRecord(ctx, resource)
 		})
 	}
 
@@ -48,10 +54,10 @@ func (r *repository) sync(ctx context.Context) map[string]string {
 	for _, resource := range resources {
 		name := kindNameOf(resource) + "/" + resource.GetName()
 		reason := conditionOf(resource, "Ready").Reason
-		r.actions[name] = summary("", plan.Blocked, reason)
+		r.actions[name] = actionText("", plan.Blocked, reason)
 		if policy, ok := resource.(*v1alpha1.RetentionPolicy); ok && policy.Status.Held != nil {
-			r.actions[name] = summary("", plan.Hold, reason)
-			Expect(policy.Status.Held.WouldDelete).To(Equal(r.forecast), "held deletions against the plan")
+			r.actions[name] = actionText("", plan.Hold, reason)
+			Expect(policy.Status.Held.WouldDelete).To(Equal(r.plannedDeletions), "held deletions against the plan")
 		}
 	}
 	return r.actions
@@ -88,27 +94,28 @@ func (r *repository) apply(ctx context.Context, content *unstructured.Unstructur
 	Expect(w.Live.Update(ctx, stored)).To(Succeed())
 }
 
-// observeIfNewOrDeleted skips a resource that may still have its old spec, with which it would correct drift.
-func (r *repository) observeIfNewOrDeleted(ctx context.Context, resource lifecycle.Managed) {
+// reconcileIfNewOrDeleted skips a resource that may still have its old spec, with which it would correct drift.
+func (r *repository) reconcileIfNewOrDeleted(ctx context.Context, resource lifecycle.Managed) {
 	GinkgoHelper()
 
 	if !reload(ctx, resource) {
 		return
 	}
-	if resource.GetDeletionTimestamp() != nil || resource.GetHarborStatus().ObservedGeneration < 0 {
-		r.observe(ctx, resource)
+	neverReconciled := resource.GetHarborStatus().ObservedGeneration < 0
+	if resource.GetDeletionTimestamp() != nil || neverReconciled {
+		r.reconcileAndRecord(ctx, resource)
 	}
 }
 
-// observe reconciles a resource, notes what its events say, and reports whether it is Ready or gone.
-func (r *repository) observe(ctx context.Context, resource lifecycle.Managed) bool {
+// reconcileAndRecord reconciles a resource, notes what its events say, and reports whether it is Ready or gone.
+func (r *repository) reconcileAndRecord(ctx context.Context, resource lifecycle.Managed) bool {
 	GinkgoHelper()
 
 	if !reload(ctx, resource) {
 		return true
 	}
 
-	r.drainEvents()
+	r.drainEvents() // Forget the events of other resources.
 	reason := r.reconcile(ctx, resource)
 	name := kindNameOf(resource) + "/" + resource.GetName()
 	events := r.drainEvents()
@@ -117,16 +124,18 @@ func (r *repository) observe(ctx context.Context, resource lifecycle.Managed) bo
 
 	ready := !gone && reason == v1alpha1.ReasonReconciled && resource.GetDeletionTimestamp() == nil
 	if policy, ok := resource.(*v1alpha1.RetentionPolicy); ok && ready && policy.Status.Forecast != nil {
-		Expect(policy.Status.Forecast.WouldDelete).To(Equal(r.forecast), "forecast deletions against the plan")
+		Expect(policy.Status.Forecast.WouldDelete).To(Equal(r.plannedDeletions), "forecast deletions against the plan")
 	}
 
+	// A later reconcile that does nothing must not hide an earlier action.
 	action, fields := actionFromEvents(events, gone)
 	if r.actions[name] == "" || action != lifecycle.Unchanged {
-		r.actions[name] = summary(kindNameOf(resource), action, strings.Join(fields, ", "))
+		r.actions[name] = actionText(kindNameOf(resource), action, strings.Join(fields, ", "))
 	}
 	return gone || ready
 }
 
+// changedFields finds the list in an event that ends like "changed: color, description".
 var changedFields = regexp.MustCompile(`changed: (.*)`)
 
 // actionFromEvents returns what one reconcile did, and which fields it changed.

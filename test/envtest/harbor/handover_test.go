@@ -17,7 +17,7 @@ var _ = Describe("A deleted resource", func() {
 	It("hands nothing to another namespace, or to a connection that may not have it", func(ctx context.Context) {
 		env := open(ctx)
 		tenant := w.Namespace(ctx, GinkgoTB())
-		env.settings.Cached = scoped{operator, []string{env.namespace, tenant}}
+		env.settings.Cached = scoped{Reader: operator, namespaces: []string{env.namespace, tenant}}
 		env.settings.CrossNamespace = true
 		env.restart()
 		shared := env.share(ctx, func(spec *v1alpha1.ClusterHarborConnectionSpec) {
@@ -25,7 +25,7 @@ var _ = Describe("A deleted resource", func() {
 		})
 
 		By("creating a Robot and a User")
-		project := env.project().object
+		project := env.alphaProject()
 		robot := env.robot("puller")
 		user := env.user("bob")
 		*project.GetPolicy().Harbor.HarborConnectionRef = *shared
@@ -33,13 +33,14 @@ var _ = Describe("A deleted resource", func() {
 		env.createReady(ctx, project, robot, user)
 
 		By("applying a successor of the Robot in another namespace")
-		elsewhere := env.successor(adopting)
+		elsewhere := env.successorRobot(adopting)
 		elsewhere.Namespace = tenant
 		elsewhere.Spec.HarborConnectionRef = shared
 		elsewhere.Spec.Permissions[0].ProjectRef.Namespace = env.namespace
 		env.createExpectingReason(ctx, elsewhere, v1alpha1.ReasonOwnedByAnother)
 
 		By("applying a successor of the User through a connection that may not manage users")
+		// A shared connection allows system-wide kinds only in its administrativeNamespaces, and this one has none.
 		restricted := env.user("bob-again")
 		restricted.Spec.Name = "bob"
 		restricted.Spec.HarborConnectionRef = shared
@@ -49,12 +50,14 @@ var _ = Describe("A deleted resource", func() {
 		env.deleteAndExpectGone(ctx, robot, user)
 		Expect(env.harbor.Objects("robots")).To(BeEmpty())
 		Expect(env.harbor.Objects("users")).To(BeEmpty())
-		env.expectReason(ctx, elsewhere, v1alpha1.ReasonNotFound)
+		env.reconcileExpecting(ctx, elsewhere, v1alpha1.ReasonNotFound)
 		var secrets corev1.SecretList
 		Expect(w.Live.List(ctx, &secrets, client.InNamespace(tenant))).To(Succeed())
 		Expect(secrets.Items).To(BeEmpty())
 	})
 
+	// The successor has the same spec.name, but one field makes it mean another object. The original Label is in the
+	// project alpha, and the original Registry has the type docker-registry.
 	DescribeTable("deletes its object if the successor's is", func(ctx context.Context, kind, fields string) {
 		env, fixture := begin(ctx, kind)
 		env.createReady(ctx, fixture.object, env.sampleResource("Project"))
@@ -78,16 +81,16 @@ var _ = Describe("A deleted resource", func() {
 		By("deleting a project that has a repository")
 		env.harbor.Change("projects", func(o fakeharbor.Object) { o["repo_count"] = 1.0 })
 		requestDeletion(ctx, fixture.object)
-		env.expectReason(ctx, fixture.object, v1alpha1.ReasonDeletionBlocked)
+		env.reconcileExpecting(ctx, fixture.object, v1alpha1.ReasonDeletionBlocked)
 
 		By("applying a successor")
-		successor := env.sampleWith("Project", `"name":"beta"`)
+		successor := env.sampleWith("Project", `"name":"beta"`) // The name of the deleted Project.
 		successor.SetName("next")
 		env.createExpectingReason(ctx, successor, v1alpha1.ReasonOwnedByAnother)
 
 		By("finishing the deletion with a handover")
 		env.deleteAndExpectGone(ctx, fixture.object)
-		env.expectReadyWithoutWrites(ctx, successor)
+		env.reconcileWithoutWrites(ctx, successor)
 	})
 
 	It("that is a connection passes its resources to one with the same address", func(ctx context.Context) {
@@ -97,12 +100,12 @@ var _ = Describe("A deleted resource", func() {
 		By("refusing the new connection while the original exists")
 		env.addConnection(ctx, "renamed", env.harbor.URL)
 		patchSpec(ctx, fixture.object, `"harborConnectionRef":{"name":"renamed"}`)
-		env.expectReason(ctx, fixture.object, v1alpha1.ReasonHarborConnectionChanged)
+		env.reconcileExpecting(ctx, fixture.object, v1alpha1.ReasonHarborConnectionChanged)
 
 		By("accepting it once the original is being deleted")
 		original := &v1alpha1.HarborConnection{ObjectMeta: env.at("harbor")}
-		patch(ctx, original, `{"metadata":{"finalizers":["`+v1alpha1.Finalizer+`"]}}`)
+		addFinalizer(ctx, original)
 		requestDeletion(ctx, original)
-		env.expectReadyWithoutWrites(ctx, fixture.object)
+		env.reconcileWithoutWrites(ctx, fixture.object)
 	})
 })

@@ -12,9 +12,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// A resource remembers the objects that it managed earlier, so it recognizes one that a backup brings back.
 var _ = Describe("Every kind", func() {
 	for _, name := range names() {
-		if (&stage{}).samples()[name].keeps {
+		if !isDeletableKind(name) {
 			continue // Harbor itself creates and keeps the objects of this kind.
 		}
 
@@ -28,11 +29,11 @@ var _ = Describe("Every kind", func() {
 
 			By("recreating the object in an empty Harbor")
 			restoreEmpty()
-			env.expectReady(ctx, fixture.withParents()...)
+			env.reconcileToReady(ctx, fixture.withParents()...)
 
 			By("returning to the original object after the restore")
 			restoreFull()
-			env.expectReady(ctx, fixture.withParents()...)
+			env.reconcileToReady(ctx, fixture.withParents()...)
 			Expect(fixture.object.GetRemoteID()).To(Equal(id))
 			if name == "Robot" {
 				env.expectValidToken(ctx)
@@ -48,13 +49,14 @@ var _ = Describe("Every kind", func() {
 					Body:   page,
 					Times:  1,
 				})
-				env.expectReason(ctx, fixture.object, v1alpha1.ReasonDeletionBlocked)
+				env.reconcileExpecting(ctx, fixture.object, v1alpha1.ReasonDeletionBlocked)
 			}
 			deleteAndExpectCleanup(ctx, env, fixture)
 		})
 	}
 })
 
+// A restored Harbor gives out ids again, so a recorded id may belong to another team's object.
 var _ = Describe("On any Harbor, after a restore that keeps the project,", func() {
 	var env *stage
 
@@ -62,8 +64,8 @@ var _ = Describe("On any Harbor, after a restore that keeps the project,", func(
 
 	It("objects with reused ids are left alone", Label("guard"), func(ctx context.Context) {
 		otherTeam := env.otherTeam(ctx)
-		env.createReady(ctx, env.project().object)
-		otherTeam.createReady(ctx, withSpec(otherTeam.project().object, adopting))
+		env.createReady(ctx, env.alphaProject())
+		otherTeam.createReady(ctx, otherTeam.alphaProjectWith(adopting))
 		restore := env.backUpHarbor(ctx)
 
 		By("creating objects, and losing them in the restore")
@@ -76,16 +78,17 @@ var _ = Describe("On any Harbor, after a restore that keeps the project,", func(
 		By("reconciling and deleting our resources")
 		env.expectNoWrites(func() {
 			for _, resource := range ours {
+				// The group and the tag rule differ from theirs, and a reconcile would rightly create them anew.
 				switch kindNameOf(resource) {
-				case "Member":
-					env.expectReason(ctx, resource, v1alpha1.ReasonDependencyNotReady)
-				case "RetentionPolicy", "WebhookPolicy", "Label", "Robot":
-					env.expectReason(ctx, resource, v1alpha1.ReasonConflict)
+				case "Member": // The id of its group is stale.
+					env.reconcileExpecting(ctx, resource, v1alpha1.ReasonDependencyNotReady)
+				case "RetentionPolicy", "WebhookPolicy", "Label", "Robot": // The other team has taken their place.
+					env.reconcileExpecting(ctx, resource, v1alpha1.ReasonConflict)
 				}
 			}
 			env.deleteAndExpectGone(ctx, ours...)
 		})
-		otherTeam.expectReadyWithoutWrites(ctx, theirs...)
+		otherTeam.reconcileWithoutWrites(ctx, theirs...)
 	})
 })
 

@@ -17,9 +17,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
-// push adds images of any age. A real Harbor needs the shell command HARBOR_SQL, which runs the statements $1 in its
-// database.
-func (s *stage) push(ctx context.Context, images ...image) {
+// pushImages adds images of any age to the project alpha. A real Harbor needs the shell command HARBOR_SQL, which
+// runs the statements $1 in its database.
+func (s *stage) pushImages(ctx context.Context, images ...image) {
 	GinkgoHelper()
 
 	now := time.Now()
@@ -35,7 +35,7 @@ func (s *stage) push(ctx context.Context, images ...image) {
 	// No API sets the time of a push or pull.
 	var sql strings.Builder
 	for _, img := range images {
-		times := fmt.Sprintf("push_time='%s', pull_time='%s'", timeAt(now, img.pushed), timeAt(now, img.pulled))
+		times := fmt.Sprintf("push_time='%s', pull_time='%s'", timeAt(now, img.pushedAgo), timeAt(now, img.pulledAgo))
 		digest := digestOf(img.manifest())
 		fmt.Fprintf(&sql, "update artifact set %s where digest='%s'; ", times, digest)
 		fmt.Fprintf(&sql, "update tag set %s where artifact_id in (select id from artifact where digest='%s');",
@@ -45,7 +45,7 @@ func (s *stage) push(ctx context.Context, images ...image) {
 }
 
 // pushDryRunImages puts web:v1, web:latest and web:prod into the project alpha. The simulator gets the result of
-// keeping v* instead.
+// keeping v* instead: the log of a dry run, in Harbor's format.
 func (s *stage) pushDryRunImages(ctx context.Context) {
 	GinkgoHelper()
 
@@ -96,8 +96,8 @@ func simulatedArtifact(img image, now time.Time, manifest string, names []string
 		"repository": "alpha/" + img.repository,
 		"digest":     digestOf(manifest),
 		"tags":       tags,
-		"push_time":  timeAt(now, img.pushed),
-		"pull_time":  timeAt(now, img.pulled),
+		"push_time":  timeAt(now, img.pushedAgo),
+		"pull_time":  timeAt(now, img.pulledAgo),
 	}
 }
 
@@ -126,12 +126,14 @@ func (s *stage) pushToRegistry(ctx context.Context, images ...image) {
 		const binary = "application/octet-stream"
 		path := "/v2/alpha/" + img.repository
 		if !uploaded[path] {
+			// A manifest may refer only to blobs that its repository has. All images share one.
 			upload := sendToRegistry(ctx, http.MethodPost, path+"/blobs/uploads/", binary, "")
 			sendToRegistry(ctx, http.MethodPut, upload.Path+"?digest="+digestOf(blob)+"&"+upload.RawQuery, binary, blob)
 			uploaded[path] = true
 		}
 		for reference := range strings.SplitSeq(cmp.Or(img.tags, digestOf(img.manifest())), ",") {
-			sendToRegistry(ctx, http.MethodPut, path+"/manifests/"+reference, typeOf(img.manifest()), img.manifest())
+			manifest := img.manifest()
+			sendToRegistry(ctx, http.MethodPut, path+"/manifests/"+reference, mediaTypeOf(manifest), manifest)
 		}
 		if manifest, tag := img.signature(); img.signed != "" {
 			reference := cmp.Or(tag, digestOf(manifest))

@@ -7,12 +7,15 @@ import (
 	"time"
 )
 
+// This file describes the images of the retention specs, and builds the OCI manifests that a real Harbor needs.
+
 // image is an artifact of the project alpha.
 type image struct {
-	// tags are separated by commas.
-	repository, tags string
-	// pushed and pulled are ages. An image that was never pulled has none.
-	pushed, pulled time.Duration
+	repository string
+	// tags are separated by commas, and empty for an untagged image.
+	tags string
+	// pushedAgo and pulledAgo count back from now. An image that was never pulled has no pulledAgo.
+	pushedAgo, pulledAgo time.Duration
 	// serial tells apart images that are otherwise equal.
 	serial int
 	// children makes it an index. It has their manifests, one on each line.
@@ -36,20 +39,20 @@ const (
 )
 
 // String names the image as a forecast does.
-func (i image) String() string {
-	if i.tags == "" {
-		return i.repository + "@" + digestOf(i.manifest())
+func (img image) String() string {
+	if img.tags == "" {
+		return img.repository + "@" + digestOf(img.manifest())
 	}
-	return i.repository + ":" + i.tags
+	return img.repository + ":" + img.tags
 }
 
 // tagNames returns the tags as a list.
-func (i image) tagNames() []string { return strings.Fields(strings.ReplaceAll(i.tags, ",", " ")) }
+func (img image) tagNames() []string { return strings.Fields(strings.ReplaceAll(img.tags, ",", " ")) }
 
 // manifest returns the OCI manifest or index. Its annotation gives each image a digest of its own.
-func (i image) manifest() string {
-	annotations := fmt.Sprintf(`"annotations":{"name":"%s %s %d"}`, i.tags, i.pushed, i.serial)
-	if i.children == "" {
+func (img image) manifest() string {
+	annotations := fmt.Sprintf(`"annotations":{"name":"%s %s %d"}`, img.tags, img.pushedAgo, img.serial)
+	if img.children == "" {
 		return fmt.Sprintf(
 			`{"schemaVersion":2,"mediaType":%q,"layers":[],"config":%s,%s}`,
 			manifestType,
@@ -59,8 +62,8 @@ func (i image) manifest() string {
 	}
 
 	var children []string
-	for child := range strings.SplitSeq(i.children, "\n") {
-		children = append(children, descriptor(typeOf(child), child))
+	for child := range strings.SplitSeq(img.children, "\n") {
+		children = append(children, descriptor(mediaTypeOf(child), child))
 	}
 	return fmt.Sprintf(
 		`{"schemaVersion":2,"mediaType":%q,"manifests":[%s],%s}`,
@@ -71,17 +74,17 @@ func (i image) manifest() string {
 }
 
 // signature returns the manifest of the image's signature, and its tag if it has one.
-func (i image) signature() (manifest, tag string) {
+func (img image) signature() (manifest, tag string) {
 	layer := descriptor(signatureLayerType, blob)
 	layers := fmt.Sprintf(`"schemaVersion":2,"mediaType":%q,"layers":[%s]`, manifestType, layer)
 
-	if i.signed == signedAsReferrer {
+	if img.signed == signedAsReferrer {
 		config := descriptor(signatureConfigType, blob)
-		subject := descriptor(typeOf(i.manifest()), i.manifest())
+		subject := descriptor(mediaTypeOf(img.manifest()), img.manifest())
 		return fmt.Sprintf(`{%s,"config":%s,"subject":%s}`, layers, config, subject), ""
 	}
 
-	tag = strings.Replace(digestOf(i.manifest()), ":", "-", 1) + ".sig"
+	tag = strings.Replace(digestOf(img.manifest()), ":", "-", 1) + ".sig"
 	return fmt.Sprintf(`{%s,"config":%s,"annotations":{"name":%q}}`, layers, descriptor(configType, blob), tag), tag
 }
 
@@ -93,8 +96,8 @@ func descriptor(mediaType, content string) string {
 	return fmt.Sprintf(`{"mediaType":%q,"digest":%q,"size":%d}`, mediaType, digestOf(content), len(content))
 }
 
-// typeOf returns the media type of a manifest or index.
-func typeOf(manifest string) string {
+// mediaTypeOf returns the media type of a manifest or index.
+func mediaTypeOf(manifest string) string {
 	if strings.Contains(manifest, `"manifests"`) {
 		return indexType
 	}

@@ -20,6 +20,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
+// An import writes manifests that adopt what Harbor has, so applying them must change nothing. The names and values
+// that these specs expect are those of testdata/populated.txt.
 var _ = Describe("Every kind, imported from a populated Harbor,", func() {
 	It("is applied, compared and deleted without one write", func(ctx SpecContext) {
 		env := open(ctx)
@@ -55,7 +57,7 @@ var _ = Describe("Every kind, imported from a populated Harbor,", func() {
 			env.restart()
 			for _, resource := range applied {
 				By(resource.kind + " " + resource.object.GetName())
-				env.expectReady(ctx, resource.object)
+				env.reconcileToReady(ctx, resource.object)
 			}
 		}
 
@@ -75,6 +77,7 @@ var _ = Describe("Every kind, imported from a populated Harbor,", func() {
 	})
 
 	It("is limited to the named projects, and reported where it cannot be expressed", func(ctx SpecContext) {
+		// Two further lines for populated.txt, with rules that no manifest can express. <b> is the id of team-a.
 		const (
 			emptyRule     = "- POST /projects/<b>/immutabletagrules {}\n"
 			ruleWithComma = `- POST /projects/<b>/immutabletagrules ` +
@@ -85,10 +88,11 @@ var _ = Describe("Every kind, imported from a populated Harbor,", func() {
 		env.populateForImport(ctx, emptyRule+ruleWithComma)
 
 		By("importing two projects without the broken rules")
-		result, _, names := env.runImport(ctx, "", "cache", "team-a")
+		const unrelatedOrBroken = `backup|2024|^User|^Configuration|^Immutable`
+		result, _, names := env.runImport(ctx, noNamespace, "cache", "team-a")
 		Expect(names).
 			To(ContainElements("Registry/docker-hub", "Project/cache", "Project/team-a", "Robot/team-a-ci-push"))
-		Expect(names).NotTo(ContainElement(MatchRegexp(`backup|2024|^User|^Configuration|^Immutable`)))
+		Expect(names).NotTo(ContainElement(MatchRegexp(unrelatedOrBroken)))
 		Expect(result.Omitted).To(ConsistOf(
 			ContainSubstring("selector or action is missing"),
 			ContainSubstring(`write "{v*,latest}"`),
@@ -96,11 +100,14 @@ var _ = Describe("Every kind, imported from a populated Harbor,", func() {
 
 		By("omitting a proxy cache whose registry cannot be read")
 		env.harbor.Fail(fakeharbor.Fault{Path: "/registries", Status: http.StatusForbidden})
-		result, _, names = env.runImport(ctx, "", "cache")
+		result, _, names = env.runImport(ctx, noNamespace, "cache")
 		Expect(names).To(ConsistOf("HarborConnection/harbor"))
 		Expect(result.Omitted).To(ContainElements(HavePrefix("registries: "), ContainSubstring("proxy cache")))
 	})
 })
+
+// noNamespace lets runImport name no namespace for the manifests.
+const noNamespace = ""
 
 // runImport returns the result, its YAML, and each resource as KIND/NAME.
 func (s *stage) runImport(
@@ -172,13 +179,14 @@ func (s *stage) populateForImport(ctx context.Context, more string) {
 		}
 
 		parts := strings.SplitN(strings.NewReplacer(ids...).Replace(line), " ", 4)
-		switch method := parts[1]; method {
+		name, method, path, body := parts[0], parts[1], parts[2], json.RawMessage(parts[3])
+		switch method {
 		case http.MethodPut:
-			Expect(harbor.Put(ctx, parts[2], json.RawMessage(parts[3]))).To(Succeed(), line)
+			Expect(harbor.Put(ctx, path, body)).To(Succeed(), line)
 		case http.MethodPost:
-			id, err := harbor.Post(ctx, parts[2], json.RawMessage(parts[3]), nil)
+			id, err := harbor.Post(ctx, path, body, nil)
 			Expect(err).NotTo(HaveOccurred(), line)
-			ids = append(ids, "<"+parts[0]+">", id)
+			ids = append(ids, "<"+name+">", id)
 		}
 	}
 	s.harbor.Requests() // Forget the requests so far.

@@ -23,6 +23,8 @@ import (
 // Each seed mixes failed requests, killed operators, restores and a stranger who takes our names. After each step, the
 // stranger's objects are unchanged, and no resource has two objects in Harbor.
 var _ = Describe("On any Harbor", func() {
+	const disturbancesPerSeed = 60
+
 	for seed := range seedCount(6) {
 		title := fmt.Sprintf("interleaved failures change nothing foreign and duplicate nothing, seed %d", seed)
 
@@ -30,7 +32,7 @@ var _ = Describe("On any Harbor", func() {
 			run := newInterleaving(ctx, seed)
 
 			By("disturbing random resources")
-			for range 60 {
+			for range disturbancesPerSeed {
 				run.disturb(ctx, &run.ours[run.random.IntN(len(run.ours))])
 			}
 
@@ -71,7 +73,7 @@ func newInterleaving(ctx context.Context, seed uint64) *interleaving {
 		}
 	}
 
-	run.createReady(ctx, run.project().object, run.registry().object)
+	run.createReady(ctx, run.alphaProject(), run.upstreamRegistry())
 	run.restore = run.backUpHarbor(ctx)
 	for _, kind := range []string{
 		"Project",
@@ -88,37 +90,58 @@ func newInterleaving(ctx context.Context, seed uint64) *interleaving {
 	return run
 }
 
+// The choices of disturb. The remaining ones, up to disturbanceCount, are plain reconciles.
+const (
+	writesGetNoAnswer = iota
+	writesGet500
+	writesGet504
+	operatorKilled
+	nameTaken
+	nameTakenToo // Makes a taken name twice as likely.
+	harborRestored
+	harborBackedUp
+	objectRenamed
+	statusLost
+
+	disturbanceCount = 12
+)
+
 // disturb lets one random thing happen to a resource or to Harbor.
 func (run *interleaving) disturb(ctx context.Context, fixture *sample) {
 	kind := kindNameOf(fixture.object)
-	choice := run.random.IntN(12)
+	choice := run.random.IntN(disturbanceCount)
 	run.drainEvents()
 
 	switch choice {
-	case 0, 1, 2:
+	case writesGetNoAnswer, writesGet500, writesGet504:
 		By("failing the writes of the " + kind)
-		status := []int{0, http.StatusInternalServerError, http.StatusGatewayTimeout}[choice]
+		status := []int{
+			writesGetNoAnswer: 0,
+			writesGet500:      http.StatusInternalServerError,
+			writesGet504:      http.StatusGatewayTimeout,
+		}[choice]
 		for _, method := range []string{http.MethodPost, http.MethodPut} {
-			run.harbor.Fail(fakeharbor.Fault{Method: method, Status: status, After: run.random.IntN(2) == 0})
+			takesEffect := run.random.IntN(2) == 0
+			run.harbor.Fail(fakeharbor.Fault{Method: method, Status: status, After: takesEffect})
 		}
 		run.expectNoDamage(func() { run.reconcile(ctx, fixture.object) })
 		run.harbor.Heal()
-	case 3:
+	case operatorKilled:
 		By("killing the operator during a write of the " + kind)
 		run.expectNoDamage(func() { run.reconcileAndKill(ctx, fixture) })
-	case 4, 5:
+	case nameTaken, nameTakenToo:
 		By("letting the stranger create the " + kind)
 		run.strangerCreates(ctx, fixture)
-	case 6:
+	case harborRestored:
 		By("restoring Harbor")
 		run.restore()
-	case 7:
+	case harborBackedUp:
 		By("backing up Harbor")
 		run.restore = run.backUpHarbor(ctx)
-	case 8:
+	case objectRenamed:
 		By("renaming the " + kind + " in Harbor")
 		run.rename(ctx, fixture)
-	case 9:
+	case statusLost:
 		By("restoring the " + kind + " without its status")
 		deleteWithoutFinalizer(ctx, fixture.object)
 		fixture.object = run.sampleResource(kind)
@@ -161,7 +184,7 @@ func (run *interleaving) rename(ctx context.Context, fixture *sample) {
 
 // strangerCreates asks for an object with the name that a resource wants. Harbor refuses it if the name is taken.
 func (run *interleaving) strangerCreates(ctx context.Context, fixture *sample) {
-	project, registry := run.project().object, run.registry().object
+	project, registry := run.alphaProject(), run.upstreamRegistry()
 	reload(ctx, project)
 	reload(ctx, registry)
 
@@ -193,11 +216,13 @@ func (run *interleaving) objects() (foreign []string, ours map[string]int) {
 	for _, fixture := range run.ours {
 		for _, o := range run.harbor.Objects(fixture.sort) {
 			text := fmt.Sprint(o)
+
+			// Both sides want the project beta, and only ours sets auto_scan.
 			isTheirProject := fixture.sort == "projects" && o["name"] == "beta" && !strings.Contains(text, "auto_scan")
 			switch {
 			case isTheirProject, strings.Contains(text, "theirs"):
 				foreign = append(foreign, text)
-			case o["name"] != "alpha":
+			case o["name"] != "alpha": // The project alpha only holds the other objects.
 				ours[fixture.sort]++
 			}
 		}

@@ -12,10 +12,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// A distinguished name (DN) has many spellings, but a group grants its roles only if Harbor stores the normal one.
 var _ = Describe("An LDAP group", func() {
 	const (
-		normalDN = "cn=sec,ou=groups,dc=example" // The spelling that Harbor compares at a login.
-		spacedDN = "CN=sec, OU=groups, DC=example"
+		ldapGroup = 1                             // Harbor's group type.
+		normalDN  = "cn=sec,ou=groups,dc=example" // The spelling that Harbor compares at a login.
+		spacedDN  = "CN=sec, OU=groups, DC=example"
 	)
 
 	var env *stage
@@ -25,7 +27,7 @@ var _ = Describe("An LDAP group", func() {
 	// claim returns a UserGroupClaim for the LDAP group with a distinguished name.
 	claim := func(name, dn string) lifecycle.Managed {
 		return &v1alpha1.UserGroupClaim{ObjectMeta: env.at(name), Spec: v1alpha1.UserGroupClaimSpec{
-			HarborSpec: harborSpec(), GroupName: "sec", GroupType: 1, LDAPGroupDN: dn,
+			HarborSpec: harborSpec(), GroupName: "sec", GroupType: ldapGroup, LDAPGroupDN: dn,
 		}}
 	}
 
@@ -42,7 +44,7 @@ var _ = Describe("An LDAP group", func() {
 		env.createReady(ctx, group)
 		env.harbor.Change("groups", func(o fakeharbor.Object) { o["ldap_group_dn"] = "cn=sec, ou=groups, dc=example" })
 
-		env.expectReadyWithoutWrites(ctx, group)
+		env.reconcileWithoutWrites(ctx, group)
 		expectConditionMessage(group, v1alpha1.ConditionGroupMismatch, "grants nothing")
 
 		By("creating the normal spelling for a new claim")
@@ -66,19 +68,20 @@ var _ = Describe("An LDAP group", func() {
 
 		By("becoming Ready once the directory has it")
 		env.harbor.Heal()
-		env.expectReady(ctx, group)
+		env.reconcileToReady(ctx, group)
 	})
 
 	It("loses its membership with the Member, although it was renamed in Harbor", func(ctx context.Context) {
 		group := claim("sec", spacedDN)
 		member := withSpec(env.sampleResource("Member"),
 			`"memberUser":null,"memberGroup":{"groupClaimRef":{"name":"sec"}}`)
-		env.createReady(ctx, env.project().object, group, member)
+		env.createReady(ctx, env.alphaProject(), group, member)
 		env.harbor.Change("groups", func(o fakeharbor.Object) { o["group_name"] = "security" })
 		env.harbor.Change("members", func(o fakeharbor.Object) { o["entity_name"] = "security" })
 
 		env.deleteAndExpectGone(ctx, group, member)
 
-		Expect(env.harbor.Objects("members")).NotTo(ContainElement(HaveKeyWithValue("entity_type", "g")))
+		groupMember := HaveKeyWithValue("entity_type", "g")
+		Expect(env.harbor.Objects("members")).NotTo(ContainElement(groupMember))
 	})
 })

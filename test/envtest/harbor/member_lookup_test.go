@@ -12,6 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// A Member may name a person by username, in another case than Harbor stores. With an identity provider, Harbor knows
+// the person only after the first login. The other team manages the same Harbor from another cluster.
 var _ = Describe("On any Harbor, a Member", func() {
 	var env *stage
 
@@ -19,44 +21,46 @@ var _ = Describe("On any Harbor, a Member", func() {
 
 	It("with a username in upper case waits for the person's first login", func(ctx context.Context) {
 		member := env.memberNamed("ALICE")
-		env.createReady(ctx, env.project().object)
+		env.createReady(ctx, env.alphaProject())
 		env.createExpectingReason(ctx, member, v1alpha1.ReasonNotFound)
 		Expect(readyMessage(member)).To(ContainSubstring("must log in to Harbor once"))
 
 		By("becoming Ready once the user exists in lower case")
 		env.createReady(ctx, env.user("alice"))
-		env.expectReady(ctx, member)
-		env.expectReadyWithoutWrites(ctx, member)
+		env.reconcileToReady(ctx, member)
+		env.reconcileWithoutWrites(ctx, member)
 
 		By("being adopted from another cluster")
 		otherTeam := env.otherTeam(ctx)
 		env.expectNoWrites(func() {
-			otherTeam.createReady(ctx, withSpec(otherTeam.project().object, adopting))
+			otherTeam.createReady(ctx, otherTeam.alphaProjectWith(adopting))
 			otherTeam.createReady(ctx, withSpec(otherTeam.memberNamed("ALICE"), adopting))
 		})
 	})
 
-	type user struct {
+	type harborUser struct {
 		name     string
 		isMember bool
 	}
 
-	DescribeTable("finds ALICE without the right to list users", func(ctx context.Context, stored user) {
+	DescribeTable("finds ALICE without the right to list users", func(ctx context.Context, stored harborUser) {
 		const createOrAdopt = `"creationPolicy":"CreateOrAdopt"`
-		env.createReady(ctx, env.project().object, withSpec(env.user("alice"), `"name":`+asJSON(stored.name)))
+		env.createReady(ctx, env.alphaProject(), withSpec(env.user("alice"), `"name":`+asJSON(stored.name)))
 		if stored.isMember {
 			env.createReady(ctx, withSpec(env.memberNamed(stored.name), createOrAdopt))
 		}
+
+		By("applying a Member for ALICE while the list of users is forbidden")
 		otherTeam := env.otherTeam(ctx)
 		env.harbor.Fail(fakeharbor.Fault{Method: http.MethodGet, Path: "/users", Status: http.StatusForbidden})
 
-		otherTeam.createReady(ctx, withSpec(otherTeam.project().object, adopting))
+		otherTeam.createReady(ctx, otherTeam.alphaProjectWith(adopting))
 		otherTeam.createReady(ctx, withSpec(otherTeam.memberNamed("ALICE"), createOrAdopt))
 
 		Expect(env.harbor.Objects("members")).To(ContainElement(HaveKeyWithValue("entity_name", stored.name)))
 	},
-		Entry("in lower case", user{name: "alice"}),
-		Entry("among the project's members", user{name: "Alice", isMember: true}),
+		Entry("in lower case", harborUser{name: "alice"}),
+		Entry("among the project's members", harborUser{name: "Alice", isMember: true}),
 	)
 
 	It("needs no User resource, and is the only manager of its membership", func(ctx context.Context) {
@@ -66,7 +70,7 @@ var _ = Describe("On any Harbor, a Member", func() {
 		By("naming the person by username")
 		member := env.memberNamed("alice")
 		member.SetName("by-name")
-		env.createReady(ctx, env.project().object, member, withSpec(env.user("alice"), adopting))
+		env.createReady(ctx, env.alphaProject(), member, withSpec(env.user("alice"), adopting))
 		Expect(env.harbor.Objects("members")).To(ContainElement(HaveKeyWithValue("entity_name", "alice")))
 
 		By("refusing a second Member that refers to the same person through a User")

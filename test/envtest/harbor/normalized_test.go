@@ -23,36 +23,38 @@ var _ = Describe("On any Harbor, a value that Harbor rewrites", func() {
 				"ldap_base_dn":        value(`"dc=example"`),
 			},
 		}}
-		expectStored := func(name, stored string) {
+		expectStoredWithoutDrift := func(name, stored string) {
 			GinkgoHelper()
 			Expect(env.harbor.Objects("configurations")).To(ConsistOf(HaveKeyWithValue(name, stored)))
-			env.expectReadyWithoutWrites(ctx, configuration)
+			env.reconcileWithoutWrites(ctx, configuration)
 		}
 
+		By("writing a DN that Harbor trims and turns to lower case")
 		env.createReady(ctx, configuration)
-		expectStored("ldap_group_admin_dn", "cn=harbor admins,dc=example")
+		expectStoredWithoutDrift("ldap_group_admin_dn", "cn=harbor admins,dc=example")
 
 		By("writing another group")
 		patchSpec(ctx, configuration, `"settings":{"ldap_group_admin_dn":{"value":"CN=Others,DC=example"}}`)
-		env.expectReady(ctx, configuration)
-		expectStored("ldap_group_admin_dn", "cn=others,dc=example")
+		env.reconcileToReady(ctx, configuration)
+		expectStoredWithoutDrift("ldap_group_admin_dn", "cn=others,dc=example")
 
 		By("writing another case of a setting that Harbor stores as sent")
 		patchSpec(ctx, configuration, `"settings":{"ldap_base_dn":{"value":"DC=example"}}`)
-		env.expectReady(ctx, configuration)
-		expectStored("ldap_base_dn", "DC=example")
+		env.reconcileToReady(ctx, configuration)
+		expectStoredWithoutDrift("ldap_base_dn", "DC=example")
 	})
 
 	It("is no drift in the URL of a registry or a scanner", func(ctx context.Context) {
+		// Harbor decodes %7E, and drops the trailing slash and space.
 		url := `"url":"` + outside + `/%7Eteam/ "`
-		registry := withSpec(env.registry().object, url)
-		scanner := withSpec(env.scanner().object, url)
+		registry := withSpec(env.upstreamRegistry(), url)
+		scanner := withSpec(env.firstScanner(), url)
 
 		env.createReady(ctx, registry, scanner)
 
 		hasStoredURL := ConsistOf(HaveKeyWithValue("url", outside+"/~team"))
 		Expect(env.harbor.Objects("registries")).To(hasStoredURL)
 		Expect(env.harbor.Objects("scanners")).To(hasStoredURL)
-		env.expectReadyWithoutWrites(ctx, registry, scanner)
+		env.reconcileWithoutWrites(ctx, registry, scanner)
 	})
 })

@@ -19,11 +19,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// apiReference is hack/harbor-openapi.yaml.
+// apiReference is hack/harbor-openapi.yaml, against which openapi_test.go checks each request of the operator.
 type apiReference struct {
 	Paths      map[string]map[string]json.RawMessage
 	Components struct{ Schemas map[string]apiSchema }
 
+	// routes serves nothing. It only finds the pattern of a request, which is the key of operations.
 	routes     *http.ServeMux
 	operations map[string]apiOperation
 }
@@ -69,6 +70,8 @@ var harborAPI = sync.OnceValue(func() *apiReference {
 // match returns the operation of a request, and what the reference does not say of it.
 func (api *apiReference) match(r *http.Request) (pattern string, undescribed []string) {
 	_, pattern = api.routes.Handler(r)
+
+	// There is no route, or the mux has matched a HEAD to that of a GET.
 	if !strings.HasPrefix(pattern, r.Method) {
 		return "", []string{r.Method + " " + r.URL.Path}
 	}
@@ -102,6 +105,7 @@ func (api *apiReference) undescribed(location string, value any, schema apiSchem
 		return nil
 	}
 
+	// encoding/json decodes each type of the schema to the Go type of its example.
 	example := map[string]any{
 		"string":  "",
 		"integer": 0.0,
@@ -121,6 +125,7 @@ func (api *apiReference) undescribed(location string, value any, schema apiSchem
 
 	fields, _ := value.(map[string]any)
 	for name, field := range fields {
+		// An object without declared properties may have any.
 		if property, known := schema.Properties[name]; known || schema.Properties == nil {
 			problems = append(problems, api.undescribed(location+"."+name, field, property)...)
 		} else {

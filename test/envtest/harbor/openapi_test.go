@@ -25,6 +25,7 @@ var _ = BeforeEach(func() {
 	var called, undescribed []string
 	api := harborAPI()
 
+	// The spec's Harbor calls this hook of suite_test.go for each request, from its own goroutines.
 	inspect = func(r *http.Request) {
 		if r.UserAgent() != "portcullis" {
 			return // The spec itself sent this request.
@@ -44,9 +45,10 @@ var _ = BeforeEach(func() {
 	})
 })
 
+// Specs may run in several processes, so their calls are collected from the report.
 var _ = ReportAfterSuite("hack/harbor-openapi.yaml describes no call that we do not make", func(report Report) {
-	whole := spec.AllTrials() && report.PreRunStats.SpecsThatWillRun == report.PreRunStats.TotalSpecs
-	if !report.SuiteSucceeded || !whole || usesRealHarbor() {
+	ranEverySpec := spec.AllTrials() && report.PreRunStats.SpecsThatWillRun == report.PreRunStats.TotalSpecs
+	if !report.SuiteSucceeded || !ranEverySpec || usesRealHarbor() {
 		return // Only the whole suite makes every call.
 	}
 

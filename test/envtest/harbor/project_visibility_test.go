@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// Other removed fields go back to their defaults. Doing that with spec.public would lock out a project's users.
 var _ = Describe("On any Harbor, a Project that adopts without spec.public", func() {
 	type history struct{ onceManagedPublic bool }
 
@@ -19,21 +20,21 @@ var _ = Describe("On any Harbor, a Project that adopts without spec.public", fun
 		Expect(env.asAdmin().Post(ctx, "/projects", projectWithPublic("true"), nil)).Error().NotTo(HaveOccurred())
 
 		By("applying a Project with spec.public, and removing the field")
-		project := withSpec(env.project().object, adopting+`,"deletionPolicy":"Orphan"`)
+		project := env.alphaProjectWith(adopting + `,"deletionPolicy":"Orphan"`)
 		create(ctx, project)
 		patchSpec(ctx, project, `"public":true,"metadata":null`)
 		if given.onceManagedPublic {
-			env.expectReadyWithoutWrites(ctx, project)
+			env.reconcileWithoutWrites(ctx, project)
 		}
 		patchSpec(ctx, project, `"public":null`)
 
 		By("writing nothing while the owner switches the visibility")
 		for _, public := range []string{"true", "false", "true"} {
 			Expect(env.asAdmin().Put(ctx, "/projects/alpha", projectWithPublic(public))).To(Succeed())
-			env.expectReadyWithoutWrites(ctx, project)
+			env.reconcileWithoutWrites(ctx, project)
 		}
 	},
-		Entry("if the operator never saw the field", history{}),
+		Entry("if the operator never saw the field", history{onceManagedPublic: false}),
 		Entry("if the operator managed the field before", history{onceManagedPublic: true}),
 	)
 })

@@ -2,6 +2,7 @@ package harbor_test
 
 import (
 	"context"
+	"regexp"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -12,6 +13,7 @@ import (
 
 // Each spec asks Harbor 2.12 for something that it lacks, expects a message that says so, and then upgrades Harbor.
 var _ = Describe("Reading back: Harbor 2.12", func() {
+	// The content of the CA does not matter here, so the connection's Secret stands in for it.
 	const privateCA = `"caCertificateRef":{"name":"harbor","key":"access_secret"}`
 
 	var env *stage
@@ -24,13 +26,15 @@ var _ = Describe("Reading back: Harbor 2.12", func() {
 			fixture := env.samples()[kindName]
 			env.createReady(ctx, fixture.withParents()...)
 
+			By("reporting the field that Harbor silently drops, without writing it again")
 			patchSpec(ctx, fixture.object, fields)
-			Expect(env.expectFieldsNotStored(ctx, fixture.object)).To(ContainSubstring(wantField))
-			env.expectNoWrites(func() { env.expectFieldsNotStored(ctx, fixture.object) })
+			Expect(env.reconcileExpectingNotStored(ctx, fixture.object)).To(ContainSubstring(wantField))
+			env.expectNoWrites(func() { env.reconcileExpectingNotStored(ctx, fixture.object) })
 
+			By("storing it after the upgrade")
 			env.harbor.SetVersion(fakeharbor.Release215)
-			env.expectReady(ctx, fixture.object)
-			env.expectReadyWithoutWrites(ctx, fixture.object)
+			env.reconcileToReady(ctx, fixture.object)
+			env.reconcileWithoutWrites(ctx, fixture.object)
 		},
 		Entry("of a registry", "Registry", privateCA, "spec.caCertificate"),
 		Entry("of garbage collection", "GCSchedule", `"parameters":{"delete_tag":true}`, "spec.parameters.delete_tag"),
@@ -42,6 +46,7 @@ var _ = Describe("Reading back: Harbor 2.12", func() {
 		),
 	)
 
+	// The spec selects audit logs by the event type pull_artifact. Harbor 2.12 selects them only by operation.
 	DescribeTable("keeps its purge schedule until the upgrade", func(ctx context.Context, stored fakeharbor.Object) {
 		stored["audit_retention_hour"] = 168
 		stored["include_operations"] = "create,delete,pull"
@@ -53,38 +58,44 @@ var _ = Describe("Reading back: Harbor 2.12", func() {
 		By("refusing to adopt the schedule")
 		purge := env.sampleWith("PurgeAuditSchedule", adopting)
 		env.createExpectingReason(ctx, purge, v1alpha1.ReasonInvalidSpec)
-		Expect(readyMessage(purge)).To(MatchRegexp(`v2\.12\.4.*needs Harbor 2\.13`))
+		Expect(readyMessage(purge)).To(nameVersionAndSay("needs Harbor 2.13"))
 		Expect(env.harbor.Objects("purgeaudit")).To(Equal(before))
 
 		By("adopting it after the upgrade")
 		env.harbor.SetVersion(fakeharbor.Release215)
-		env.expectReady(ctx, purge)
+		env.reconcileToReady(ctx, purge)
 		Expect(env.harbor.Objects("purgeaudit")[0]["parameters"]).
 			To(HaveKeyWithValue("include_event_types", "pull_artifact"))
-		env.expectReadyWithoutWrites(ctx, purge)
+		env.reconcileWithoutWrites(ctx, purge)
 	},
 		Entry("as a person set it", fakeharbor.Object{}),
 		Entry("with event types that it shows but ignores", fakeharbor.Object{"include_event_types": "pull_artifact"}),
 	)
 
 	It("is named when a registry needs its private CA", func(ctx context.Context) {
-		registry := withSpec(env.registry().object, privateCA+`,"url":"https://`+fakeharbor.PrivateCA+`.example.com"`)
+		// The simulator reaches a host of this name only with a stored CA.
+		registry := withSpec(env.upstreamRegistry(), privateCA+`,"url":"https://`+fakeharbor.PrivateCA+`.example.com"`)
 		env.createAndReconcile(ctx, registry)
-		Expect(readyMessage(registry)).To(MatchRegexp(`v2\.12\.4.*before 2\.15`))
+		Expect(readyMessage(registry)).To(nameVersionAndSay("before 2.15"))
 
 		env.harbor.SetVersion(fakeharbor.Release215)
-		env.expectReady(ctx, registry)
+		env.reconcileToReady(ctx, registry)
 	})
 
 	It("is named when a robot may not create a robot", func(ctx context.Context) {
 		env.connectAs(ctx, fakeharbor.Robot)
-		env.createReady(ctx, env.project().object)
+		env.createReady(ctx, env.alphaProject())
 
 		robot := env.robot("puller")
 		env.createExpectingReason(ctx, robot, v1alpha1.ReasonForbidden)
-		Expect(readyMessage(robot)).To(MatchRegexp(`v2\.12\.4.*needs Harbor 2\.14\.1`))
+		Expect(readyMessage(robot)).To(nameVersionAndSay("needs Harbor 2.14.1"))
 
 		env.harbor.SetVersion(fakeharbor.Release215)
-		env.expectReady(ctx, robot)
+		env.reconcileToReady(ctx, robot)
 	})
 })
+
+// nameVersionAndSay matches a message that names the simulated version, v2.12.4, and then has a text.
+func nameVersionAndSay(text string) OmegaMatcher {
+	return MatchRegexp(`v2\.12\.4.*` + regexp.QuoteMeta(text))
+}

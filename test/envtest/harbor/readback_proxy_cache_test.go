@@ -18,11 +18,15 @@ const defaultProxySettings = `{"max_upstream_conn":"-1","proxy_cache_local_on_no
 	"proxy_referrer_api":"false"}`
 
 // An older Harbor accepts proxy settings that it does not know, and silently drops them.
+// The operator reads each write back, and reports FieldsNotStored. The cache of these specs is checked every 30
+// seconds. It sets max_upstream_conn, which 2.15 knows, and proxy_cache_filter_pattern, which only the development
+// version knows.
 var _ = Describe("Reading back", func() {
 	It("follows a proxy cache through two upgrades of Harbor", func(ctx context.Context) {
 		env := openSimulated(ctx, fakeharbor.Release212)
 		project := env.createFilteredCache(ctx)
-		Expect(env.expectFieldsNotStored(ctx, project)).To(MatchRegexp(`v2\.12\.4.*max_upstream_conn.*filter_pattern`))
+		message := env.reconcileExpectingNotStored(ctx, project)
+		Expect(message).To(MatchRegexp(`v2\.12\.4.*max_upstream_conn.*filter_pattern`))
 
 		By("serving the resources that refer to it")
 		env.createReady(ctx, env.robot("puller"))
@@ -34,18 +38,18 @@ var _ = Describe("Reading back", func() {
 		Expect(env.harbor.Requests()).To(Equal([]string{"GET /projects/alpha", "GET /systeminfo"}))
 
 		By("correcting the drift of other fields")
-		env.harbor.Change("projects", env.samples()["Project"].drift)
-		env.expectFieldsNotStored(ctx, project)
+		env.harbor.Change("projects", env.samples()["Project"].drift) // Turns auto_scan off.
+		env.reconcileExpectingNotStored(ctx, project)
 		Expect(env.drainEvents()).To(HaveSuffix("differed from the spec; changed: metadata.auto_scan"))
 
 		By("storing one of the two settings in Harbor 2.15")
 		env.harbor.SetVersion(fakeharbor.Release215)
-		Expect(env.expectFieldsNotStored(ctx, project)).NotTo(ContainSubstring("max_upstream_conn"))
+		Expect(env.reconcileExpectingNotStored(ctx, project)).NotTo(ContainSubstring("max_upstream_conn"))
 
 		By("storing the other in the development version")
 		env.restart()
 		env.harbor.SetVersion(fakeharbor.Development)
-		env.expectReady(ctx, project)
+		env.reconcileToReady(ctx, project)
 		Expect(env.drainEvents()).NotTo(ContainSubstring(v1alpha1.EventDriftCorrected))
 	})
 
@@ -53,17 +57,18 @@ var _ = Describe("Reading back", func() {
 		env := openSimulated(ctx, fakeharbor.Release212)
 		project := env.createFilteredCache(ctx)
 		patchSpec(ctx, project, `"metadata":`+defaultProxySettings)
-		Expect(env.expectFieldsNotStored(ctx, project)).
+		Expect(env.reconcileExpectingNotStored(ctx, project)).
 			To(ContainSubstring("store spec.metadata.proxy_cache_filter_pattern;"))
 
+		By("naming a setting once it differs from its default")
 		patchSpec(ctx, project, `"metadata":{"proxy_referrer_api":"true"}`)
-		Expect(env.expectFieldsNotStored(ctx, project)).To(ContainSubstring("proxy_referrer_api"))
+		Expect(env.reconcileExpectingNotStored(ctx, project)).To(ContainSubstring("proxy_referrer_api"))
 
 		By("still writing a default over another value")
 		env.harbor.SetVersion(fakeharbor.Development)
-		env.expectReady(ctx, project)
+		env.reconcileToReady(ctx, project)
 		patchSpec(ctx, project, `"metadata":`+defaultProxySettings)
-		env.expectReady(ctx, project)
+		env.reconcileToReady(ctx, project)
 		Expect(env.harbor.Objects("projects")[0]["metadata"]).To(HaveKeyWithValue("proxy_referrer_api", "false"))
 	})
 
@@ -75,19 +80,20 @@ var _ = Describe("Reading back", func() {
 		env.harbor.Fail(fakeharbor.Fault{Path: "/systeminfo", Status: http.StatusForbidden})
 
 		project := env.createFilteredCache(ctx)
-		Expect(env.expectFieldsNotStored(ctx, project)).To(HavePrefix("Harbor accepted"))
+		Expect(env.reconcileExpectingNotStored(ctx, project)).To(HavePrefix("Harbor accepted"))
 
 		By("trying again after one hour")
 		now = now.Add(time.Hour)
-		env.expectFieldsNotStored(ctx, project)
+		env.reconcileExpectingNotStored(ctx, project)
 
 		By("waiting two hours for the next attempt, although Harbor is upgraded")
 		env.harbor.SetVersion(fakeharbor.Development)
 		now = now.Add(time.Hour)
-		env.expectNoWrites(func() { env.expectFieldsNotStored(ctx, project) })
+		env.expectNoWrites(func() { env.reconcileExpectingNotStored(ctx, project) })
 
+		By("storing the settings when the two hours are over")
 		now = now.Add(time.Hour)
-		env.expectReady(ctx, project)
+		env.reconcileToReady(ctx, project)
 	})
 
 	DescribeTable("is Ready once the fields are removed", func(ctx context.Context, version fakeharbor.Version) {
@@ -96,8 +102,8 @@ var _ = Describe("Reading back", func() {
 		env.reconcile(ctx, project)
 
 		patchSpec(ctx, project, `"metadata":null`)
-		env.expectReady(ctx, project)
-		env.expectReadyWithoutWrites(ctx, project)
+		env.reconcileToReady(ctx, project)
+		env.reconcileWithoutWrites(ctx, project)
 	},
 		Entry("where Harbor dropped them", fakeharbor.Release212),
 		Entry("where Harbor stored them", fakeharbor.Development),
@@ -108,9 +114,9 @@ var _ = Describe("Reading back", func() {
 func (s *stage) createFilteredCache(ctx context.Context) lifecycle.Managed {
 	GinkgoHelper()
 
-	s.createReady(ctx, s.registry().object)
+	s.createReady(ctx, s.upstreamRegistry())
 
-	project := withSpec(s.project().object, `"registryRef":{"name":"upstream"},"driftDetectionInterval":"30s",
+	project := s.alphaProjectWith(`"registryRef":{"name":"upstream"},"driftDetectionInterval":"30s",
 		"metadata":{"auto_scan":"true","max_upstream_conn":"5","proxy_cache_filter_pattern":"library/**"}`)
 	create(ctx, project)
 

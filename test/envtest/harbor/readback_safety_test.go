@@ -34,7 +34,7 @@ var _ = Describe("Reading back a retention policy", func() {
 		policy = env.sampleResource("RetentionPolicy").(*v1alpha1.RetentionPolicy)
 		policy.Spec.Trigger = &v1alpha1.RetentionTrigger{Settings: v1alpha1.RetentionSettings{Cron: nightly}}
 
-		env.createReady(ctx, env.project().object, policy)
+		env.createReady(ctx, env.alphaProject(), policy)
 		policyPath = fmt.Sprintf("/retentions/%d", policy.Status.HarborRetentionID)
 	})
 
@@ -42,8 +42,8 @@ var _ = Describe("Reading back a retention policy", func() {
 		loseNextUpdate()
 		patchSpec(ctx, policy, `"trigger":null`)
 
-		for range 2 {
-			Expect(env.expectFieldsNotStored(ctx, policy)).To(ContainSubstring("spec.trigger"))
+		for range 2 { // The first reconcile writes, and the second only remembers the lost write.
+			Expect(env.reconcileExpectingNotStored(ctx, policy)).To(ContainSubstring("spec.trigger"))
 			Expect(policy.Status.Schedule).To(Equal(nightly))
 		}
 	})
@@ -51,20 +51,23 @@ var _ = Describe("Reading back a retention policy", func() {
 	It("corrects later drift in a field that was not stored", func(ctx context.Context) {
 		loseNextUpdate()
 		patchSpec(ctx, policy, `"rules":[{"template":"latestPushedK","params":{"latestPushedK":20}}]`)
-		Expect(env.expectFieldsNotStored(ctx, policy)).To(ContainSubstring("spec.rules"))
-		env.expectNoWrites(func() { env.expectFieldsNotStored(ctx, policy) })
+		Expect(env.reconcileExpectingNotStored(ctx, policy)).To(ContainSubstring("spec.rules"))
+		env.expectNoWrites(func() { env.reconcileExpectingNotStored(ctx, policy) })
 
+		By("writing again after someone has emptied the rules in Harbor")
 		env.harbor.Change("retentions", env.samples()["RetentionPolicy"].drift)
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 	})
 
+	// A 500 and a project without a retention_id may look like a deleted policy, but this one still exists.
 	It("does not take a 500 for its deletion after the project lost its id", func(ctx context.Context) {
 		Expect(env.asAdmin().Delete(ctx, "/projects/alpha/metadatas/retention_id")).To(Succeed())
 		env.harbor.Fail(fakeharbor.Fault{Path: policyPath, Status: http.StatusInternalServerError})
 
 		requestDeletion(ctx, policy)
-		env.expectReason(ctx, policy, v1alpha1.ReasonDeletionBlocked)
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonDeletionBlocked)
 
+		By("deleting the policy once Harbor answers")
 		env.harbor.Heal()
 		env.deleteAndExpectGone(ctx, policy)
 		Expect(env.harbor.Objects("retentions")).To(BeEmpty())
@@ -77,29 +80,29 @@ var _ = Describe("Reading back", func() {
 		env.harbor.Drop("metadata.enable_content_trust")
 
 		const fields = `"registryRef":{"name":"upstream"},"metadata":{"enable_content_trust":"false"}`
-		project := withSpec(env.project().object, fields)
-		env.createReady(ctx, env.registry().object, project)
-		env.expectReadyWithoutWrites(ctx, project)
+		project := env.alphaProjectWith(fields)
+		env.createReady(ctx, env.upstreamRegistry(), project)
+		env.reconcileWithoutWrites(ctx, project)
 
 		By("reporting an attempt to turn it on")
 		patchSpec(ctx, project, `"metadata":{"enable_content_trust":"true"}`)
-		Expect(env.expectFieldsNotStored(ctx, project)).
+		Expect(env.reconcileExpectingNotStored(ctx, project)).
 			To(ContainSubstring("spec.metadata.enable_content_trust; no version of Harbor"))
 
-		env.followAdvice(ctx, project, `"metadata":{"enable_content_trust":null}`)
+		env.patchToReady(ctx, project, `"metadata":{"enable_content_trust":null}`)
 	})
 
 	It("is Ready once the CA that Harbor ignores has left the spec", func(ctx context.Context) {
 		env := openSimulated(ctx, fakeharbor.Release212)
-		registry := withSpec(env.registry().object, `"caCertificateRef":{"name":"harbor","key":"access_secret"}`)
+		registry := withSpec(env.upstreamRegistry(), `"caCertificateRef":{"name":"harbor","key":"access_secret"}`)
 		env.createExpectingReason(ctx, registry, v1alpha1.ReasonFieldsNotStored)
 
 		By("serving a proxy cache meanwhile")
-		env.createReady(ctx, withSpec(env.project().object, `"registryRef":{"name":"upstream"}`))
+		env.createReady(ctx, env.alphaProjectWith(`"registryRef":{"name":"upstream"}`))
 
 		By("removing the CA")
 		patchSpec(ctx, registry, `"caCertificateRef":null`)
-		env.expectReady(ctx, registry)
-		env.expectReadyWithoutWrites(ctx, registry)
+		env.reconcileToReady(ctx, registry)
+		env.reconcileWithoutWrites(ctx, registry)
 	})
 })

@@ -13,6 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
+// Harbor accepts fields that its version does not know, and silently drops them. So the operator reads each write
+// back.
 var _ = Describe("Reading back: Ready means that Harbor stored the spec", func() {
 	// A trial edits a spec while Harbor drops the field of the request that carries the edit.
 	type trial struct {
@@ -97,6 +99,7 @@ var _ = Describe("Reading back: Ready means that Harbor stored the spec", func()
 		},
 	}
 
+	// A run takes a quarter of the trials, or all of them with ALL_TRIALS=1.
 	for _, tt := range spec.Sample(trials, 4) {
 		It("names "+tt.wantField+" of a "+tt.kind, func(ctx context.Context) {
 			env := openSimulated(ctx, fakeharbor.Release215)
@@ -106,21 +109,22 @@ var _ = Describe("Reading back: Ready means that Harbor stored the spec", func()
 			By("reporting the dropped field, without writing it again")
 			env.harbor.Drop(tt.dropped)
 			patchSpec(ctx, fixture.object, tt.edit)
-			Expect(env.expectFieldsNotStored(ctx, fixture.object)).
+			Expect(env.reconcileExpectingNotStored(ctx, fixture.object)).
 				To(ContainSubstring("did not store spec.%s;", tt.wantField))
-			env.expectNoWrites(func() { env.expectFieldsNotStored(ctx, fixture.object) })
+			env.expectNoWrites(func() { env.reconcileExpectingNotStored(ctx, fixture.object) })
 
 			By("storing the field after Harbor is upgraded")
-			env.harbor.Drop()
+			env.harbor.Drop() // Drop nothing any more.
 			env.harbor.SetVersion(fakeharbor.Development)
-			env.expectReady(ctx, fixture.object)
+			env.reconcileToReady(ctx, fixture.object)
 			Expect(env.drainEvents()).NotTo(ContainSubstring(v1alpha1.EventDriftCorrected))
 		})
 	}
 
+	// Harbor reveals a token only once, so it must be saved although the Robot is not Ready.
 	It("saves the token of a new robot that lacks a field", func(ctx context.Context) {
 		env := openSimulated(ctx, fakeharbor.Release215)
-		env.createReady(ctx, env.project().object)
+		env.createReady(ctx, env.alphaProject())
 		env.harbor.Drop("description")
 
 		robot := withSpec(env.robot("puller"), `"description":"pulls"`)
@@ -128,16 +132,19 @@ var _ = Describe("Reading back: Ready means that Harbor stored the spec", func()
 		token := env.expectValidToken(ctx)
 
 		env.restart()
-		env.expectFieldsNotStored(ctx, robot)
+		env.reconcileExpectingNotStored(ctx, robot)
 		Expect(env.expectValidToken(ctx)).To(Equal(token))
 	})
 
 	It("is quiet about hidden fields, and settings whose old value Harbor still shows", func(ctx context.Context) {
 		env := openSimulated(ctx, fakeharbor.Release212)
+
+		By("setting a parameter that Harbor does not show")
 		gc := env.sampleWith("GCSchedule", `"parameters":{"dry_run":true}`)
 		env.createReady(ctx, gc)
-		env.expectReadyWithoutWrites(ctx, gc)
+		env.reconcileWithoutWrites(ctx, gc)
 
+		By("setting read_only, while Harbor shows the old value as if from its cache")
 		env.harbor.Drop("read_only")
 		env.createReady(ctx, env.sampleResource("Configuration"))
 	})
@@ -153,11 +160,11 @@ func openSimulated(ctx context.Context, version fakeharbor.Version) *stage {
 	return openFor(ctx, GinkgoTB(), harbor)
 }
 
-// expectFieldsNotStored expects a reconcile to report dropped fields, and returns the message.
-func (s *stage) expectFieldsNotStored(ctx context.Context, o lifecycle.Managed) string {
+// reconcileExpectingNotStored expects a reconcile to report dropped fields, and returns the message.
+func (s *stage) reconcileExpectingNotStored(ctx context.Context, resource lifecycle.Managed) string {
 	GinkgoHelper()
 
-	s.reconcile(ctx, o)
+	s.reconcile(ctx, resource)
 
-	return says(o, metav1.ConditionFalse, v1alpha1.ReasonFieldsNotStored)
+	return says(resource, metav1.ConditionFalse, v1alpha1.ReasonFieldsNotStored)
 }

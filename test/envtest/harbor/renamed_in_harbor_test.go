@@ -9,6 +9,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// A resource recognizes its object by id and creation time, so a rename in Harbor is only drift. Both are also
+// recorded in a Secret, which outlives the status.
 var _ = Describe("On any Harbor", func() {
 	DescribeTable("a renamed object gets its name back", func(ctx context.Context, kind string) {
 		env, fixture := begin(ctx, kind)
@@ -19,15 +21,15 @@ var _ = Describe("On any Harbor", func() {
 
 		By("renaming it while the resource has its status")
 		renameInHarbor()
-		env.expectReady(ctx, fixture.object)
-		Expect(env.harbor.Objects(fixture.sort)).To(ConsistOf(HaveKeyWithValue("name", fixture.object.GetName())))
+		env.reconcileToReady(ctx, fixture.object)
+		Expect(env.objectsInHarbor(fixture)).To(ConsistOf(HaveKeyWithValue("name", fixture.object.GetName())))
 
 		By("renaming it while the cluster is restored without status")
 		renameInHarbor()
 		deleteWithoutFinalizer(ctx, fixture.object)
 		fixture = env.samples()[kind]
 		env.createReady(ctx, fixture.object)
-		Expect(env.harbor.Objects(fixture.sort)).To(ConsistOf(HaveKeyWithValue("name", fixture.object.GetName())))
+		Expect(env.objectsInHarbor(fixture)).To(ConsistOf(HaveKeyWithValue("name", fixture.object.GetName())))
 
 		By("renaming it just before the resource is deleted")
 		renameInHarbor()
@@ -55,8 +57,8 @@ var _ = Describe("On any Harbor", func() {
 
 			for range 2 { // The second time, no creation time is on record either.
 				renameAndEraseTime(env, "renamed")
-				env.expectReady(ctx, fixture.object)
-				Expect(env.harbor.Objects(fixture.sort)).To(ConsistOf(HaveKeyWithValue("name", "chat")))
+				env.reconcileToReady(ctx, fixture.object)
+				Expect(env.objectsInHarbor(fixture)).To(ConsistOf(HaveKeyWithValue("name", fixture.object.GetName())))
 			}
 
 			By("deleting it under another name")
@@ -74,14 +76,14 @@ var _ = Describe("On any Harbor", func() {
 			otherTeam := env.otherTeam(ctx)
 			theirs := otherTeam.sampleWith("WebhookPolicy",
 				`"name":"theirs","targets":[{"address":"https://theirs.example.com"}]`)
-			otherTeam.createReady(ctx, withSpec(otherTeam.project().object, adopting), theirs)
+			otherTeam.createReady(ctx, otherTeam.alphaProjectWith(adopting), theirs)
 			Expect(theirs.GetRemoteID()).To(Equal(fixture.object.GetRemoteID()))
 			renameAndEraseTime(env, "theirs")
 
 			By("creating and deleting a policy of our own")
-			env.expectReady(ctx, fixture.object)
+			env.reconcileToReady(ctx, fixture.object)
 			deleteAndExpectCleanup(ctx, env, fixture)
-			otherTeam.expectReadyWithoutWrites(ctx, theirs)
+			otherTeam.reconcileWithoutWrites(ctx, theirs)
 		})
 	})
 })

@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
+// status.ownership.managed lists the fields that the spec has set. Any other value in Harbor may be a person's.
 var _ = Describe("On any Harbor, a field that is removed from a ReplicationPolicy", func() {
 	It("is reset only if it was recorded as managed", func(ctx context.Context) {
 		const (
@@ -21,25 +22,26 @@ var _ = Describe("On any Harbor, a field that is removed from a ReplicationPolic
 
 		By("resetting recorded fields")
 		patchSpec(ctx, policy, removed)
-		env.expectReady(ctx, policy)
-		live := env.harbor.Objects(fixture.sort)[0]
-		for _, field := range []string{"deletion", "override", "speed"} {
+		env.reconcileToReady(ctx, policy)
+		live := env.objectsInHarbor(fixture)[0]
+		for _, field := range []string{"deletion", "override", "speed"} { // The names in Harbor's API.
 			Expect(live[field]).To(BeZero(), "%s in Harbor", field)
 		}
 		expectNoCondition(policy, v1alpha1.ConditionUnmanagedFields)
 
 		By("only reporting fields without a record, as an earlier operator leaves them")
 		patchSpec(ctx, policy, set)
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 		patchSpec(ctx, policy, removed)
 		patchStatus(ctx, policy, `"ownership":{"managed":null}`)
-		for range 2 {
-			env.expectReadyWithoutWrites(ctx, policy)
+		for range 2 { // The report must outlast the reconcile that records the managed fields anew.
+			env.reconcileWithoutWrites(ctx, policy)
 		}
 		expectConditionMessage(policy, v1alpha1.ConditionUnmanagedFields, "replicateDeletion, override, speed;")
 	})
 })
 
+// Harbor replicates only from or to itself. The sample policy pulls from the remote Registry upstream.
 var _ = Describe("A ReplicationPolicy with a source and a destination", func() {
 	It("is accepted only if one of them is this Harbor", func(ctx context.Context) {
 		env, fixture := begin(ctx, "ReplicationPolicy")
@@ -53,10 +55,10 @@ var _ = Describe("A ReplicationPolicy with a source and a destination", func() {
 
 		By("accepting the source alone")
 		patchSpec(ctx, both, `"destinationRegistryRef":null`)
-		env.expectReady(ctx, both)
+		env.reconcileToReady(ctx, both)
 
 		By("accepting this Harbor as the source")
-		self := withSpec(env.registry().object, `"url":"`+env.harbor.URL+`"`)
+		self := withSpec(env.upstreamRegistry(), `"url":"`+env.harbor.URL+`"`)
 		self.SetName("self")
 		env.createReady(ctx, self)
 		push := env.sampleWith("ReplicationPolicy",
@@ -66,6 +68,6 @@ var _ = Describe("A ReplicationPolicy with a source and a destination", func() {
 
 		By("treating that source like none")
 		patchSpec(ctx, push, `"sourceRegistryRef":null`)
-		env.expectReadyWithoutWrites(ctx, push)
+		env.reconcileWithoutWrites(ctx, push)
 	})
 })

@@ -10,13 +10,14 @@ import (
 )
 
 // Each spec applies a resource with a mistake, and shows the shortest way from there to Ready.
+// A mistake in an immutable field takes a new resource, and any other takes one edit.
 var _ = Describe("Correcting a resource", func() {
 	var env *stage
 
 	BeforeEach(func(ctx context.Context) { env = open(ctx) })
 
 	It("replaces a Member with a mistyped name", func(ctx context.Context) {
-		env.createReady(ctx, env.project().object, env.user("alice"))
+		env.createReady(ctx, env.alphaProject(), env.user("alice"))
 		member := func(username string) *v1alpha1.Member {
 			resource := env.sampleResource("Member").(*v1alpha1.Member)
 			resource.Spec.MemberUser = &v1alpha1.MemberUser{Username: username}
@@ -32,36 +33,38 @@ var _ = Describe("Correcting a resource", func() {
 	})
 
 	It("replaces a UserGroupClaim that lacks its distinguished name", func(ctx context.Context) {
+		const ldapGroup = `"groupType":1`
 		const dn = `"ldapGroupDN":"cn=devs,dc=example,dc=com"`
-		claim := env.sampleWith("UserGroupClaim", `"groupType":1`)
+		claim := env.sampleWith("UserGroupClaim", ldapGroup)
 		env.createAndReconcile(ctx, claim)
 
 		err := w.Live.Update(ctx, withSpec(claim, dn))
 		Expect(err).To(MatchError(ContainSubstring("ldapGroupDN: delete this UserGroupClaim and apply it again")))
 
 		env.deleteAndExpectGone(ctx, claim)
-		env.createReady(ctx, env.sampleWith("UserGroupClaim", `"groupType":1,`+dn))
+		env.createReady(ctx, env.sampleWith("UserGroupClaim", ldapGroup+","+dn))
 	})
 
 	It("replaces a Registry whose type allows no proxy cache", func(ctx context.Context) {
-		registry := withSpec(env.registry().object, `"type":"gitlab"`)
+		registry := withSpec(env.upstreamRegistry(), `"type":"gitlab"`)
 		env.createReady(ctx, registry)
 
 		err := w.Live.Update(ctx, withSpec(registry, `"type":"docker-registry"`))
 		Expect(err).To(MatchError(ContainSubstring("cannot be changed")))
 
+		By("replacing it by a docker-registry, which a proxy cache can use")
 		env.deleteAndExpectGone(ctx, registry)
-		env.createReady(ctx, env.registry().object, withSpec(env.project().object, `"registryRef":{"name":"upstream"}`))
+		env.createReady(ctx, env.upstreamRegistry(), env.alphaProjectWith(`"registryRef":{"name":"upstream"}`))
 
 		Expect(env.harbor.Objects("registries")).To(ConsistOf(HaveKeyWithValue("type", "docker-registry")))
 	})
 
 	It("creates an object that was not there to adopt", func(ctx context.Context) {
-		project := withSpec(env.project().object, adopting)
+		project := env.alphaProjectWith(adopting)
 		env.createAndReconcile(ctx, project)
 		Expect(readyMessage(project)).To(ContainSubstring("set creationPolicy to CreateOrAdopt"))
 
-		env.followAdvice(ctx, project, `"creationPolicy":"CreateOrAdopt"`)
+		env.patchToReady(ctx, project, `"creationPolicy":"CreateOrAdopt"`)
 	})
 
 	It("removes a setting that Harbor has locked", func(ctx context.Context) {
@@ -71,16 +74,16 @@ var _ = Describe("Correcting a resource", func() {
 		env.createAndReconcile(ctx, configuration)
 		expectAdvice(configuration, v1alpha1.ReasonConflict, "remove auth_mode from spec.settings")
 
-		env.followAdvice(ctx, configuration, `"settings":{"auth_mode":null}`)
+		env.patchToReady(ctx, configuration, `"settings":{"auth_mode":null}`)
 	})
 
 	It("replicates into another project than a proxy cache", func(ctx context.Context) {
-		cache := withSpec(env.project().object, `"registryRef":{"name":"upstream"}`)
+		cache := env.alphaProjectWith(`"registryRef":{"name":"upstream"}`)
 		policy := env.sampleWith("ReplicationPolicy", `"destNamespace":`+asJSON(cache.GetName()))
-		env.createReady(ctx, env.registry().object, cache, policy)
+		env.createReady(ctx, env.upstreamRegistry(), cache, policy)
 		expectConditionMessage(policy, v1alpha1.ConditionSpecWarning, "is a proxy cache")
 
-		env.followAdvice(ctx, policy, `"destNamespace":"shop"`)
+		env.patchToReady(ctx, policy, `"destNamespace":"shop"`)
 		expectNoCondition(policy, v1alpha1.ConditionSpecWarning)
 	})
 })

@@ -13,13 +13,24 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
+	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
 // These helpers build, store and read resources. Their parameter fields is a JSON object without its outer braces.
 
 // adopting is the spec field that lets a resource take over an existing object.
 const adopting = `"creationPolicy":"Adopt"`
+
+// alphaProject returns a new Project named alpha, to which the samples of a project's contents refer.
+func (s *stage) alphaProject() lifecycle.Managed { return s.project().object }
+
+// upstreamRegistry returns a new Registry named upstream, of the type docker-registry.
+func (s *stage) upstreamRegistry() lifecycle.Managed { return s.registry().object }
+
+// firstScanner returns a new ScannerRegistration named first.
+func (s *stage) firstScanner() lifecycle.Managed { return s.scanner().object }
 
 // sampleResource returns a new sample resource of a kind.
 func (s *stage) sampleResource(kind string) lifecycle.Managed { return s.samples()[kind].object }
@@ -36,6 +47,17 @@ func (fixture sample) withParents() []lifecycle.Managed {
 		resources = append(resources, parent.object)
 	}
 	return append(resources, fixture.object)
+}
+
+// isDeletable reports whether the object goes with its resource. Harbor keeps quotas and settings, for example.
+func (fixture sample) isDeletable() bool { return !fixture.keeps }
+
+// isDeletableKind is isDeletable for use before a stage is open.
+func isDeletableKind(kind string) bool { return (&stage{}).samples()[kind].isDeletable() }
+
+// objectsInHarbor returns all objects of a sample's kind.
+func (s *stage) objectsInHarbor(fixture sample) []fakeharbor.Object {
+	return s.harbor.Objects(fixture.sort)
 }
 
 // withSpec sets fields of a spec, and ignores those that the kind does not have.
@@ -61,6 +83,13 @@ func create(ctx context.Context, resource client.Object) {
 	GinkgoHelper()
 
 	Expect(w.Live.Create(ctx, resource)).To(Succeed())
+}
+
+// addFinalizer sets the operator's finalizer, so that a deleted resource stays.
+func addFinalizer(ctx context.Context, resource client.Object) {
+	GinkgoHelper()
+
+	patch(ctx, resource, `{"metadata":{"finalizers":["`+v1alpha1.Finalizer+`"]}}`)
 }
 
 // requestDeletion deletes a resource without reconciling it, so its finalizer stays.

@@ -15,6 +15,7 @@ import (
 
 // Before 2.14, Harbor leaves the id of a deleted policy in the project's metadata, where it blocks the next policy.
 // The operator therefore removes that id too.
+// Each spec starts with a Ready policy of the project alpha. The simulator plays Harbor 2.12.
 var _ = Describe("On any Harbor, deleting a retention policy", func() {
 	const idPath = "/metadatas/retention_id"
 
@@ -42,25 +43,25 @@ var _ = Describe("On any Harbor, deleting a retention policy", func() {
 		}
 	}
 
-	// deleteInHarbor deletes the policy as a person would, which leaves its id behind.
-	deleteInHarbor := func(ctx context.Context) {
+	// deleteByHandLeavingID deletes the policy as a person would, which leaves its id behind.
+	deleteByHandLeavingID := func(ctx context.Context) {
 		Expect(env.asAdmin().Delete(ctx, policyPath)).To(Succeed())
 		skipUnlessIDIsLeft(ctx)
 	}
 
-	// expectBlocked expects a reconcile to keep both the resource and the id.
-	expectBlocked := func(ctx context.Context) {
+	// reconcileExpectingBlocked expects a reconcile to keep both the resource and the id.
+	reconcileExpectingBlocked := func(ctx context.Context) {
 		GinkgoHelper()
 
 		id := policy.GetRemoteID()
-		env.expectReason(ctx, policy, v1alpha1.ReasonDeletionBlocked)
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonDeletionBlocked)
 		Expect(reload(ctx, policy)).To(BeTrue(), "the resource still exists")
 		Expect(policy.GetRemoteID()).To(Equal(id))
 		Expect(retentionID(ctx)).NotTo(BeEmpty())
 	}
 
-	// expectDeletionFinishes ends all faults, and expects the policy and its id to go and a new policy to work.
-	expectDeletionFinishes := func(ctx context.Context) {
+	// healAndFinishDeletion ends all faults, and expects the policy and its id to go and a new policy to work.
+	healAndFinishDeletion := func(ctx context.Context) {
 		GinkgoHelper()
 
 		env.harbor.Heal()
@@ -81,24 +82,24 @@ var _ = Describe("On any Harbor, deleting a retention policy", func() {
 		policyPath = fmt.Sprintf("/retentions/%d", policy.Status.HarborRetentionID)
 	})
 
-	It("lets the project get another policy", expectDeletionFinishes)
+	It("lets the project get another policy", healAndFinishDeletion)
 
 	It("finishes if only the id was left", func(ctx context.Context) {
-		deleteInHarbor(ctx)
-		expectDeletionFinishes(ctx)
+		deleteByHandLeavingID(ctx)
+		healAndFinishDeletion(ctx)
 	})
 
 	DescribeTable("waits while the id cannot be removed", func(ctx context.Context, status int, wantMessage string) {
 		env.harbor.Fail(fakeharbor.Fault{Path: idPath, Status: status})
 		requestDeletion(ctx, policy)
-		env.reconcile(ctx, policy)
+		env.reconcile(ctx, policy) // Deletes the policy, and fails to remove its id.
 		skipUnlessIDIsLeft(ctx)
 
-		expectBlocked(ctx)
+		reconcileExpectingBlocked(ctx)
 		Expect(readyMessage(policy)).To(ContainSubstring(wantMessage))
 		Expect(env.harbor.Objects("retentions")).To(BeEmpty())
 
-		expectDeletionFinishes(ctx)
+		healAndFinishDeletion(ctx)
 	},
 		Entry("in an outage", http.StatusBadGateway, "remove the id of the deleted policy"),
 		Entry("without the permission", http.StatusForbidden, "needs the permission to delete project metadata"),
@@ -111,8 +112,8 @@ var _ = Describe("On any Harbor, deleting a retention policy", func() {
 		}
 
 		requestDeletion(ctx, policy)
-		expectBlocked(ctx)
-		expectDeletionFinishes(ctx)
+		reconcileExpectingBlocked(ctx)
+		healAndFinishDeletion(ctx)
 	},
 		Entry("when the request fails", fakeharbor.Fault{Method: http.MethodDelete, Status: http.StatusBadGateway}),
 		Entry("when a proxy answers", fakeharbor.Fault{Method: http.MethodDelete, Status: http.StatusOK, Proxy: true}),
@@ -124,19 +125,19 @@ var _ = Describe("On any Harbor, deleting a retention policy", func() {
 
 	It("removes nothing with Orphan", func(ctx context.Context) {
 		patchSpec(ctx, policy, `"deletionPolicy":"Orphan"`)
-		deleteInHarbor(ctx)
+		deleteByHandLeavingID(ctx)
 
 		env.expectNoWrites(func() { env.deleteAndExpectGone(ctx, policy) })
 	})
 
 	It("leaves the policy that replaced it", func(ctx context.Context) {
-		replacement := env.harbor.Objects("retentions")[0]
-		deleteInHarbor(ctx)
+		original := env.harbor.Objects("retentions")[0]
+		deleteByHandLeavingID(ctx)
 		Expect(env.asAdmin().Delete(ctx, "/projects/alpha"+idPath)).To(Succeed())
 
 		id, err := env.asAdmin().Post(ctx, "/retentions", fakeharbor.Object{
 			"algorithm": "or",
-			"scope":     replacement["scope"],
+			"scope":     original["scope"],
 			"trigger":   fakeharbor.Object{"kind": "Schedule", "settings": fakeharbor.Object{"cron": ""}},
 		}, nil)
 		Expect(err).NotTo(HaveOccurred())
@@ -146,20 +147,21 @@ var _ = Describe("On any Harbor, deleting a retention policy", func() {
 	})
 
 	It("is reverted if the resource still exists", func(ctx context.Context) {
-		deleteInHarbor(ctx)
+		deleteByHandLeavingID(ctx)
 
 		env.harbor.Fail(fakeharbor.Fault{Path: idPath, Status: http.StatusBadGateway})
-		env.expectReason(ctx, policy, v1alpha1.ReasonHarborUnavailable)
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonHarborUnavailable)
 
+		By("recreating the policy once the stale id can be removed")
 		env.harbor.Heal()
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 		Expect(env.harbor.Objects("retentions")).To(HaveLen(1))
 	})
 
 	It("does not disturb an import", func(ctx context.Context) {
-		deleteInHarbor(ctx)
+		deleteByHandLeavingID(ctx)
 
-		result, _, imported := env.runImport(ctx, "", "alpha")
+		result, _, imported := env.runImport(ctx, noNamespace, "alpha")
 		Expect(result.Omitted).To(BeEmpty())
 		Expect(imported).To(ContainElement("Project/alpha"))
 		Expect(imported).NotTo(ContainElement(HavePrefix("RetentionPolicy/")))
@@ -168,16 +170,17 @@ var _ = Describe("On any Harbor, deleting a retention policy", func() {
 	It("names the id that another client left, with a cure that works", func(ctx context.Context) {
 		patchSpec(ctx, policy, `"deletionPolicy":"Orphan"`)
 		env.deleteAndExpectGone(ctx, policy)
-		deleteInHarbor(ctx)
+		deleteByHandLeavingID(ctx)
 
 		next := newPolicy()
 		env.expectNoWrites(func() { env.createExpectingReason(ctx, next, v1alpha1.ReasonConflict) })
 
-		cause, cure, _ := strings.Cut(readyMessage(next), "DELETE "+fakeharbor.Prefix)
+		// The message ends with the request that removes the id.
+		cause, advisedPath, _ := strings.Cut(readyMessage(next), "DELETE "+fakeharbor.Prefix)
 		Expect(cause).To(ContainSubstring(`project "alpha" still has retention_id %s`, retentionID(ctx)))
 
-		Expect(env.asAdmin().Delete(ctx, cure)).To(Succeed())
-		env.expectReady(ctx, next)
+		Expect(env.asAdmin().Delete(ctx, advisedPath)).To(Succeed())
+		env.reconcileToReady(ctx, next)
 	})
 })
 

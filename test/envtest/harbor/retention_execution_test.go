@@ -17,6 +17,7 @@ import (
 )
 
 // These helpers let Harbor run a retention policy, to compare what it deletes with a forecast.
+// They name an artifact as the forecast does: "web:latest,v1", or "web@sha256:..." if it has no tag.
 
 // runRetention runs the stored policy, and returns the artifacts that are gone afterwards.
 func (s *stage) runRetention(ctx context.Context) []string {
@@ -50,7 +51,8 @@ func simulatedRun(ctx context.Context, images []image, immutable string, rules [
 
 	post("/projects", fakeharbor.Object{"project_name": "alpha"})
 	addImages(env.harbor, time.Now(), images...)
-	if rule := keepTags(immutable); immutable != "" {
+	if immutable != "" {
+		rule := keepTags(immutable) // An immutable tag rule has the same selectors as a retention rule.
 		post("/projects/1/immutabletagrules", fakeharbor.Object{
 			"tag_selectors":   rule.Tags,
 			"scope_selectors": rule.Scope,
@@ -120,9 +122,10 @@ func (s *stage) checkModelOnRealHarbor(
 		}, nil)
 		Expect(err).NotTo(HaveOccurred())
 
-		named := s.dryRun(ctx)
-		Expect(named).To(ContainElements(deleted(rules, true)), asJSON(rules))
-		Expect(deleted(rules, false)).To(ContainElements(named), asJSON(rules))
+		deletedInDryRun := s.dryRun(ctx)
+		surelyDeleted, possiblyDeleted := deleted(rules, tiedImagesStay), deleted(rules, tiedImagesGo)
+		Expect(deletedInDryRun).To(ContainElements(surelyDeleted), asJSON(rules))
+		Expect(possiblyDeleted).To(ContainElements(deletedInDryRun), asJSON(rules))
 		s.harbor.Remove("retentions")
 
 		// Before 2.14, the id of the deleted policy would block the next one.
@@ -157,7 +160,8 @@ func (s *stage) dryRun(ctx context.Context) []string {
 	return sortedTags(names)
 }
 
-// deletedInLog names the artifacts that the table in a task's log marks DEL.
+// deletedInLog names the artifacts that the table in a task's log marks DEL. A row looks like
+// "| sha256:3 | prod | image | ... | DEL |".
 func deletedInLog(repository, log string) []string {
 	var names []string
 	for line := range strings.Lines(log) {

@@ -11,7 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// No schedule runs during a test.
+// Schedules so rare that none runs during a test. Harbor's cron format begins with the seconds.
 const (
 	noSchedule = ""
 	yearly     = "0 0 0 1 1 *"
@@ -42,7 +42,8 @@ func keepNewestOf(count int, pattern string) keepRule {
 // keepTags returns a rule that always retains the tags that match a pattern.
 func keepTags(pattern string) keepRule { return keep("always", 0, pattern, "**") }
 
-// keep returns a rule. A pattern that begins with "!" excludes.
+// keep returns a rule with one of Harbor's templates, whose count is a number of images or days.
+// A pattern that begins with "!" excludes.
 func keep(template string, count int, tags, repositories string) keepRule {
 	selector := func(pattern, matches, excludes string) []v1alpha1.Selector {
 		if rest, negated := strings.CutPrefix(pattern, "!"); negated {
@@ -87,8 +88,8 @@ func (s *stage) makeImmutable(ctx context.Context, pattern string) {
 	s.createReady(ctx, s.sampleWith("ImmutableTagRule", `"tagSelectors":`+asJSON(keepTags(pattern).Tags)))
 }
 
-// storedRetention returns the rules and the schedule in Harbor.
-func (s *stage) storedRetention() (rules []keepRule, cron string) {
+// retentionInHarbor returns the rules and the schedule in Harbor.
+func (s *stage) retentionInHarbor() (rules []keepRule, cron string) {
 	GinkgoHelper()
 
 	var policies []struct {
@@ -100,6 +101,7 @@ func (s *stage) storedRetention() (rules []keepRule, cron string) {
 		return nil, ""
 	}
 
+	// Make a rule without parameters equal to what keep returns.
 	for i, rule := range policies[0].Rules {
 		if rule.Params == nil {
 			policies[0].Rules[i].Params = map[string]int{}
@@ -108,17 +110,17 @@ func (s *stage) storedRetention() (rules []keepRule, cron string) {
 	return policies[0].Rules, policies[0].Trigger.Settings.Cron
 }
 
-// storedSchedule returns the schedule in Harbor.
-func (s *stage) storedSchedule() string {
-	_, cron := s.storedRetention()
+// scheduleInHarbor returns the schedule in Harbor.
+func (s *stage) scheduleInHarbor() string {
+	_, cron := s.retentionInHarbor()
 	return cron
 }
 
-// expectScheduleShown expects status.schedule to be the schedule in Harbor.
-func (s *stage) expectScheduleShown(policy *v1alpha1.RetentionPolicy) {
+// expectStatusShowsHarborSchedule expects status.schedule to be the schedule in Harbor.
+func (s *stage) expectStatusShowsHarborSchedule(policy *v1alpha1.RetentionPolicy) {
 	GinkgoHelper()
 
-	_, cron := s.storedRetention()
+	_, cron := s.retentionInHarbor()
 	if policy.GetRemoteID() == "" {
 		cron = "" // The policy in Harbor is not that of the resource.
 	}

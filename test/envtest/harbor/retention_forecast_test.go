@@ -15,7 +15,8 @@ import (
 )
 
 // The forecast in a RetentionPolicy's status says what the next scheduled run deletes. Each spec starts 40 minutes
-// before that run, on a clock of its own.
+// before that run, on a clock of its own. A run deletes every image that no rule keeps. A policy is held, which means
+// kept from Harbor, if it exceeds spec.maxDeletions, or deletes more while one of its rules matches nothing.
 var _ = Describe("On any Harbor, the forecast", func() {
 	var (
 		env *stage
@@ -29,13 +30,13 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		var images []image
 		for _, tag := range tags {
 			age -= time.Minute
-			images = append(images, image{repository: "web", tags: tag, pushed: age})
+			images = append(images, image{repository: "web", tags: tag, pushedAgo: age})
 		}
-		env.push(ctx, images...)
+		env.pushImages(ctx, images...)
 	}
 
-	// reconcileAndWait moves the clock to the next reconcile that the operator asks for, and returns that pause.
-	reconcileAndWait := func(ctx context.Context, policy lifecycle.Managed) time.Duration {
+	// reconcileAndAdvanceClock moves the clock by the pause that the reconcile asks for, and returns that pause.
+	reconcileAndAdvanceClock := func(ctx context.Context, policy lifecycle.Managed) time.Duration {
 		result, err := env.pass(ctx, kindNameOf(policy), policy)
 		Expect(err).NotTo(HaveOccurred())
 		now = now.Add(result.RequeueAfter)
@@ -45,7 +46,7 @@ var _ = Describe("On any Harbor, the forecast", func() {
 	// expectNextRunDeletes checks the forecast, and on a real Harbor also a dry run.
 	expectNextRunDeletes := func(ctx context.Context, policy *v1alpha1.RetentionPolicy, deleted ...string) {
 		GinkgoHelper()
-		env.expectScheduleShown(policy)
+		env.expectStatusShowsHarborSchedule(policy)
 		Expect(policy.Status.Forecast.Artifacts).To(Equal(deleted))
 		if usesRealHarbor() {
 			Expect(env.dryRun(ctx)).To(Equal(deleted))
@@ -58,7 +59,7 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		age = time.Hour
 		env.settings.Now = func() time.Time { return now }
 		env.restart()
-		env.createReady(ctx, env.project().object)
+		env.createReady(ctx, env.alphaProject())
 	})
 
 	It("lets a safer policy through although its new rule matches nothing", func(ctx context.Context) {
@@ -68,13 +69,13 @@ var _ = Describe("On any Harbor, the forecast", func() {
 
 		By("keeping more images")
 		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(4), keepTags("release-*")))
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 		expectNextRunDeletes(ctx, policy, "web:b1")
 
 		By("removing the schedule")
 		patchSpec(ctx, policy, retentionSpec(noSchedule, keepNewest(4), keepTags("stable-*")))
-		env.expectReady(ctx, policy)
-		Expect(env.storedSchedule()).To(BeEmpty())
+		env.reconcileToReady(ctx, policy)
+		Expect(env.scheduleInHarbor()).To(BeEmpty())
 	})
 
 	It("warns of what a change newly deletes, until the run", func(ctx context.Context) {
@@ -85,7 +86,7 @@ var _ = Describe("On any Harbor, the forecast", func() {
 
 		By("keeping only the newest image")
 		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(1)))
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 		Expect(env.drainEvents()).To(MatchRegexp("(?s)Warning DeletesMore .*" +
 			"3 of them were kept until now, such as web:v1, web:v2, web:x1.*Normal Updated"))
 		expectNextRunDeletes(ctx, policy, "web:v1", "web:v2", "web:x1")
@@ -93,11 +94,11 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		By("still comparing a further change with the original rules")
 		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(2)))
 		env.reconcile(ctx, policy)
-		expectConditionMessage(policy, v1alpha1.ConditionDeletesMore, "2 of them")
+		expectConditionMessage(policy, v1alpha1.ConditionDeletesMore, "2 of them") // v1 and v2.
 
 		By("dropping the warning after the run")
 		now = nextRun.Add(time.Minute)
-		env.expectReadyWithoutWrites(ctx, policy)
+		env.reconcileWithoutWrites(ctx, policy)
 		expectNoCondition(policy, v1alpha1.ConditionDeletesMore)
 	})
 
@@ -112,7 +113,7 @@ var _ = Describe("On any Harbor, the forecast", func() {
 
 		By("raising the limit")
 		patchSpec(ctx, policy, `"maxDeletions":4`)
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 		Expect(conditionOf(policy, v1alpha1.ConditionDeletesMore).Reason).To(Equal(v1alpha1.ReasonScheduledRun))
 		expectNextRunDeletes(ctx, policy, "web:latest", "web:pr-1", "web:v1.0.0", "web:v2.0.0")
 	})
@@ -121,26 +122,26 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		By("accepting release_* in an empty project")
 		policy := env.retentionPolicy(`"maxDeletions":2,` + retentionSpec(yearly, keepNewest(1), keepTags("release_*")))
 		env.createReady(ctx, policy)
-		Expect(reconcileAndWait(ctx, policy)).To(Equal(25 * time.Minute))
+		Expect(reconcileAndAdvanceClock(ctx, policy)).To(Equal(25*time.Minute), "until 15 minutes before the run")
 
 		By("warning while the deletions are within the limit")
 		push(ctx, "release-1", "release-2", "m1")
-		env.expectNoWrites(func() { reconcileAndWait(ctx, policy) })
+		env.expectNoWrites(func() { reconcileAndAdvanceClock(ctx, policy) })
 		Expect(env.drainEvents()).To(ContainSubstring("Warning RuleUnmatched spec.rules[1] matches nothing"))
 		expectNextRunDeletes(ctx, policy, "web:release-1", "web:release-2")
 
 		By("removing the schedule once they exceed it")
 		push(ctx, "m2")
 		Expect(now).To(BeTemporally("<", nextRun))
-		for range 2 {
-			env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
-			Expect(env.storedSchedule()).To(BeEmpty())
+		for range 2 { // The second reconcile must not bring the schedule back.
+			env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld)
+			Expect(env.scheduleInHarbor()).To(BeEmpty())
 			Expect(policy.Status.Schedule).To(BeEmpty())
 		}
 
 		By("correcting the pattern")
 		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(1), keepTags("release-*")))
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 		expectNextRunDeletes(ctx, policy, "web:m1")
 	})
 
@@ -151,28 +152,28 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		env.harbor.Requests() // Forget the requests so far.
 
 		patchSpec(ctx, policy, retentionSpec(noSchedule, keepNewest(1)))
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 
 		Expect(strings.Join(env.harbor.Requests(), " ")).
 			To(MatchRegexp("PUT .*/artifacts.*PUT "), "a write comes before the artifacts are read")
-		Expect(env.storedSchedule()).To(BeEmpty())
+		Expect(env.scheduleInHarbor()).To(BeEmpty())
 	})
 
 	It("removes the schedule if tags lose their immutability and exceed the limit", func(ctx context.Context) {
 		push(ctx, "v1", "v2", "v3")
-		rule := env.sampleResource("ImmutableTagRule")
+		rule := env.sampleResource("ImmutableTagRule") // Protects v*.
 		policy := env.retentionPolicy(`"maxDeletions":1,` + retentionSpec(yearly, keepNewest(1)))
 		env.createReady(ctx, rule, policy)
 
 		By("deleting the immutable tag rule")
 		env.deleteAndExpectGone(ctx, rule)
-		reconcileAndWait(ctx, policy)
-		Expect(env.storedSchedule()).To(Equal(yearly))
+		reconcileAndAdvanceClock(ctx, policy)
+		Expect(env.scheduleInHarbor()).To(Equal(yearly), "no forecast is due yet")
 
 		By("noticing that at the next forecast, before the run")
 		Expect(now).To(BeTemporally("<", nextRun))
-		env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
-		Expect(env.storedSchedule()).To(BeEmpty())
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld)
+		Expect(env.scheduleInHarbor()).To(BeEmpty())
 	})
 
 	It("shows the schedule that runs during a dry run, and removes it with the trigger", func(ctx context.Context) {
@@ -189,7 +190,7 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		By("removing the trigger during the dry run")
 		patchSpec(ctx, policy, retentionSpec(noSchedule, keepNewest(5)))
 		env.reconcile(ctx, policy)
-		rules, cron := env.storedRetention()
+		rules, cron := env.retentionInHarbor()
 		Expect(rules).To(Equal([]keepRule{keepNewest(1)}))
 		Expect(cron).To(BeEmpty(), "the schedule in Harbor")
 		Expect(policy.Status.Schedule).To(BeEmpty())
@@ -202,7 +203,7 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		push(ctx, "v1", "v2")
 		patchStatus(ctx, policy, `"schedule":null,"forecast":null,"nextForecast":null,"earlierRules":null`)
 
-		env.expectReadyWithoutWrites(ctx, policy)
+		env.reconcileWithoutWrites(ctx, policy)
 
 		expectNextRunDeletes(ctx, policy, "web:v1")
 		expectNoCondition(policy, v1alpha1.ConditionDeletesMore)
@@ -217,37 +218,37 @@ var _ = Describe("On any Harbor, the forecast", func() {
 
 		By("applying rules that keep more")
 		patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(3), keepTags("v*"), keepTags("x*")))
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 		expectConditionMessage(policy, v1alpha1.ConditionArtifactsUnchecked, "403")
 
 		By("holding rules that may keep less")
 		patchSpec(ctx, policy, retentionSpec(yearly, keepTags("x*")))
-		env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld)
 		for _, wantPause := range []time.Duration{time.Minute, time.Minute, 2 * time.Minute, 4 * time.Minute} {
-			Expect(reconcileAndWait(ctx, policy)).To(Equal(wantPause))
+			Expect(reconcileAndAdvanceClock(ctx, policy)).To(Equal(wantPause))
 		}
 
 		By("removing the schedule although the rules are held")
 		patchSpec(ctx, policy, `"trigger":null`)
-		env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
-		Expect(env.storedSchedule()).To(BeEmpty())
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld)
+		Expect(env.scheduleInHarbor()).To(BeEmpty())
 	})
 
 	It("reports an immutable tag rule that matches nothing, until it does", func(ctx context.Context) {
 		rule := env.sampleWith("ImmutableTagRule", `"template":"repoMatches"`)
 		env.createReady(ctx, rule)
 		Expect(conditionOf(rule, v1alpha1.ConditionRuleUnmatched)).To(BeZero(), "in an empty project")
-		reconcileAndWait(ctx, rule)
+		reconcileAndAdvanceClock(ctx, rule)
 
 		By("pushing a tag that the rule's pattern v* does not match")
 		push(ctx, "1.0.0")
-		reconcileAndWait(ctx, rule)
+		reconcileAndAdvanceClock(ctx, rule)
 		Expect(env.drainEvents()).To(ContainSubstring(
 			"Warning RuleUnmatched the rule matches no tag of the project, so tags such as web:1.0.0"))
 
 		By("pushing a tag that it matches")
 		push(ctx, "v1")
-		Expect(reconcileAndWait(ctx, rule)).To(BeZero(), "the pause until another check")
+		Expect(reconcileAndAdvanceClock(ctx, rule)).To(BeZero(), "the pause until another check")
 		expectNoCondition(rule, v1alpha1.ConditionRuleUnmatched)
 	})
 })

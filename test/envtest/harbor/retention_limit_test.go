@@ -15,8 +15,13 @@ import (
 )
 
 // The policy keeps the newest of two images and allows one deletion, so a third image exceeds its limit. Each spec
-// starts at the operator's last forecast before the scheduled run.
+// starts when the last forecast is due that can still remove the schedule. One more follows as the run starts, and
+// can only stop it. Time passes only in reconcileAndAdvanceClock, and while Harbor lists the artifacts.
 var _ = Describe("The limit of a retention policy", func() {
+	const (
+		listingTime  = 37 * time.Second
+		safetyMargin = 30 * time.Second // How long before the run the schedule must be gone.
+	)
 	var (
 		env    *stage
 		policy *v1alpha1.RetentionPolicy
@@ -27,7 +32,7 @@ var _ = Describe("The limit of a retention policy", func() {
 	// push adds an image that is newer than all others.
 	push := func(ctx context.Context, tag string) {
 		age := time.Hour - time.Duration(len(env.harbor.Objects("artifacts")))*time.Minute
-		env.push(ctx, image{repository: "web", tags: tag, pushed: age})
+		env.pushImages(ctx, image{repository: "web", tags: tag, pushedAgo: age})
 	}
 
 	// startRun lets Harbor report a run in progress.
@@ -40,8 +45,8 @@ var _ = Describe("The limit of a retention policy", func() {
 		})
 	}
 
-	// reconcileAndWait moves the clock to the next reconcile that the operator asks for.
-	reconcileAndWait := func(ctx context.Context) {
+	// reconcileAndAdvanceClock moves the clock to the next reconcile that the operator asks for.
+	reconcileAndAdvanceClock := func(ctx context.Context) {
 		result, err := env.pass(ctx, "RetentionPolicy", policy)
 		Expect(err).NotTo(HaveOccurred())
 		now = now.Add(result.RequeueAfter)
@@ -61,41 +66,41 @@ var _ = Describe("The limit of a retention policy", func() {
 		}
 		env.restart()
 
-		// Each listing of the artifacts takes 37 seconds.
+		// A listing takes longer than the margin, so the operator has to allow for it.
 		checkAgainstOpenAPI := env.harbor.Inspect
 		env.harbor.Inspect = func(r *http.Request) {
 			checkAgainstOpenAPI(r)
 			if strings.HasSuffix(r.URL.Path, "/artifacts") {
 				clock.Lock()
 				defer clock.Unlock()
-				now = now.Add(37 * time.Second)
+				now = now.Add(listingTime)
 			}
 		}
 
 		push(ctx, "b1")
 		push(ctx, "b2")
 		policy = env.retentionPolicy(`"maxDeletions":1,` + retentionSpec(yearly, keepNewest(1)))
-		env.createReady(ctx, env.project().object, policy)
-		reconcileAndWait(ctx)
+		env.createReady(ctx, env.alphaProject(), policy)
+		reconcileAndAdvanceClock(ctx)
 	})
 
 	It("removes the schedule in time although reading the project is slow", func(ctx context.Context) {
 		push(ctx, "b3")
 
-		env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld)
 
-		Expect(now).To(BeTemporally("<=", nextRun.Add(-30*time.Second)))
+		Expect(now).To(BeTemporally("<=", nextRun.Add(-safetyMargin)))
 		Expect(policy.Status.Schedule).To(BeEmpty())
 	})
 
 	It("stops the scheduled run, and no other, after a push at the last moment", func(ctx context.Context) {
-		reconcileAndWait(ctx)
+		reconcileAndAdvanceClock(ctx) // To the start of the run.
 		Expect(now).To(BeTemporally("~", nextRun, 5*time.Second))
 		push(ctx, "b3")
 		startRun("Schedule")
 		startRun("Manual")
 
-		env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld)
 
 		Expect(env.harbor.Objects("executions")).
 			To(HaveExactElements(HaveKeyWithValue("status", "Stopped"), HaveKeyWithValue("status", "Running")))
@@ -104,24 +109,24 @@ var _ = Describe("The limit of a retention policy", func() {
 	})
 
 	It("stops the run at a second attempt", func(ctx context.Context) {
-		reconcileAndWait(ctx)
+		reconcileAndAdvanceClock(ctx) // To the start of the run.
 		push(ctx, "b3")
 		startRun("Schedule")
 
 		By("failing to reach the run")
 		env.harbor.Fail(fakeharbor.Fault{Path: "/executions", Status: http.StatusBadGateway})
-		env.expectReason(ctx, policy, v1alpha1.ReasonHarborUnavailable)
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonHarborUnavailable)
 
 		By("stopping it once Harbor answers")
 		env.harbor.Heal()
-		env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld)
 		Expect(env.harbor.Objects("executions")).To(HaveExactElements(HaveKeyWithValue("status", "Stopped")))
 	})
 
 	It("leaves a run within the limit alone", func(ctx context.Context) {
-		reconcileAndWait(ctx)
+		reconcileAndAdvanceClock(ctx) // To the start of the run.
 		startRun("Schedule")
 
-		env.expectReadyWithoutWrites(ctx, policy)
+		env.reconcileWithoutWrites(ctx, policy)
 	})
 })

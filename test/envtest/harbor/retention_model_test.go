@@ -13,7 +13,13 @@ import (
 )
 
 // This file is a plain model of Harbor's retention, which shares no code with the operator's forecast. It knows no
-// indexes or signatures.
+// indexes or signatures. A run deletes an image if an enabled rule covers its repository and no rule retains it.
+
+// The values of the parameter tiesStay.
+const (
+	tiedImagesStay = true
+	tiedImagesGo   = false
+)
 
 // deletedBy names the images that a run deletes after a wait. Tags that match the pattern immutable stay. Images that
 // tie for a rule's last places either all stay or all go, and a real run lies between the two.
@@ -36,6 +42,7 @@ func deletedBy(rules []keepRule, images []image, immutable string, wait time.Dur
 }
 
 // retained returns the images of one repository that the rule keeps.
+// A template with "Days" keeps those up to an age, one with "latest" a number of the youngest, and "always" all.
 func (r keepRule) retained(images []image, repository string, wait time.Duration, tiesStay bool) []image {
 	count := r.Params[r.Template]
 	selected := slices.DeleteFunc(slices.Clone(images), func(img image) bool {
@@ -47,33 +54,34 @@ func (r keepRule) retained(images []image, repository string, wait time.Duration
 	}
 
 	return slices.DeleteFunc(slices.Clone(selected), func(img image) bool {
-		ahead := 0
+		rankedHigher := 0
 		for _, other := range selected {
 			losesTie := !tiesStay && other != img && r.ageOf(other) == r.ageOf(img)
 			if r.ageOf(other) < r.ageOf(img) || losesTie {
-				ahead++
+				rankedHigher++
 			}
 		}
-		return ahead >= count
+		return rankedHigher >= count
 	})
 }
 
 // ageOf returns the age by which the rule ranks an image. An image that was never pulled ranks last by pull.
 func (r keepRule) ageOf(img image) time.Duration {
-	pulled := cmp.Or(img.pulled, math.MaxInt64)
+	pulled := cmp.Or(img.pulledAgo, math.MaxInt64)
 	switch {
 	case strings.Contains(r.Template, "Pull"):
 		return pulled
 	case r.Template == "latestActiveK":
-		return min(img.pushed, pulled)
+		return min(img.pushedAgo, pulled)
 	}
-	return img.pushed
+	return img.pushedAgo
 }
 
 // selects reports whether a selector takes one of the names. No names stand for an untagged image.
 func selects(selector v1alpha1.Selector, names ...string) bool {
 	excludes := selector.Decoration == "excludes" || selector.Decoration == "repoExcludes"
 	if len(names) == 0 {
+		// Extras is empty, {"untagged":true} or {"untagged":false}. An excluding selector inverts the last two.
 		return selector.Extras == "" || strings.Contains(selector.Extras, "true") != excludes
 	}
 	return slices.ContainsFunc(names, func(name string) bool {

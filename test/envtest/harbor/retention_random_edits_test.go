@@ -20,11 +20,13 @@ import (
 
 // Each seed edits a policy eight times. The model in retention_model_test.go says what each version deletes.
 var _ = Describe("On any Harbor, a random retention change", func() {
+	const editsPerSeed = 8
+
 	for seed := range seedCount(4) {
 		It(fmt.Sprintf("is held only if it deletes more, and warns first, seed %d", seed), func(ctx context.Context) {
 			run := newRetentionRun(ctx, seed)
-			policies := [][]keepRule{{run.rule(), run.rule()}}
-			for len(policies) < 8 {
+			policies := [][]keepRule{{run.randomRule(), run.randomRule()}}
+			for len(policies) < editsPerSeed {
 				policies = append(policies, run.edited(policies[len(policies)-1]))
 			}
 			run.checkModelOnRealHarbor(ctx, run.alpha, policies, func(rules []keepRule, tiesStay bool) []string {
@@ -32,32 +34,34 @@ var _ = Describe("On any Harbor, a random retention change", func() {
 			})
 
 			for _, rules := range policies {
-				run.change(ctx, rules)
+				run.applyAndCheck(ctx, rules)
 			}
 		})
 	}
 })
 
-// change applies rules with a random trigger, limit and dryRun, and checks Harbor and the status against the model.
-func (run *retentionRun) change(ctx context.Context, rules []keepRule) {
+// applyAndCheck applies rules with a random trigger, limit and dryRun, and compares the result with the model.
+func (run *retentionRun) applyAndCheck(ctx context.Context, rules []keepRule) {
 	policy := run.policy
-	cron := oneOf(run.random, "", run.schedules[0], run.schedules[0], run.schedules[0], run.schedules[1])
+	inOneDay, inTwoDays := run.schedules[0], run.schedules[1]
+	cron := oneOf(run.random, noSchedule, inOneDay, inOneDay, inOneDay, inTwoDays)
 	limit := oneOf(run.random, "null", "null", "null", "2", "5")
 	dryRun := run.random.IntN(8) == 0
 	fields := fmt.Sprintf(`"maxDeletions":%s,"dryRun":%t,%s`, limit, dryRun, retentionSpec(cron, rules...))
 	By("applying " + fields)
 
-	before, earlierSchedule := run.storedRetention()
+	before, earlierSchedule := run.retentionInHarbor()
 	inEffect := before
-	if earlierSchedule == "" && cron != "" {
-		inEffect = nil
+	if earlierSchedule == noSchedule && cron != noSchedule {
+		inEffect = nil // Without a schedule, the earlier rules deleted nothing.
 	}
 
 	// The earlier rules kept newlyDeleted for certain, and perhapsNewlyDeleted if those images won a tie.
-	newlyDeleted := without(run.deleted(rules, cron), run.deleted(inEffect, cron))
-	surelyDeletedBefore := deletedBy(inEffect, run.images, run.immutable, run.untilRun(cron), true)
-	perhapsNewlyDeleted := without(run.deleted(rules, cron), surelyDeletedBefore)
+	newlyDeleted := without(run.mayDelete(rules, cron), run.mayDelete(inEffect, cron))
+	surelyDeletedBefore := deletedBy(inEffect, run.images, run.immutable, run.untilRun(cron), tiedImagesStay)
+	perhapsNewlyDeleted := without(run.mayDelete(rules, cron), surelyDeletedBefore)
 
+	// Apply the change. If the operator holds it back, accept it half of the time.
 	run.drainEvents()
 	earlierWarning := conditionOf(policy, v1alpha1.ConditionDeletesMore).Message
 	patchSpec(ctx, policy, fields)
@@ -66,31 +70,32 @@ func (run *retentionRun) change(ctx context.Context, rules []keepRule) {
 		patchSpec(ctx, policy, `"acceptRules":"`+policy.Status.Held.Digest+`"`)
 		run.reconcile(ctx, policy)
 	}
-	after, schedule := run.storedRetention()
+	after, schedule := run.retentionInHarbor()
 
 	applied := asJSON(after) == asJSON(rules)
 	deletesNoMore := len(perhapsNewlyDeleted) == 0 || asJSON(inEffect) == asJSON(rules)
 	if deletesNoMore && !dryRun {
 		Expect(applied).To(BeTrue(), "a change that deletes nothing more is never held: %s", readyMessage(policy))
 	}
-	if cron == "" {
+	if cron == noSchedule {
 		Expect(schedule).To(BeEmpty(), "removing the trigger always applies")
 	}
 
-	if len(newlyDeleted) > 0 && applied && schedule != "" {
+	if len(newlyDeleted) > 0 && applied && schedule != noSchedule {
 		Expect(run.warnedBeforeWrite.Load()).To(BeTrue(), "what is newly deleted is told before it is armed")
 		Expect(sortedTags(policy.Status.Forecast.NewlyDeletedArtifacts)).To(ContainElements(newlyDeleted))
 		run.expectNewlyDeletedCount(earlierWarning, len(newlyDeleted), len(perhapsNewlyDeleted))
 	}
 
+	// A held change names what it would delete.
 	if policy.Status.Held != nil && !applied {
-		Expect(sortedTags(policy.Status.Held.Artifacts)).To(Equal(run.deleted(rules, cron)))
+		Expect(sortedTags(policy.Status.Held.Artifacts)).To(Equal(run.mayDelete(rules, cron)))
 	}
 
-	run.expectScheduleShown(policy)
-	if schedule != "" {
+	run.expectStatusShowsHarborSchedule(policy)
+	if schedule != noSchedule {
 		Expect(sortedTags(policy.Status.Forecast.Artifacts)).
-			To(Equal(run.deleted(after, schedule)), "the status shows what the next run deletes")
+			To(Equal(run.mayDelete(after, schedule)), "the status shows what the next run deletes")
 		if policy.Spec.MaxDeletions != nil {
 			Expect(policy.Status.Forecast.MostDeleted()).To(BeNumerically("<=", *policy.Spec.MaxDeletions))
 		}
@@ -129,7 +134,7 @@ type retentionRun struct {
 // newRetentionRun pushes ten images of random ages, perhaps protects some, and creates a policy.
 func newRetentionRun(ctx context.Context, seed uint64) *retentionRun {
 	run := &retentionRun{stage: open(ctx), random: rand.New(rand.NewPCG(seed, 2))}
-	run.alpha = run.project().object.(*v1alpha1.Project)
+	run.alpha = run.alphaProject().(*v1alpha1.Project)
 	run.createReady(ctx, run.alpha)
 
 	tags := []string{"v1", "v2", "v2.1,latest", "pr-1", "pr-2", "pr-3,v3", "release-1", "main", "", ""}
@@ -138,14 +143,14 @@ func newRetentionRun(ctx context.Context, seed uint64) *retentionRun {
 		img := image{
 			repository: oneOf(run.random, "web", "web", "team/api"),
 			tags:       tags[place],
-			pushed:     time.Duration(24*i+12) * time.Hour,
+			pushedAgo:  time.Duration(24*i+12) * time.Hour,
 		}
 		if run.random.IntN(2) == 0 {
-			img.pulled = time.Duration(24*run.random.IntN(i+1)+6)*time.Hour + time.Duration(i)*time.Minute
+			img.pulledAgo = time.Duration(24*run.random.IntN(i+1)+6)*time.Hour + time.Duration(i)*time.Minute
 		}
 		run.images = append(run.images, img)
 	}
-	run.push(ctx, run.images...)
+	run.pushImages(ctx, run.images...)
 
 	for days := range 2 {
 		run.schedules = append(run.schedules, time.Now().UTC().AddDate(0, 0, days+1).Format(cronLayout))
@@ -154,7 +159,7 @@ func newRetentionRun(ctx context.Context, seed uint64) *retentionRun {
 	if run.immutable != "" {
 		run.createReady(ctx, run.sampleWith("ImmutableTagRule", `"tagSelectors":[{"pattern":"`+run.immutable+`"}]`))
 	}
-	run.policy = run.retentionPolicy(retentionSpec(noSchedule, run.rule()))
+	run.policy = run.retentionPolicy(retentionSpec(noSchedule, run.randomRule()))
 	create(ctx, run.policy)
 
 	checkAgainstOpenAPI := run.harbor.Inspect
@@ -169,9 +174,9 @@ func newRetentionRun(ctx context.Context, seed uint64) *retentionRun {
 	return run
 }
 
-// deleted returns what the next run of a schedule may delete, or without one a run now.
-func (run *retentionRun) deleted(rules []keepRule, cron string) []string {
-	return deletedBy(rules, run.images, run.immutable, run.untilRun(cron), false)
+// mayDelete returns what the next run of a schedule may delete, or without one a run now.
+func (run *retentionRun) mayDelete(rules []keepRule, cron string) []string {
+	return deletedBy(rules, run.images, run.immutable, run.untilRun(cron), tiedImagesGo)
 }
 
 // untilRun returns the time until a schedule runs, which is zero without a schedule.
@@ -179,8 +184,8 @@ func (run *retentionRun) untilRun(cron string) time.Duration {
 	return time.Duration(slices.Index(run.schedules, cron)+1) * 24 * time.Hour
 }
 
-// rule returns a random rule.
-func (run *retentionRun) rule() keepRule {
+// randomRule returns a random rule.
+func (run *retentionRun) randomRule() keepRule {
 	template := oneOf(run.random, "always", "always", "latestPushedK", "latestPushedK", "latestPulledN",
 		"latestActiveK", "nDaysSinceLastPush", "nDaysSinceLastPull", "lastXDays")
 	count := run.random.IntN(6)
@@ -196,15 +201,15 @@ func (run *retentionRun) rule() keepRule {
 func (run *retentionRun) edited(rules []keepRule) []keepRule {
 	rules = slices.Clone(rules)
 	i := run.random.IntN(len(rules))
-	switch run.random.IntN(7) {
+	switch run.random.IntN(7) { // The last choice changes nothing.
 	case 0, 1:
-		rules = append(rules, run.rule())
+		rules = append(rules, run.randomRule())
 	case 2:
 		if len(rules) > 1 {
 			rules = slices.Delete(rules, i, i+1)
 		}
 	case 3:
-		rules[i] = run.rule()
+		rules[i] = run.randomRule()
 	case 4:
 		rules[i].Disabled = !rules[i].Disabled
 	case 5:

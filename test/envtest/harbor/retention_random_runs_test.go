@@ -16,21 +16,24 @@ import (
 )
 
 // Each seed pushes random images, replaces one random policy by another, and lets Harbor run it.
+// Images may tie for a rule's last places, so the forecast names every candidate and the run may delete fewer.
 var _ = Describe("On any Harbor, a run that deletes", func() {
 	for seed := range seedCount(8) {
 		It(fmt.Sprintf("deletes nothing that the forecast does not name, seed %d", seed), func(ctx context.Context) {
 			env := open(ctx)
-			env.createReady(ctx, env.project().object)
+			env.createReady(ctx, env.alphaProject())
 
 			random := rand.New(rand.NewPCG(seed, 3))
 			images := randomImages(random)
+
+			// The pattern of an immutable tag rule, if any. A leading "!" excludes.
 			immutable := oneOf(random, "", "v1*", "!pr-*", "!{pr-*,v*}")
 			earlier, rules := randomRules(random), randomRules(random)
 			if random.IntN(2) == 0 {
-				earlier = append(earlier[1:], rules[0])
+				earlier = append(earlier[1:], rules[0]) // Let both policies share a rule.
 			}
 			GinkgoWriter.Printf("immutable %q\nearlier %s\nrules %s\n", immutable, asJSON(earlier), asJSON(rules))
-			env.push(ctx, images...)
+			env.pushImages(ctx, images...)
 			if immutable != "" {
 				env.makeImmutable(ctx, immutable)
 			}
@@ -38,10 +41,12 @@ var _ = Describe("On any Harbor, a run that deletes", func() {
 			By("applying the earlier rules, and then the new ones")
 			cron := inTwoHours()
 			policy := env.retentionPolicy(retentionSpec(cron, earlier...))
+
+			// The operator holds suspicious rules back until spec.acceptRules has their digest.
 			reconcileAndAccept := func() {
 				if env.reconcile(ctx, policy) == v1alpha1.ReasonRetentionHeld {
 					patchSpec(ctx, policy, `"acceptRules":"`+policy.Status.Held.Digest+`"`)
-					env.expectReady(ctx, policy)
+					env.reconcileToReady(ctx, policy)
 				}
 			}
 			create(ctx, policy)
@@ -75,19 +80,19 @@ var _ = Describe("On any Harbor, a run that deletes", func() {
 func randomImages(random *rand.Rand) []image {
 	var images []image
 	// Ages stay within the first half of a day, and so hours away from a whole number of days.
-	age := 9*24*time.Hour + 12*time.Hour
+	age := 9*day + 12*time.Hour
 	for serial := range 18 + random.IntN(10) {
 		age -= oneOf(random, 0, 0, time.Second, time.Minute, time.Minute)
-		if random.IntN(4) == 0 && age > 24*time.Hour {
-			age -= 24 * time.Hour
+		if random.IntN(4) == 0 && age > day {
+			age -= day
 		}
 
-		img := image{repository: oneOf(random, "web", "web", "web", "web", "team/api"), pushed: age, serial: serial}
+		img := image{repository: oneOf(random, "web", "web", "web", "web", "team/api"), pushedAgo: age, serial: serial}
 		tags := oneOf(random, "pr-#", "pr-#", "pr-#", "v#", "v#-amd64", "v#,pr-#", "")
 		img.tags = strings.ReplaceAll(tags, "#", strconv.Itoa(serial))
 		img.signed = oneOf(random, "", "", "", signedByTag, signedByTag, signedAsReferrer)
 		if random.IntN(4) == 0 {
-			img.pulled = min(age, time.Duration(24*random.IntN(3)+6)*time.Hour)
+			img.pulledAgo = min(age, time.Duration(24*random.IntN(3)+6)*time.Hour)
 		}
 
 		// One image in four is an index of two recent images of its repository.
@@ -96,7 +101,9 @@ func randomImages(random *rand.Rand) []image {
 		})
 		if len(older) >= 2 && random.IntN(4) == 0 {
 			places := random.Perm(min(len(older), 4))
-			img.children = older[len(older)-1-places[0]].manifest() + "\n" + older[len(older)-1-places[1]].manifest()
+			newest := len(older) - 1
+			first, second := older[newest-places[0]], older[newest-places[1]]
+			img.children = first.manifest() + "\n" + second.manifest()
 		}
 		images = append(images, img)
 	}

@@ -17,7 +17,7 @@ var _ = Describe("On any Harbor, a run that deletes", func() {
 
 	BeforeEach(func(ctx context.Context) {
 		env = open(ctx)
-		env.createReady(ctx, env.project().object)
+		env.createReady(ctx, env.alphaProject())
 	})
 
 	It("may take any build that was never pulled, and the limit allows for that", func(ctx context.Context) {
@@ -27,15 +27,16 @@ var _ = Describe("On any Harbor, a run that deletes", func() {
 			builds = append(builds, image{
 				repository: "app",
 				tags:       fmt.Sprintf("build-%02d", n),
-				pushed:     time.Hour - time.Duration(n)*time.Second,
+				pushedAgo:  time.Hour - time.Duration(n)*time.Second,
 			})
 			if n == 3 || n == 9 || n == 15 {
-				builds[n-1].pulled = time.Minute - time.Duration(n)*time.Second
+				builds[n-1].pulledAgo = time.Minute - time.Duration(n)*time.Second
 			}
 		}
-		env.push(ctx, builds...)
+		env.pushImages(ctx, builds...)
 
 		By("holding the policy, because the 21 others tie for seven places")
+		// The first rule keeps 10 of 24, so up to 14 go. The second saves 4 of the 21, which leaves 17 candidates.
 		rules := []keepRule{keep("latestPulledN", 10, "**", "**"), keepTags("build-{10,12,16,17}")}
 		policy := env.retentionPolicy(`"maxDeletions":10,` + retentionSpec(inTwoHours(), rules...))
 		env.createExpectingReason(ctx, policy, v1alpha1.ReasonRetentionHeld)
@@ -43,13 +44,17 @@ var _ = Describe("On any Harbor, a run that deletes", func() {
 
 		By("running it with a limit that allows the worst case")
 		patchSpec(ctx, policy, `"maxDeletions":14`)
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 		deleted := env.runRetention(ctx)
 		Expect(deleted).To(HaveLen(14))
+
+		// Harbor does not break the tie by push time: even the newest builds go.
 		Expect(deleted).To(ContainElements("app:build-20", "app:build-22", "app:build-23", "app:build-24"))
 		Expect(policy.Status.Forecast.Artifacts).To(ContainElements(deleted))
 	})
 
+	// Harbor deletes an image with its signature, and so cannot if the signature's tag is immutable. A signature that
+	// is a referrer has no tag, which leaves pr-1 unprotected.
 	It("spares the children of a kept index, and images with immutable signatures", func(ctx context.Context) {
 		age := time.Hour
 		var images []image
@@ -57,7 +62,7 @@ var _ = Describe("On any Harbor, a run that deletes", func() {
 		// add appends an image that is newer than the last, and returns its manifest.
 		add := func(img image) string {
 			age -= time.Minute
-			img.repository, img.pushed = "app", age
+			img.repository, img.pushedAgo = "app", age
 			images = append(images, img)
 			return img.manifest()
 		}
@@ -71,7 +76,7 @@ var _ = Describe("On any Harbor, a run that deletes", func() {
 		add(image{tags: "pr-1", signed: signedAsReferrer})
 		add(image{tags: "pr-2", signed: signedByTag})
 		add(image{tags: "pr-3"})
-		env.push(ctx, images...)
+		env.pushImages(ctx, images...)
 
 		By("making all other tags immutable, which covers the signature of pr-2")
 		env.makeImmutable(ctx, "!{pr-*,v*}")

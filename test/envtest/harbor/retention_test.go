@@ -14,32 +14,35 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
-// The project of each spec has the images web:v1, web:latest and web:prod.
+// The project of each spec has the images web:v1, web:latest and web:prod. A run deletes what no rule keeps, so the
+// operator holds back a rule that matches nothing, as a likely typo. Harbor can dry-run only the stored policy, so
+// the operator stores the trial rules, starts the run, and puts the original back.
 var _ = Describe("On any Harbor, a retention policy", func() {
 	const (
-		allTags   = "{v1,latest,prod}"
-		scheduled = `"trigger":{"settings":{"cron":"` + yearly + `"}},`
-		preview   = `"creationPolicy":"Adopt","dryRun":true,`
+		ownershipMarker = "portcullis_" // In each policy that the operator has created.
+		allTags         = "{v1,latest,prod}"
+		scheduled       = `"trigger":{"settings":{"cron":"` + yearly + `"}},`
+		adoptInDryRun   = `"creationPolicy":"Adopt","dryRun":true,`
 	)
 	var env *stage
 	var project *v1alpha1.Project
 
-	storedPolicy := func() string { return fmt.Sprint(env.harbor.Objects("retentions")) }
+	policyInHarbor := func() string { return fmt.Sprint(env.harbor.Objects("retentions")) }
 
 	beTheHandMadePolicy := And(
 		ContainSubstring(allTags),
 		ContainSubstring(yearly),
-		Not(ContainSubstring("portcullis_")),
+		Not(ContainSubstring(ownershipMarker)),
 	)
 
-	awaitDryRun := func(ctx context.Context, policy *v1alpha1.RetentionPolicy) {
+	reconcileUntilDryRunEnds := func(ctx context.Context, policy *v1alpha1.RetentionPolicy) {
 		reason := func() string { return env.reconcile(ctx, policy) }
 		Eventually(reason, 3*time.Minute, 200*time.Millisecond).Should(Equal(v1alpha1.ReasonReconciled))
 	}
 
 	BeforeEach(func(ctx context.Context) {
 		env = open(ctx)
-		project = env.project().object.(*v1alpha1.Project)
+		project = env.alphaProject().(*v1alpha1.Project)
 		env.createReady(ctx, project)
 		env.pushDryRunImages(ctx)
 		if !usesRealHarbor() {
@@ -54,7 +57,8 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 	})
 
 	It("is held while a rule matches nothing, until it is accepted", Label("guard"), func(ctx context.Context) {
-		policy := env.retentionPolicy(scheduled + keeping("release-*"))
+		By("holding a rule that would keep none of the images")
+		policy := env.retentionPolicy(scheduled + ruleKeeping("release-*"))
 		env.expectNoWrites(func() { env.createExpectingReason(ctx, policy, v1alpha1.ReasonRetentionHeld) })
 		held := policy.Status.Held
 		Expect(held.RetentionResult).To(Equal(v1alpha1.RetentionResult{
@@ -66,37 +70,37 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 
 		By("agreeing with Harbor's dry run")
 		patchSpec(ctx, policy, `"dryRun":true`)
-		awaitDryRun(ctx, policy)
+		reconcileUntilDryRunEnds(ctx, policy)
 		if usesRealHarbor() {
 			Expect(*policy.Status.DryRun.Result).To(Equal(held.RetentionResult))
 		}
-		Expect(storedPolicy()).NotTo(ContainSubstring("release-*"))
+		Expect(policyInHarbor()).NotTo(ContainSubstring("release-*"))
 
 		By("accepting the rules by their digest")
 		patchSpec(ctx, policy, `"dryRun":false,"acceptRules":"`+held.Digest+`"`)
-		env.expectReady(ctx, policy)
+		env.reconcileToReady(ctx, policy)
 		Expect(policy.Status.Held).To(BeNil())
 
 		By("keeping the schedule when the acceptance is removed")
 		patchSpec(ctx, policy, `"acceptRules":null`)
-		env.expectReadyWithoutWrites(ctx, policy)
+		env.reconcileWithoutWrites(ctx, policy)
 
 		By("applying rules that keep more")
-		patchSpec(ctx, policy, keeping("v*"))
-		env.expectReady(ctx, policy)
+		patchSpec(ctx, policy, ruleKeeping("v*"))
+		env.reconcileToReady(ctx, policy)
 
 		By("holding other unmatched rules in spite of the old digest")
-		patchSpec(ctx, policy, `"acceptRules":"`+held.Digest+`",`+keeping("stable-*"))
-		env.expectNoWrites(func() { env.expectReason(ctx, policy, v1alpha1.ReasonRetentionHeld) })
-		Expect(storedPolicy()).To(ContainSubstring("v*"))
-		Expect(storedPolicy()).To(ContainSubstring(yearly))
+		patchSpec(ctx, policy, `"acceptRules":"`+held.Digest+`",`+ruleKeeping("stable-*"))
+		env.expectNoWrites(func() { env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld) })
+		Expect(policyInHarbor()).To(ContainSubstring("v*"))
+		Expect(policyInHarbor()).To(ContainSubstring(yearly))
 	})
 
 	It("is held when the artifacts cannot be read", func(ctx context.Context) {
 		env.harbor.Fail(fakeharbor.Fault{Path: "/artifacts", Status: http.StatusForbidden})
 
 		env.expectNoWrites(func() {
-			env.createExpectingReason(ctx, env.retentionPolicy(keeping("v*")), v1alpha1.ReasonRetentionHeld)
+			env.createExpectingReason(ctx, env.retentionPolicy(ruleKeeping("v*")), v1alpha1.ReasonRetentionHeld)
 		})
 	})
 
@@ -104,17 +108,17 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 		env.createPolicyByHand(ctx, project, allTags)
 
 		By("starting the dry run")
-		policy := env.retentionPolicy(preview + keeping("v*"))
+		policy := env.retentionPolicy(adoptInDryRun + ruleKeeping("v*"))
 		env.createAndReconcile(ctx, policy)
-		Expect(storedPolicy()).To(beTheHandMadePolicy)
+		Expect(policyInHarbor()).To(beTheHandMadePolicy)
 
 		By("finishing it")
-		awaitDryRun(ctx, policy)
+		reconcileUntilDryRunEnds(ctx, policy)
 		Expect(policy.Status.DryRun.Result.Artifacts).To(ConsistOf("web:latest", "web:prod"))
 
 		By("deleting the resource")
 		env.deleteAndExpectGone(ctx, policy)
-		Expect(storedPolicy()).To(beTheHandMadePolicy)
+		Expect(policyInHarbor()).To(beTheHandMadePolicy)
 	})
 
 	type recovery struct {
@@ -123,13 +127,13 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 	}
 	DescribeTable("is put back after a dry run was interrupted", func(ctx context.Context, next recovery) {
 		env.createPolicyByHand(ctx, project, allTags)
-		policy := env.retentionPolicy(preview + `"deletionPolicy":"Orphan",` + keeping("none"))
+		policy := env.retentionPolicy(adoptInDryRun + `"deletionPolicy":"Orphan",` + ruleKeeping("none"))
 
 		// The trial rules arrive, and nothing after them does.
 		env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPut, Status: http.StatusBadGateway, After: true, Times: 1})
 		env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPut, Status: http.StatusBadGateway})
 		env.createExpectingReason(ctx, policy, v1alpha1.ReasonHarborUnavailable)
-		Expect(storedPolicy()).To(ContainSubstring("pattern:none"))
+		Expect(policyInHarbor()).To(ContainSubstring("pattern:none"))
 
 		By("recovering after a restart")
 		env.harbor.Heal()
@@ -140,7 +144,7 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 			patchSpec(ctx, policy, next.edit)
 			env.reconcile(ctx, policy)
 		}
-		Expect(storedPolicy()).To(beTheHandMadePolicy)
+		Expect(policyInHarbor()).To(beTheHandMadePolicy)
 	},
 		Entry("by the next reconcile", recovery{}),
 		Entry("by a change that is held", recovery{edit: `"dryRun":false`}),
@@ -154,14 +158,14 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 			Status: http.StatusInternalServerError,
 			Times:  1,
 		})
-		policy := env.retentionPolicy(keeping("v*"))
+		policy := env.retentionPolicy(ruleKeeping("v*"))
 		env.createExpectingReason(ctx, policy, v1alpha1.ReasonHarborUnavailable)
 
 		env.createPolicyByHand(ctx, project, allTags)
-		env.expectReason(ctx, policy, v1alpha1.ReasonConflict)
+		env.reconcileExpecting(ctx, policy, v1alpha1.ReasonConflict)
 
 		env.deleteAndExpectGone(ctx, policy)
-		Expect(storedPolicy()).To(beTheHandMadePolicy)
+		Expect(policyInHarbor()).To(beTheHandMadePolicy)
 	})
 
 	DescribeTable("without a marker is not confused with another that gets its id",
@@ -170,7 +174,7 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 
 			By("adopting a hand-made policy")
 			env.createPolicyByHand(ctx, project, "v*")
-			policy := env.retentionPolicy(adopting + "," + scheduled + keeping("v*"))
+			policy := env.retentionPolicy(adopting + "," + scheduled + ruleKeeping("v*"))
 			env.expectNoWrites(func() { env.createReady(ctx, policy) })
 			patchSpec(ctx, policy, `"creationPolicy":"Create"`)
 			downgradeStatus := func() {
@@ -179,26 +183,27 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 				}
 			}
 			downgradeStatus()
-			env.expectReadyWithoutWrites(ctx, policy)
+			env.reconcileWithoutWrites(ctx, policy)
 
 			By("restoring Harbor, so that another policy gets the same id")
 			downgradeStatus()
 			restore()
 			env.createPolicyByHand(ctx, project, allTags)
-			Expect(storedPolicy()).To(ContainSubstring("id:" + strings.Split(policy.GetRemoteID(), "/")[1]))
+			recordedID := strings.Split(policy.GetRemoteID(), "/")[1] // The project's id comes first.
+			Expect(policyInHarbor()).To(ContainSubstring("id:" + recordedID))
 
 			By("reporting a conflict, and deleting nothing")
-			env.expectReason(ctx, policy, v1alpha1.ReasonConflict)
+			env.reconcileExpecting(ctx, policy, v1alpha1.ReasonConflict)
 			env.deleteAndExpectGone(ctx, policy)
-			Expect(storedPolicy()).To(beTheHandMadePolicy)
+			Expect(policyInHarbor()).To(beTheHandMadePolicy)
 		},
 		Entry("when it was adopted", false),
 		Entry("when an earlier version recorded it", true),
 	)
 })
 
-// keeping returns the spec field for one rule that always retains the matching tags.
-func keeping(pattern string) string {
+// ruleKeeping returns the spec field for one rule that always retains the matching tags.
+func ruleKeeping(pattern string) string {
 	return `"rules":[{"template":"always","tagSelectors":[{"pattern":"` + pattern + `"}]}]`
 }
 

@@ -15,40 +15,44 @@ import (
 // A rename in Git deletes one resource and creates a successor with the same spec.name, which inherits the account.
 var _ = Describe("On any Harbor, a Robot", func() {
 	It("keeps its token through a rename with a killed operator", Label("slow"), func(ctx context.Context) {
-		env, robot, token := openWithRobot(ctx, `"pullSecret":"pull"`)
+		const killPoints = 14 // The operator dies at each of its first calls to the API server in turn.
+		env, robot, token := openWithReadyRobot(ctx, `"pullSecret":"pull"`)
 
 		env.expectNoWrites(func() {
-			for call := range int64(14) {
+			for call := range int64(killPoints) {
 				By(fmt.Sprintf("renaming the Robot, and killing the operator at API call %d", call))
-				successor := env.successor(`"pullSecret":"pull"`)
+				successor := env.successorRobot(`"pullSecret":"pull"`)
 				successor.Name = fmt.Sprint("renamed", call)
 				create(ctx, successor)
 				requestDeletion(ctx, robot)
 
 				for _, resource := range []lifecycle.Managed{robot, successor} {
-					env.settings.Client = killed(call, call%2 == 1)
+					lastCallArrives := call%2 == 1
+					env.settings.Client = killed(call, lastCallArrives)
 					env.restart()
 					_, _ = env.pass(ctx, "Robot", resource) // A killed operator has no result.
 
+					// A healthy operator takes over.
 					env.settings.Client = operator
 					env.restart()
 					env.reconcile(ctx, resource)
 				}
 
-				env.expectReady(ctx, successor)
+				env.reconcileToReady(ctx, successor)
 				Expect(string(env.secret(ctx, successor.Name+"-secret").Data["secret"])).To(Equal(token))
 				robot = successor
 			}
 		})
 	})
 
+	// Argo CD prunes the old resource before it creates the new one, so a deleted resource waits for a while.
 	It("is deleted in Harbor once the grace period ends without a successor", func(ctx context.Context) {
-		env, robot, _ := openWithRobot(ctx, "")
+		env, robot, _ := openWithReadyRobot(ctx, "")
 		env.setRenameGrace(time.Minute)
 
 		By("waiting during the grace period")
 		requestDeletion(ctx, robot)
-		env.expectNoWrites(func() { env.expectReason(ctx, robot, v1alpha1.ReasonAwaitingSuccessor) })
+		env.expectNoWrites(func() { env.reconcileExpecting(ctx, robot, v1alpha1.ReasonAwaitingSuccessor) })
 
 		By("deleting the account afterwards")
 		env.later(2 * time.Minute)
@@ -56,13 +60,14 @@ var _ = Describe("On any Harbor, a Robot", func() {
 		Expect(env.harbor.Objects("robots")).To(BeEmpty())
 	})
 
+	// By default, a successor has deletionPolicy Delete and does not adopt. It could delete what was meant to stay.
 	It("is not handed from an Orphan to a resource that deletes and may not adopt", func(ctx context.Context) {
-		env, robot, token := openWithRobot(ctx, `"deletionPolicy":"Orphan"`)
-		successor := env.successor("")
+		env, robot, token := openWithReadyRobot(ctx, `"deletionPolicy":"Orphan"`)
+		successor := env.successorRobot("")
 		env.createAndReconcile(ctx, successor)
 
 		env.deleteAndExpectGone(ctx, robot)
-		env.expectReason(ctx, successor, v1alpha1.ReasonConflict)
+		env.reconcileExpecting(ctx, successor, v1alpha1.ReasonConflict)
 
 		env.deleteAndExpectGone(ctx, successor)
 		Expect(env.expectValidToken(ctx)).To(Equal(token))
@@ -92,7 +97,7 @@ var _ = Describe("On any Harbor, a Robot", func() {
 
 			env.deleteAndExpectGone(ctx, successor)
 
-			env.expectReady(ctx, third)
+			env.reconcileToReady(ctx, third)
 			Expect(env.expectValidToken(ctx)).To(Equal(token))
 		})
 
@@ -105,8 +110,8 @@ var _ = Describe("On any Harbor, a Robot", func() {
 	})
 })
 
-// openWithRobot returns a stage, its Ready sample Robot with further spec fields, and the Robot's token.
-func openWithRobot(ctx context.Context, fields string) (*stage, lifecycle.Managed, string) {
+// openWithReadyRobot returns a stage, its Ready sample Robot with further spec fields, and the Robot's token.
+func openWithReadyRobot(ctx context.Context, fields string) (*stage, lifecycle.Managed, string) {
 	GinkgoHelper()
 
 	env, fixture := begin(ctx, "Robot")
@@ -114,12 +119,12 @@ func openWithRobot(ctx context.Context, fields string) (*stage, lifecycle.Manage
 	return env, fixture.object, env.expectValidToken(ctx)
 }
 
-// handOverToStuckSuccessor is like openWithRobot, but returns a successor that cannot resolve its project.
+// handOverToStuckSuccessor is like openWithReadyRobot, but returns a successor that cannot resolve its project.
 func handOverToStuckSuccessor(ctx context.Context, fields string) (*stage, lifecycle.Managed, string) {
 	GinkgoHelper()
 
-	env, robot, token := openWithRobot(ctx, "")
-	successor := env.successor(fields)
+	env, robot, token := openWithReadyRobot(ctx, "")
+	successor := env.successorRobot(fields)
 	successor.Spec.Permissions[0].ProjectRef.Namespace = "elsewhere"
 	create(ctx, successor)
 	env.reconcile(ctx, successor)
@@ -129,8 +134,8 @@ func handOverToStuckSuccessor(ctx context.Context, fields string) (*stage, lifec
 	return env, successor, token
 }
 
-// successor is the sample robot under another name.
-func (s *stage) successor(fields string) *v1alpha1.Robot {
+// successorRobot returns a Robot named renamed that asks for the account of the sample Robot, puller.
+func (s *stage) successorRobot(fields string) *v1alpha1.Robot {
 	robot := s.robot("renamed")
 	robot.Spec.Name = "puller"
 	withSpec(robot, fields)

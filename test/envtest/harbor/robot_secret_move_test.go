@@ -14,9 +14,10 @@ import (
 )
 
 // The sample Robot is named puller, and keeps its token in the Secret puller-secret.
+// A new token would lock out the users of the old one, so the operator keeps it as long as it can read it.
 var _ = Describe("On any Harbor, a Robot", func() {
 	It("carries its token to another Secret or key, until that Secret is deleted", func(ctx context.Context) {
-		env, robot, token := openWithRobot(ctx, `"tokenNonce":"1"`)
+		env, robot, token := openWithReadyRobot(ctx, `"tokenNonce":"1"`)
 
 		for _, ref := range []v1alpha1.SecretReference{
 			{Name: "other", Key: "secret"},
@@ -25,8 +26,8 @@ var _ = Describe("On any Harbor, a Robot", func() {
 		} {
 			By("moving the token to " + ref.Name + "/" + ref.Key)
 			patchSpec(ctx, robot, `"secretRef":`+asJSON(ref))
-			for range 2 {
-				env.expectReadyWithoutWrites(ctx, robot)
+			for range 2 { // The first reconcile moves the token, and the second must find it there.
+				env.reconcileWithoutWrites(ctx, robot)
 			}
 			Expect(string(env.secret(ctx, ref.Name).Data[ref.Key])).To(Equal(token))
 		}
@@ -36,14 +37,14 @@ var _ = Describe("On any Harbor, a Robot", func() {
 
 		By("getting a new token when the current Secret is deleted")
 		requestDeletion(ctx, env.secret(ctx, "puller-secret"))
-		env.expectReady(ctx, robot)
+		env.reconcileToReady(ctx, robot)
 		Expect(env.expectValidToken(ctx)).NotTo(Equal(token))
 	})
 
 	It("follows a new address and a new prefix with its Secrets", func(ctx context.Context) {
-		env, robot, token := openWithRobot(ctx, `"pullSecret":"pull"`)
+		env, robot, token := openWithReadyRobot(ctx, `"pullSecret":"pull"`)
 		queue := env.trackWakeUps(ctx, "Robot")
-		env.expectReady(ctx, robot)
+		env.reconcileToReady(ctx, robot) // Registers what the Robot depends on.
 
 		By("changing the prefix of robot names")
 		env.createReady(ctx, &v1alpha1.Configuration{ObjectMeta: env.at("settings"), Spec: v1alpha1.ConfigurationSpec{
@@ -51,7 +52,7 @@ var _ = Describe("On any Harbor, a Robot", func() {
 			Settings:     map[string]v1alpha1.ConfigurationValue{"robot_name_prefix": value(`"bot-"`)},
 		}})
 		Expect(queue.Len()).To(Equal(1), "Robots woken by the new prefix")
-		if !usesRealHarbor() {
+		if !usesRealHarbor() { // A real Harbor shows the new prefix by itself.
 			env.harbor.Change("robots", func(account fakeharbor.Object) { account["name"] = "bot-alpha+puller" })
 		}
 
@@ -62,11 +63,12 @@ var _ = Describe("On any Harbor, a Robot", func() {
 			"metadata": {"annotations": {%q: %q}},
 			"spec": {"harborConnectionRef": {"name": "moved"}}
 		}`, v1alpha1.AnnotationRebind, moved.UID)
-		for _, resource := range []lifecycle.Managed{env.project().object, robot} {
+		for _, resource := range []lifecycle.Managed{env.alphaProject(), robot} {
 			patch(ctx, resource, rebind)
-			env.expectReadyWithoutWrites(ctx, resource)
+			env.reconcileWithoutWrites(ctx, resource)
 		}
 
+		By("keeping the token, with the new host and username in the pull Secret")
 		Expect(env.expectValidToken(ctx)).To(Equal(token))
 		host := strings.TrimPrefix(address, "http://")
 		Expect(env.dockerConfig(ctx, "pull")).To(ContainSubstring(`%q:{"username":"bot-alpha+puller"`, host))

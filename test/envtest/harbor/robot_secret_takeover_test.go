@@ -11,12 +11,13 @@ import (
 )
 
 // In each spec, a first Robot has written its token to the Secret puller-secret, and a later Robot asks for the same
-// Secret. The later one may overwrite only a token that is known to be revoked.
+// Secret. The later one may overwrite only a token that is known to be revoked: the operator marks the Secret when
+// it deletes the account. The first Robot and its account are named puller.
 var _ = Describe("On any Harbor, a Robot", func() {
 	const sameSecret = `"secretRef":{"name":"puller-secret"}`
 
 	It("gets the Secret of another account only when that one is deleted", func(ctx context.Context) {
-		env, first, token := openWithRobot(ctx, "")
+		env, first, token := openWithReadyRobot(ctx, "")
 
 		By("being refused while the account exists")
 		second := withSpec(env.robot("another"), sameSecret)
@@ -24,7 +25,7 @@ var _ = Describe("On any Harbor, a Robot", func() {
 
 		By("taking the Secret once the account is deleted")
 		env.deleteAndExpectGone(ctx, first)
-		env.expectReady(ctx, second)
+		env.reconcileToReady(ctx, second)
 		Expect(env.expectValidToken(ctx)).NotTo(Equal(token))
 
 		By("being refused if the account is only orphaned")
@@ -33,23 +34,23 @@ var _ = Describe("On any Harbor, a Robot", func() {
 		third := withSpec(env.robot("third"), sameSecret)
 		env.createAndReconcile(ctx, third)
 		env.deleteAndExpectGone(ctx, second)
-		env.expectReason(ctx, third, v1alpha1.ReasonConflict)
+		env.reconcileExpecting(ctx, third, v1alpha1.ReasonConflict)
 		Expect(env.expectValidToken(ctx)).To(Equal(token))
 	})
 
 	DescribeTable("takes over the Secrets of a deleted Robot", func(ctx context.Context, fields string) {
-		env, first, token := openWithRobot(ctx, `"pullSecret":"pull"`)
+		env, first, token := openWithReadyRobot(ctx, `"pullSecret":"pull"`)
 		env.deleteAndExpectGone(ctx, first)
 
 		second := withSpec(env.robot("late"), sameSecret+`,"pullSecret":"pull"`)
 		env.createReady(ctx, withSpec(second, fields))
-		patchSpec(ctx, second, `"disable":false`)
-		env.expectReady(ctx, second)
+		patchSpec(ctx, second, `"disable":false`) // Only an enabled account can show that its token works.
+		env.reconcileToReady(ctx, second)
 
 		renewed := env.expectValidToken(ctx)
 		Expect(renewed).NotTo(Equal(token))
 		Expect(env.dockerConfig(ctx, "pull")).To(ContainSubstring(renewed))
-		env.expectReadyWithoutWrites(ctx, second)
+		env.reconcileWithoutWrites(ctx, second)
 	},
 		Entry("with the same account name", `"name":"puller"`),
 		Entry("with another account name", ""),
@@ -58,15 +59,15 @@ var _ = Describe("On any Harbor, a Robot", func() {
 
 	DescribeTable("takes over the Secrets of one whose account went with its Project",
 		func(ctx context.Context, reconciledInBetween bool) {
-			env, first, token := openWithRobot(ctx, `"pullSecret":"pull"`)
-			project := env.project().object
+			env, first, token := openWithReadyRobot(ctx, `"pullSecret":"pull"`)
+			project := env.alphaProject()
 			env.deleteAndExpectGone(ctx, project)
 			if reconciledInBetween {
 				env.reconcile(ctx, first)
 			}
 			env.deleteAndExpectGone(ctx, first)
 
-			env.createReady(ctx, env.project().object)
+			env.createReady(ctx, env.alphaProject())
 			env.createReady(ctx, withSpec(env.robot("late"), sameSecret+`,"pullSecret":"pull"`))
 
 			renewed := env.expectValidToken(ctx)
@@ -78,18 +79,20 @@ var _ = Describe("On any Harbor, a Robot", func() {
 	)
 
 	It("takes over a Secret that an earlier version left for its account name", func(ctx context.Context) {
-		env, first, token := openWithRobot(ctx, "")
+		env, first, token := openWithReadyRobot(ctx, "")
 		env.deleteAndExpectGone(ctx, first)
+
+		// An earlier version did not mark revoked tokens.
 		removeMark := fmt.Sprintf(`{"metadata":{"annotations":{%q:null}}}`, v1alpha1.AnnotationTokenRevoked)
 		patch(ctx, env.secret(ctx, "puller-secret"), removeMark)
 
-		env.createReady(ctx, env.successor(sameSecret))
+		env.createReady(ctx, env.successorRobot(sameSecret))
 
 		Expect(env.expectValidToken(ctx)).NotTo(Equal(token))
 	})
 
 	It("leaves the Secret of a disabled orphan, although it was once revoked", func(ctx context.Context) {
-		env, first, _ := openWithRobot(ctx, "")
+		env, first, _ := openWithReadyRobot(ctx, "")
 		env.deleteAndExpectGone(ctx, first)
 
 		By("reusing the Secret for a disabled account, and orphaning that")
@@ -104,13 +107,13 @@ var _ = Describe("On any Harbor, a Robot", func() {
 	})
 
 	It("takes no Secret that a person wrote", func(ctx context.Context) {
-		env, first, token := openWithRobot(ctx, "")
+		env, first, token := openWithReadyRobot(ctx, "")
 		env.deleteAndExpectGone(ctx, first)
 
 		// Without the operator's labels, the Secret looks like a person's.
 		patch(ctx, env.secret(ctx, "puller-secret"), `{"metadata":{"labels":null}}`)
 
-		env.createExpectingReason(ctx, env.successor(sameSecret), v1alpha1.ReasonConflict)
+		env.createExpectingReason(ctx, env.successorRobot(sameSecret), v1alpha1.ReasonConflict)
 		Expect(string(env.secret(ctx, "puller-secret").Data["secret"])).To(Equal(token))
 	})
 })

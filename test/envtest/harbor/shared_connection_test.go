@@ -17,36 +17,39 @@ var _ = Describe("A connection that several namespaces share", func() {
 
 	BeforeEach(func(ctx context.Context) { env = open(ctx) })
 
+	// A resource without a status recovers its object from an ownership record. Only the records beside the
+	// connection's password count, because a tenant can write any Secret in its own namespace.
 	It("gives a project back only to the namespace that created it", Label("guard"), func(ctx context.Context) {
 		shared := env.share(ctx, func(*v1alpha1.ClusterHarborConnectionSpec) {})
 		owner := w.Namespace(ctx, GinkgoTB())
 		other := w.Namespace(ctx, GinkgoTB())
 
 		By("creating a Project, and losing the resource")
-		project := asTenant(shared, owner, env.project().object)
+		project := asTenant(shared, owner, env.alphaProject())
 		env.createReady(ctx, project)
 		deleteWithoutFinalizer(ctx, project)
 
 		By("forging ownership records in the other namespace")
 		record := ownership.Record{Ownership: *project.GetHarborStatus().Ownership, ID: project.GetRemoteID()}
 		for _, namespace := range []string{owner, other} {
-			copied := ownership.Store{
+			forged := ownership.Store{
 				Client:          w.Live,
 				SecretNamespace: other,
 				Harbor:          connection.Normal(env.harbor.URL),
 				Kind:            "Project",
 				Namespace:       namespace,
 			}
-			Expect(copied.Save(ctx, "alpha", record)).To(Succeed())
+			Expect(forged.Save(ctx, "alpha", record)).To(Succeed())
 		}
 
 		By("refusing the other namespace")
-		env.createExpectingReason(ctx, asTenant(shared, other, env.project().object), v1alpha1.ReasonConflict)
+		env.createExpectingReason(ctx, asTenant(shared, other, env.alphaProject()), v1alpha1.ReasonConflict)
 
 		By("recovering the project for its owner")
-		env.expectNoWrites(func() { env.createReady(ctx, asTenant(shared, owner, env.project().object)) })
+		env.expectNoWrites(func() { env.createReady(ctx, asTenant(shared, owner, env.alphaProject())) })
 	})
 
+	// Harbor has one object of each of these kinds. The tenant's resource is the older one, but must not claim it.
 	DescribeTable("lets no refused tenant block the administrator", func(ctx context.Context, kind string) {
 		platform := w.Namespace(ctx, GinkgoTB())
 		shared := env.share(ctx, func(spec *v1alpha1.ClusterHarborConnectionSpec) {

@@ -23,8 +23,8 @@ func (s *stage) reconcile(ctx context.Context, resource lifecycle.Managed) strin
 	return conditionOf(resource, "Ready").Reason
 }
 
-// expectReady reconciles each resource once, and expects it to be Ready.
-func (s *stage) expectReady(ctx context.Context, resources ...lifecycle.Managed) {
+// reconcileToReady reconciles each resource once, and expects it to be Ready.
+func (s *stage) reconcileToReady(ctx context.Context, resources ...lifecycle.Managed) {
 	GinkgoHelper()
 
 	for _, resource := range resources {
@@ -32,21 +32,21 @@ func (s *stage) expectReady(ctx context.Context, resources ...lifecycle.Managed)
 	}
 }
 
-// expectReason reconciles a resource once, and expects the reason of its Ready condition.
-func (s *stage) expectReason(ctx context.Context, resource lifecycle.Managed, want string) {
+// reconcileExpecting reconciles a resource once, and expects the reason of its Ready condition.
+func (s *stage) reconcileExpecting(ctx context.Context, resource lifecycle.Managed, want string) {
 	GinkgoHelper()
 
 	got := s.reconcile(ctx, resource)
 	Expect(got).To(Equal(want), "%s %s: %s", kindNameOf(resource), resource.GetName(), readyMessage(resource))
 }
 
-// createReady creates resources and expects each to become Ready.
+// createReady creates resources, and expects each to be Ready after one reconcile.
 func (s *stage) createReady(ctx context.Context, resources ...lifecycle.Managed) {
 	GinkgoHelper()
 
 	for _, resource := range resources {
 		create(ctx, resource)
-		s.expectReady(ctx, resource)
+		s.reconcileToReady(ctx, resource)
 	}
 }
 
@@ -63,10 +63,10 @@ func (s *stage) createExpectingReason(ctx context.Context, resource lifecycle.Ma
 	GinkgoHelper()
 
 	create(ctx, resource)
-	s.expectReason(ctx, resource, want)
+	s.reconcileExpecting(ctx, resource, want)
 }
 
-// deleteAndExpectGone deletes resources and expects each to go.
+// deleteAndExpectGone deletes resources, and expects each to be gone after one reconcile.
 func (s *stage) deleteAndExpectGone(ctx context.Context, resources ...lifecycle.Managed) {
 	GinkgoHelper()
 
@@ -81,19 +81,19 @@ func (s *stage) deleteAndExpectGone(ctx context.Context, resources ...lifecycle.
 func deleteAndExpectCleanup(ctx context.Context, env *stage, fixture sample) {
 	GinkgoHelper()
 
-	wantCount := len(env.harbor.Objects(fixture.sort))
+	wantCount := len(env.objectsInHarbor(fixture))
 	env.deleteAndExpectGone(ctx, fixture.object)
-	if !fixture.keeps {
+	if fixture.isDeletable() {
 		wantCount--
 	}
-	Expect(env.harbor.Objects(fixture.sort)).To(HaveLen(wantCount), "objects left in Harbor")
+	Expect(env.objectsInHarbor(fixture)).To(HaveLen(wantCount), "objects left in Harbor")
 }
 
-// expectReadyWithoutWrites expects that Harbor still has the objects of resources, exactly as they ask for them.
-func (s *stage) expectReadyWithoutWrites(ctx context.Context, resources ...lifecycle.Managed) {
+// reconcileWithoutWrites reconciles each resource once, and expects it to be Ready without a write to Harbor.
+func (s *stage) reconcileWithoutWrites(ctx context.Context, resources ...lifecycle.Managed) {
 	GinkgoHelper()
 
-	s.expectNoWrites(func() { s.expectReady(ctx, resources...) })
+	s.expectNoWrites(func() { s.reconcileToReady(ctx, resources...) })
 }
 
 // expectNoWrites expects Harbor to get only reading requests during an action.

@@ -9,15 +9,15 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
-// stories_test.go runs these stories with the sample of every kind. Where fixture.keeps is set, Harbor keeps the
-// object in any case, so the operator has nothing to delete.
+// stories_test.go runs these stories with the sample of every kind. Some kinds, such as Quota, are not deletable:
+// Harbor keeps the object in any case, so their resources go at once and leave nothing to report.
 
 // ingressAnswers expects an answer that is not Harbor's own to count as an outage, and not as a missing object.
 func ingressAnswers(ctx context.Context, env *stage, fixture sample) {
+	// Use a shared connection through which this namespace may manage every kind.
 	shared := env.share(ctx, func(spec *v1alpha1.ClusterHarborConnectionSpec) {
 		spec.AdministrativeNamespaces = []string{env.namespace}
 	})
@@ -33,11 +33,11 @@ func ingressAnswers(ctx context.Context, env *stage, fixture sample) {
 		{Proxy: true, Status: http.StatusNotFound, Body: "404 page not found"},
 	} {
 		env.harbor.Fail(fault)
-		env.expectReason(ctx, fixture.object, v1alpha1.ReasonHarborUnavailable)
+		env.reconcileExpecting(ctx, fixture.object, v1alpha1.ReasonHarborUnavailable)
 		Expect(fixture.object.GetRemoteID()).To(Equal(id))
 		env.harbor.Heal()
 	}
-	env.expectReadyWithoutWrites(ctx, fixture.object)
+	env.reconcileWithoutWrites(ctx, fixture.object)
 
 	By("keeping the finalizer while the ingress answers the deletion")
 	requestDeletion(ctx, fixture.object)
@@ -48,7 +48,7 @@ func ingressAnswers(ctx context.Context, env *stage, fixture sample) {
 		Body:   "404 page not found",
 	})
 	env.reconcile(ctx, fixture.object)
-	Expect(reload(ctx, fixture.object)).To(Equal(!fixture.keeps), "whether the resource still exists")
+	Expect(reload(ctx, fixture.object)).To(Equal(fixture.isDeletable()), "whether the resource still exists")
 
 	By("deleting the object once Harbor answers")
 	env.harbor.Heal()
@@ -76,13 +76,12 @@ func namespaceDeletedAfterRestart(ctx context.Context, env *stage, fixture sampl
 
 	By("restarting the operator, which forgets the password")
 	counted := false
-	env.settings.Connections = &connection.Resolver{Cached: operator, Secrets: operator}
 	env.settings.CountLeft = func(string) { counted = true }
-	env.restart()
+	env.restartForgettingPasswords()
 
 	env.deleteAndExpectGone(ctx, fixture.object)
 
-	Expect(counted).To(Equal(!fixture.keeps), "whether the metric counts an object left in Harbor")
+	Expect(counted).To(Equal(fixture.isDeletable()), "whether the metric counts an object left in Harbor")
 	warned := strings.Contains(env.drainEvents(), "Warning LeftInHarbor "+kindNameOf(fixture.object)+" "+env.namespace)
-	Expect(warned).To(Equal(!fixture.keeps), "whether an event reports an object left in Harbor")
+	Expect(warned).To(Equal(fixture.isDeletable()), "whether an event reports an object left in Harbor")
 }

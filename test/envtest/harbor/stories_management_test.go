@@ -14,7 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 )
 
-// stories_test.go runs these stories with the sample of every kind.
+// stories_test.go runs these stories with the sample of every kind. A sample has a resource (object), its parents
+// (needs), an edit of one field (change), and a check that Harbor has that edit (changed).
 
 // adoptsUnchanged expects adoption to need a request, and to keep the fields that the spec leaves out.
 func adoptsUnchanged(ctx context.Context, env *stage, fixture sample) {
@@ -26,7 +27,7 @@ func adoptsUnchanged(ctx context.Context, env *stage, fixture sample) {
 	otherTeam.createReady(ctx, theirs.withParents()...)
 
 	By("reporting a conflict, and adopting on request")
-	withSpec(fixture.object, `"filters":null,"color":""`)
+	withSpec(fixture.object, `"filters":null,"color":""`) // Leave out the optional fields that samples have.
 	env.expectNoWrites(func() {
 		for _, parent := range fixture.needs {
 			env.createReady(ctx, withSpec(parent.object, adopting))
@@ -37,30 +38,32 @@ func adoptsUnchanged(ctx context.Context, env *stage, fixture sample) {
 			Expect(reason).To(Equal(v1alpha1.ReasonConflict))
 			patchSpec(ctx, fixture.object, adopting)
 		}
-		env.expectReady(ctx, fixture.object)
+		env.reconcileToReady(ctx, fixture.object)
 	})
 	warned := strings.Contains(env.drainEvents(), "deleting this resource will delete it")
-	Expect(warned).To(Equal(!fixture.keeps), "whether an event warns that the object will be deleted")
+	Expect(warned).To(Equal(fixture.isDeletable()), "whether an event warns that the object will be deleted")
 
 	By("changing one field, and keeping the others")
+	// Both teams make the same edit. If ours keeps the other fields, theirs has nothing left to write.
 	for _, resource := range []lifecycle.Managed{fixture.object, theirs.object} {
 		fixture.change(resource)
 		switch kind {
-		case "ReplicationPolicy", "WebhookPolicy":
+		case "ReplicationPolicy", "WebhookPolicy": // Their edit disables them, which they already are.
 			withSpec(resource, `"description":"ours"`)
-		case "ImmutableTagRule":
+		case "ImmutableTagRule": // Likewise.
 			withSpec(resource, `"tagSelectors":[{"pattern":"r*"}]`)
-		case "Configuration":
+		case "Configuration": // A further setting needs adoption too.
 			withSpec(resource, adopting)
 		}
 		Expect(w.Live.Update(ctx, resource)).To(Succeed())
 	}
-	env.expectReady(ctx, fixture.object)
+	env.reconcileToReady(ctx, fixture.object)
 	Expect(env.harbor.Requests()).NotTo(ContainElement(HaveSuffix("/password")))
 	if kind != "UserGroupClaim" {
-		Expect(env.drainEvents()).To(MatchRegexp(`^Normal Updated .*; changed: [\w.]+$`))
+		const updateOfOneField = `^Normal Updated .*; changed: [\w.]+$`
+		Expect(env.drainEvents()).To(MatchRegexp(updateOfOneField))
 	}
-	otherTeam.expectReadyWithoutWrites(ctx, theirs.withParents()...)
+	otherTeam.reconcileWithoutWrites(ctx, theirs.withParents()...)
 }
 
 // secretsFollowed expects a changed Secret to wake exactly the resources that read it.
@@ -72,7 +75,8 @@ func secretsFollowed(ctx context.Context, env *stage, fixture sample) {
 	create(ctx, &corev1.Secret{ObjectMeta: env.at("own"), StringData: map[string]string{"key": "Secret-123"}})
 	const ref = `{"name":"own","key":"key"}`
 	fields := map[string]string{
-		"User": `"passwordSecretRef":` + ref, "WebhookPolicy": `"targets":[{"authHeaderSecretRef":` + ref + `}]`,
+		"User":          `"passwordSecretRef":` + ref,
+		"WebhookPolicy": `"targets":[{"authHeaderSecretRef":` + ref + `}]`,
 		"Registry": `"credential":{"type":"basic",` +
 			`"accessKeySecretRef":` + ref + `,"accessSecretSecretRef":` + ref + `}`,
 		"ScannerRegistration": `"auth":"Bearer","accessCredentialSecretRef":` + ref,
@@ -81,7 +85,11 @@ func secretsFollowed(ctx context.Context, env *stage, fixture sample) {
 	withSpec(fixture.object, fields)
 	env.createReady(ctx, fixture.withParents()...)
 
-	readsSecret := map[string]bool{"harbor": true, "own": fields != "", "puller-secret": kind == "Robot"}
+	readsSecret := map[string]bool{
+		"harbor":        true, // The connection's password.
+		"own":           fields != "",
+		"puller-secret": kind == "Robot", // The token.
+	}
 	for secret, wantWoken := range readsSecret {
 		By("changing the Secret " + secret)
 		env.settings.Wake.Changed(wake.Key{Kind: wake.Secret, Namespace: env.namespace, Name: secret})
@@ -110,9 +118,9 @@ func suspended(ctx context.Context, env *stage, fixture sample) {
 
 	By("applying the edit when it is resumed")
 	patchSpec(ctx, fixture.object, `"suspend":false`)
-	env.expectReady(ctx, fixture.object)
+	env.reconcileToReady(ctx, fixture.object)
 	Expect(conditionOf(fixture.object, v1alpha1.ConditionSuspended)).To(BeZero())
-	Expect(env.harbor.Objects(fixture.sort)).To(ContainElement(Satisfy(fixture.changed)))
+	Expect(env.objectsInHarbor(fixture)).To(ContainElement(Satisfy(fixture.changed)))
 
 	By("deleting it while it is suspended")
 	patchSpec(ctx, fixture.object, `"suspend":true`)

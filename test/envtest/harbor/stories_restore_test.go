@@ -13,22 +13,24 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 )
 
-// stories_test.go runs these stories with the sample of every kind.
+// stories_test.go runs these stories with the sample of every kind. A restored Harbor gives out ids again, so the
+// operator records a fingerprint with each id, in status.ownership and in a Secret that outlives the resource.
 
 // idsReused expects a resource to create a new object if a restored Harbor has given its id to another name.
 func idsReused(ctx context.Context, env *stage, fixture sample) {
+	// Each kind takes those of these fields that it has.
 	otherNames := `"name":"team_b","groupName":"team_b","email":"b@example.com","url":` + asJSON(outside+"/b")
 	otherTeam, theirs := restoreAndReuse(ctx, env, fixture, otherNames)
 
 	By("waiting for the parents, whose ids are stale too")
 	if len(fixture.needs) > 0 && theirs != nil {
-		env.expectNoWrites(func() { env.expectReason(ctx, fixture.object, v1alpha1.ReasonDependencyNotReady) })
+		env.expectNoWrites(func() { env.reconcileExpecting(ctx, fixture.object, v1alpha1.ReasonDependencyNotReady) })
 	}
 
 	By("creating and deleting an object of our own")
-	env.expectReady(ctx, fixture.withParents()...)
+	env.reconcileToReady(ctx, fixture.withParents()...)
 	env.deleteAndExpectGone(ctx, fixture.object)
-	otherTeam.expectReadyWithoutWrites(ctx, theirs...)
+	otherTeam.reconcileWithoutWrites(ctx, theirs...)
 }
 
 // idsAndNamesReused expects no write to another team's objects that have both our ids and our names.
@@ -37,12 +39,12 @@ func idsAndNamesReused(ctx context.Context, env *stage, fixture sample) {
 
 	env.expectNoWrites(func() {
 		if len(fixture.needs) > 0 && theirs != nil {
-			env.expectReason(ctx, fixture.object, v1alpha1.ReasonDependencyNotReady)
-			env.expectReason(ctx, fixture.needs[0].object, v1alpha1.ReasonConflict)
+			env.reconcileExpecting(ctx, fixture.object, v1alpha1.ReasonDependencyNotReady)
+			env.reconcileExpecting(ctx, fixture.needs[0].object, v1alpha1.ReasonConflict)
 		}
 		env.deleteAndExpectGone(ctx, fixture.withParents()...)
 	})
-	otherTeam.expectReadyWithoutWrites(ctx, theirs...)
+	otherTeam.reconcileWithoutWrites(ctx, theirs...)
 }
 
 // clusterRestored expects a resource that comes back without its status to own its object again.
@@ -59,7 +61,7 @@ func clusterRestored(ctx context.Context, env *stage, fixture sample) {
 	Expect(env.drainEvents()).To(ContainSubstring(v1alpha1.EventRecovered))
 
 	By("managing the object as before")
-	env.expectReadyWithoutWrites(ctx, restored.object)
+	env.reconcileWithoutWrites(ctx, restored.object)
 	deleteAndExpectCleanup(ctx, env, restored)
 }
 
@@ -69,20 +71,21 @@ func statusMigrated(ctx context.Context, env *stage, fixture sample) {
 	env.createReady(ctx, fixture.withParents()...)
 	id := fixture.object.GetRemoteID()
 
+	By("removing the ownership records, which an earlier operator did not write")
 	records := client.MatchingFields{"type": v1alpha1.SecretTypeOwnership}
 	Expect(w.Live.DeleteAllOf(ctx, &corev1.Secret{}, client.InNamespace(env.namespace), records)).To(Succeed())
 	downgradeStatus := func() {
 		for _, resource := range fixture.withParents() {
 			patchStatus(ctx, resource, `"ownership":null`)
 		}
-		if strings.Contains(id, "/") {
+		if includesProjectID := strings.Contains(id, "/"); includesProjectID {
 			patchStatus(ctx, fixture.object, `"harborProjectID":null`)
 		}
 	}
 
 	By("reconciling with the earlier status")
 	downgradeStatus()
-	env.expectReadyWithoutWrites(ctx, fixture.object)
+	env.reconcileWithoutWrites(ctx, fixture.object)
 	Expect(fixture.object.GetRemoteID()).To(Equal(id))
 
 	By("deleting with the earlier status")
@@ -101,7 +104,8 @@ func restoreAndReuse(ctx context.Context, env *stage, fixture sample, fields str
 	restore()
 
 	otherTeam := env.otherTeam(ctx)
-	if fixture.object.GetRemoteID() == "0" {
+	const singletonID = "0"
+	if fixture.object.GetRemoteID() == singletonID {
 		return otherTeam, nil // Harbor has one such object, so there is no id to reuse.
 	}
 	theirs := otherTeam.samples()[kindNameOf(fixture.object)]

@@ -40,7 +40,7 @@ var _ = Describe("Every kind", func() {
 	trials := make([]trial, 0, len(names())*len(stories))
 	for _, name := range names() {
 		for _, story := range stories {
-			trials = append(trials, trial{story, name})
+			trials = append(trials, trial{story: story, kind: name})
 		}
 	}
 
@@ -56,9 +56,11 @@ var _ = Describe("Every kind", func() {
 
 // setOptionalFields sets the optional fields and credentials that the sample of a kind leaves out.
 func setOptionalFields(resource lifecycle.Managed) {
+	// Any value will do for a credential, so all refer to the connection's password.
 	const secret = `{"name":"harbor","key":"access_secret"}`
 	withSpec(resource, `"description":"theirs"`)
-	withSpec(resource, map[string]string{
+
+	fieldsByKind := map[string]string{
 		"Project":          `"metadata":{"severity":"high"},"cve_allowlist":{"items":[{"cve_id":"CVE-2024-1"}]}`,
 		"User":             `"realname":"Robert","sysadmin":true`,
 		"Robot":            `"duration":90`,
@@ -73,5 +75,6 @@ func setOptionalFields(resource lifecycle.Managed) {
 		"ScannerRegistration": `"auth":"Bearer","accessCredentialSecretRef":` + secret + `,"useInternalAddr":true`,
 		"GCSchedule":          `"parameters":{"delete_untagged":true,"workers":3}`,
 		"PurgeAuditSchedule":  `"parameters":{"dryRun":true}`,
-	}[kindNameOf(resource)])
+	}
+	withSpec(resource, fieldsByKind[kindNameOf(resource)])
 }

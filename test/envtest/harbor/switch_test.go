@@ -12,12 +12,14 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
+// Portcullis takes over that operator's resources in place. The spec imitates them by erasing what only Portcullis
+// records.
 var _ = Describe("On any Harbor, after a switch from rkthtrifork/harbor-operator,", func() {
 	It("resources keep their objects and tokens", func(ctx context.Context) {
 		By("creating a resource of every kind")
 		repo := newRepository(ctx, 0)
 		repo.sync(ctx)
-		token := repo.token(ctx)
+		token := repo.validRobotToken(ctx)
 		Expect(token).NotTo(BeEmpty(), "the robot's token")
 
 		By("leaving only what that operator records: the finalizer, the ids and the token Secret")
@@ -34,11 +36,11 @@ var _ = Describe("On any Harbor, after a switch from rkthtrifork/harbor-operator
 		By("reconciling every resource")
 		repo.harbor.Requests() // Forget the requests so far.
 		for _, file := range repo.manifests {
-			repo.expectReady(ctx, asTyped(file.content))
+			repo.reconcileToReady(ctx, asTyped(file.content))
 		}
 
 		// Without a hash of the applied Secrets, the operator sets each user's password once more.
 		Expect(writes(repo.harbor.Requests())).To(HaveEach(HaveSuffix("/password")))
-		Expect(repo.token(ctx)).To(Equal(token), "the robot's token")
+		Expect(repo.validRobotToken(ctx)).To(Equal(token), "the robot's token")
 	})
 })

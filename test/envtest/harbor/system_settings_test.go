@@ -11,6 +11,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
+// A setting that leaves the spec goes back to Harbor's default, if status.ownership.managed records that the spec had
+// set it. The condition UnmanagedFields lists what stays.
 var _ = Describe("On any Harbor, the system's", func() {
 	var env *stage
 
@@ -19,12 +21,12 @@ var _ = Describe("On any Harbor, the system's", func() {
 	It("CVE allowlist is applied, imported, and reset when it is removed", func(ctx context.Context) {
 		configuration := env.configurationWith(`"cve_allowlist":{"items":[{"cve_id":"CVE-2026-1"}]}`)
 		env.createReady(ctx, configuration)
-		env.expectReadyWithoutWrites(ctx, configuration)
+		env.reconcileWithoutWrites(ctx, configuration)
 		Expect(env.importAll(ctx)).To(ContainSubstring("CVE-2026-1"))
 
 		By("removing the allowlist")
 		patchSpec(ctx, configuration, `"cve_allowlist":null`)
-		env.expectReady(ctx, configuration)
+		env.reconcileToReady(ctx, configuration)
 		Expect(env.importAll(ctx)).NotTo(ContainSubstring("CVE-2026-1"))
 	})
 
@@ -38,7 +40,7 @@ var _ = Describe("On any Harbor, the system's", func() {
 
 		By("resetting all but the LDAP address")
 		patchSpec(ctx, configuration, `"settings":null`)
-		env.expectReady(ctx, configuration)
+		env.reconcileToReady(ctx, configuration)
 		Expect(env.harbor.Objects("configurations")).To(ConsistOf(And(
 			HaveKeyWithValue("self_registration", false),
 			HaveKeyWithValue("session_timeout", 60.0),
@@ -48,25 +50,25 @@ var _ = Describe("On any Harbor, the system's", func() {
 
 		By("leaving a later change in Harbor alone")
 		env.harbor.Change("configurations", func(o fakeharbor.Object) { o["session_timeout"] = 30.0 })
-		env.expectReadyWithoutWrites(ctx, configuration)
+		env.reconcileWithoutWrites(ctx, configuration)
 		expectConditionMessage(configuration, v1alpha1.ConditionUnmanagedFields, ": settings.ldap_url;")
 	})
 
 	It("settings are only reported when removed, if they were never recorded", func(ctx context.Context) {
-		configuration := env.sampleResource("Configuration")
+		configuration := env.sampleResource("Configuration") // Sets read_only.
 		env.createReady(ctx, configuration)
 
 		By("removing the settings, with the status of an earlier operator")
 		patchSpec(ctx, configuration, `"settings":null`)
 		patchStatus(ctx, configuration, `"ownership":{"managed":null}`)
-		for range 2 {
-			env.expectReadyWithoutWrites(ctx, configuration)
+		for range 2 { // The report must outlast the reconcile that records the managed fields anew.
+			env.reconcileWithoutWrites(ctx, configuration)
 		}
 		expectConditionMessage(configuration, v1alpha1.ConditionUnmanagedFields, "settings.read_only")
 	})
 
 	It("default scanner changes when a second one sets spec.default", func(ctx SpecContext) {
-		env.createReady(ctx, env.scanner().object)
+		env.createReady(ctx, env.firstScanner())
 
 		env.createReady(ctx, &v1alpha1.ScannerRegistration{
 			ObjectMeta: env.at("second"),

@@ -19,6 +19,9 @@ import (
 	"github.com/portcullis-operator/portcullis/test/install"
 )
 
+// The chart grants Secrets through a RoleBinding in each watched namespace, which is deleted with the namespace. To
+// let such a namespace go, the manager may patch Harbor resources everywhere, and an admission policy limits that to
+// removing finalizers outside the watched namespaces.
 var _ = Describe("With watchNamespaces, the manager", func() {
 	var env *stage
 	var manager client.Client
@@ -34,7 +37,9 @@ var _ = Describe("With watchNamespaces, the manager", func() {
 	})
 
 	It("cleans up after a deleted namespace has lost its RoleBinding", func(ctx context.Context) {
-		env.settings.Client, env.settings.Cached = manager, scoped{manager, []string{env.namespace}}
+		By("creating a Robot with the manager's rights")
+		env.settings.Client = manager
+		env.settings.Cached = scoped{Reader: manager, namespaces: []string{env.namespace}}
 		env.settings.Connections = &connection.Resolver{Cached: manager, Secrets: manager, Timeout: time.Minute}
 		env.restart()
 		fixture := env.samples()["Robot"]
@@ -51,13 +56,14 @@ var _ = Describe("With watchNamespaces, the manager", func() {
 		By("reporting what stays after a restart, and letting the namespace go at once")
 		env.settings.Connections = &connection.Resolver{Cached: manager, Secrets: manager, Timeout: time.Minute}
 		env.restart()
-		env.deleteAndExpectGone(ctx, fixture.needs[0].object)
+		project := fixture.needs[0].object
+		env.deleteAndExpectGone(ctx, project)
 		Expect(env.drainEvents()).To(ContainSubstring(v1alpha1.EventLeftInHarbor))
 	})
 
 	It("reads no Secret of another namespace, and only removes finalizers there", func(ctx context.Context) {
 		other := env.otherTeam(ctx)
-		project := other.project().object
+		project := other.alphaProject()
 		other.createReady(ctx, project)
 
 		By("being refused the Secret")
@@ -74,7 +80,7 @@ var _ = Describe("With watchNamespaces, the manager", func() {
 			`{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"gone","uid":"1"}]}}`,
 		} {
 			tryPatch := func() error {
-				return manager.Patch(ctx, other.project().object, merge(change), client.DryRunAll)
+				return manager.Patch(ctx, other.alphaProject(), merge(change), client.DryRunAll)
 			}
 			// A policy takes effect a moment after it is created.
 			Eventually(tryPatch, time.Minute, 100*time.Millisecond).
