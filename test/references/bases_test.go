@@ -10,9 +10,11 @@ import (
 
 // A folder named base may hold objects that only an overlay makes valid.
 func TestAnIncompleteBaseFailsOnlyIfItIsApplied(t *testing.T) {
+	// The Pod of the chart is invalid without the value server.
 	const template = `{apiVersion: v1, kind: Pod, metadata: {name: '{{ .Release.Name }}'}, spec: {
   containers: [{name: a, image: a}],
   volumes: [{name: v, nfs: {path: /, server: '{{ .Values.server }}'}}]}}`
+	// A valid cluster, and beside it the objects in FOLDER/store, which it does not apply.
 	inFolder := func(folder, objects string) Files {
 		return FluxRelease{Template: template, Spec: "values: {server: nas}"}.Files().With(Files{
 			folder + "/kustomization.yaml":       "resources: [store]",
@@ -21,6 +23,7 @@ func TestAnIncompleteBaseFailsOnlyIfItIsApplied(t *testing.T) {
 		})
 	}
 
+	// Makes the cluster apply base/store, with values patched into the release.
 	overlayWithValues := func(values string) Files {
 		return Files{
 			"apps/store.yaml": Kustomization{Name: "store", Path: "./prod", Spec: "prune: true"}.YAML(),
@@ -30,6 +33,7 @@ func TestAnIncompleteBaseFailsOnlyIfItIsApplied(t *testing.T) {
 	}
 
 	releaseWithoutServer := HelmRelease{Name: "store", Spec: "values: {}"}.YAML()
+	// A host must not be a URL.
 	invalidIngress := Object{
 		APIVersion: "networking.k8s.io/v1",
 		Kind:       "Ingress",
@@ -46,32 +50,34 @@ func TestAnIncompleteBaseFailsOnlyIfItIsApplied(t *testing.T) {
 		wantUnusedNote bool
 	}{
 		{
-			name:  "passes if an overlay completes the release",
-			files: inFolder("base", releaseWithoutServer).With(overlayWithValues("{server: nas}")),
+			name:         "passes if an overlay completes the release",
+			files:        inFolder("base", releaseWithoutServer).With(overlayWithValues("{server: nas}")),
+			wantExitCode: exitPassed,
 		},
 		{
 			name:         "fails if the overlay does not complete it",
 			files:        inFolder("base", releaseWithoutServer).With(overlayWithValues("{}")),
-			wantExitCode: 1,
+			wantExitCode: exitErrorsFound,
 		},
 		{
 			name:         "is not checked without an overlay",
 			files:        inFolder("base", releaseWithoutServer),
-			wantExitCode: 2,
+			wantExitCode: exitNotChecked,
 		},
 		{
 			name:         "fails in a folder with another name",
 			files:        inFolder("lab", releaseWithoutServer),
-			wantExitCode: 1,
+			wantExitCode: exitErrorsFound,
 		},
 		{
 			name:         "fails if the base is declared as a cluster",
 			files:        inFolder("base", releaseWithoutServer).With(baseAsCluster),
-			wantExitCode: 1,
+			wantExitCode: exitErrorsFound,
 		},
 		{
 			name:           "only notes an invalid placeholder",
 			files:          inFolder("base", invalidIngress),
+			wantExitCode:   exitPassed,
 			wantUnusedNote: true,
 		},
 		{
@@ -80,16 +86,16 @@ func TestAnIncompleteBaseFailsOnlyIfItIsApplied(t *testing.T) {
 				"base/kustomization.yaml": "resources: [a.yaml]",
 				"base/a.yaml":             invalidIngress,
 			},
-			wantExitCode: 1,
+			wantExitCode: exitErrorsFound,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := validateFiles(t, tt.files, ".")
+			got := validateRepository(t, tt.files)
 
 			got.expectExitCode(t, tt.wantExitCode)
-			got.expectNote(t, `nothing applies: 1 \(base\)`, tt.wantUnusedNote)
-			if want := tt.wantExitCode != 0; (len(got.Results) > 0) != want {
+			got.expectNotePresence(t, `nothing applies: 1 \(base\)`, tt.wantUnusedNote)
+			if want := tt.wantExitCode != exitPassed; (len(got.Results) > 0) != want {
 				t.Errorf("findings = %+v, want any: %t", got.Results, want)
 			}
 		})
@@ -112,7 +118,7 @@ func TestAnUnknownFieldOfAnUnusedBaseIsReportedOnRequest(t *testing.T) {
 	}
 
 	cluster := FluxCluster(Files{"apps/a.yaml": EmptyConfigMap("a")})
-	unused := cluster.With(inFolder("base/a"))
+	withUnusedBase := cluster.With(inFolder("base/a"))
 
 	tests := []struct {
 		name         string
@@ -122,30 +128,30 @@ func TestAnUnknownFieldOfAnUnusedBaseIsReportedOnRequest(t *testing.T) {
 	}{
 		{
 			name:         "only notes it for the whole repository",
-			files:        unused,
+			files:        withUnusedBase,
 			paths:        ".",
 			wantOnlyNote: true,
 		},
-		{name: "reports it if its folder is named", files: unused, paths: "base/a"},
-		{name: "reports it if its file is named", files: unused, paths: "base/a/a.yaml"},
+		{name: "reports it if its folder is named", files: withUnusedBase, paths: "base/a"},
+		{name: "reports it if its file is named", files: withUnusedBase, paths: "base/a/a.yaml"},
 		{
 			name:  "reports it if its folder is named among others",
-			files: unused,
+			files: withUnusedBase,
 			paths: "base/a apps clusters",
 		},
 		{name: "reports it in an overlay", files: cluster.With(inFolder("lab/a")), paths: "."},
 		{name: "reports it if no cluster is known", files: inFolder("base/a"), paths: "."},
 		{
 			name:  "reports it in a base that is used",
-			files: unused.With(Files{"apps/kustomization.yaml": "resources: [a.yaml, ../base/a]"}),
+			files: withUnusedBase.With(Files{"apps/kustomization.yaml": "resources: [a.yaml, ../base/a]"}),
 			paths: ".",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := validateFiles(t, tt.files, strings.Fields(tt.paths)...)
+			got := validatePaths(t, tt.files, strings.Fields(tt.paths)...)
 
-			got.expectNote(t, `nothing applies: 1 \(base/a\)`, tt.wantOnlyNote)
+			got.expectNotePresence(t, `nothing applies: 1 \(base/a\)`, tt.wantOnlyNote)
 			if reported := slices.Contains(got.codes(), "FieldUnknown"); reported == tt.wantOnlyNote {
 				t.Errorf("reports FieldUnknown = %t, want %t; report: %+v", reported, !tt.wantOnlyNote, got)
 			}
@@ -154,7 +160,7 @@ func TestAnUnknownFieldOfAnUnusedBaseIsReportedOnRequest(t *testing.T) {
 
 	RunCases(t, []Case{{
 		Name:         "reports it in the change that adds it",
-		Files:        unused,
+		Files:        withUnusedBase,
 		WantFindings: []string{"warning FieldUnknown"},
 	}})
 }

@@ -1,6 +1,7 @@
 package references_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -8,15 +9,10 @@ import (
 )
 
 // A claim names a StorageClass that no manifest defines, beside one with a similar name.
+// Classes often exist only in the cluster, so absence alone is no mistake.
 func TestAMissingStorageClassIsReportedOnlyIfItLooksLikeATypo(t *testing.T) {
 	const (
-		typoMessage    = `never bound unless the cluster has it already; did you mean "bulk-a1"?`
-		terraformClass = `resource "kubernetes_storage_class_v1" "a" {
-  metadata {
-    name = "bulks-a1"
-  }
-}
-`
+		typoMessage       = `never bound unless the cluster has it already; did you mean "bulk-a1"?`
 		terraformManifest = `resource "kubectl_manifest" "a" {
   yaml_body = <<-YAML
     kind: StorageClass
@@ -42,7 +38,7 @@ func TestAMissingStorageClassIsReportedOnlyIfItLooksLikeATypo(t *testing.T) {
 			name:      "accepts a class that Terraform creates",
 			claimed:   "bulks-a1",
 			defined:   "bulk-a1",
-			terraform: terraformClass,
+			terraform: terraformResource("kubernetes_storage_class_v1", "bulks-a1"),
 		},
 		{
 			name:      "accepts a class in a manifest of Terraform",
@@ -60,14 +56,14 @@ func TestAMissingStorageClassIsReportedOnlyIfItLooksLikeATypo(t *testing.T) {
 			name:        "reports it if Terraform creates another kind",
 			claimed:     "bulks-a1",
 			defined:     "bulk-a1",
-			terraform:   strings.Replace(terraformClass, "storage_class", "secret", 1),
+			terraform:   terraformResource("kubernetes_secret_v1", "bulks-a1"),
 			wantMessage: typoMessage,
 		},
 		{
 			name:        "reports it if Terraform creates another name",
 			claimed:     "bulks-a1",
 			defined:     "bulk-a1",
-			terraform:   strings.Replace(terraformClass, "a1", "a1${var.b}", 1),
+			terraform:   terraformResource("kubernetes_storage_class_v1", "bulks-a1${var.b}"),
 			wantMessage: typoMessage,
 		},
 		{
@@ -95,13 +91,13 @@ func TestAMissingStorageClassIsReportedOnlyIfItLooksLikeATypo(t *testing.T) {
 			objects := storageClass(tt.defined) + claimOfClass(tt.claimed) + tt.moreObjects
 			files := FluxCluster(Files{"apps/all.yaml": objects, "iac/main.tf": tt.terraform})
 
-			got := validateFiles(t, files, ".")
+			got := validateRepository(t, files)
 
 			if tt.wantMessage == "" {
 				got.expectNoFindings(t)
 				return
 			}
-			got.expectCodes(t, "ReferenceMissing")
+			got.expectFindings(t, "ReferenceMissing")
 			if message := got.Results[0].Message; !strings.Contains(message, tt.wantMessage) {
 				t.Errorf("message = %q, want it to contain %q", message, tt.wantMessage)
 			}
@@ -133,4 +129,14 @@ func storageClass(name string) string {
 // claimOfClass returns a claim that names a StorageClass.
 func claimOfClass(class string) string {
 	return Claim{Name: "data", Namespace: "web", Spec: "storageClassName: " + class}.YAML()
+}
+
+// terraformResource returns the Terraform code that creates a Kubernetes object.
+func terraformResource(resourceType, name string) string {
+	return fmt.Sprintf(`resource %q "a" {
+  metadata {
+    name = %q
+  }
+}
+`, resourceType, name)
 }

@@ -16,16 +16,17 @@ func TestARemoteValuesFileIsCountedAsNotChecked(t *testing.T) {
 		Source: "helm: {valueFiles: ['https://example.com/a.yaml']}",
 	}
 
-	got := validateFiles(t, WebChart("").With(Files{"root.yaml": application.YAML()}), ".")
+	got := validateRepository(t, WebChart("").With(Files{"root.yaml": application.YAML()}))
 
-	got.expectExitCode(t, 2)
-	got.expectCodes(t, "ReferenceMissing")
+	got.expectExitCode(t, exitNotChecked)
+	got.expectFindings(t, "ReferenceMissing")
 	if len(got.Summary.NotChecked) != 1 {
 		t.Errorf("not checked = %+v, want one entry", got.Summary.NotChecked)
 	}
 }
 
 // Secrets are often kept outside Git, so one that valuesFrom names and no file defines gets only a note.
+// It gets a finding if something points to a mistake: a similar name, another kind, or its removal.
 func TestAMissingSecretOfValuesNeedsEvidence(t *testing.T) {
 	valuesFrom := func(kind, beside string) Files {
 		return FluxRelease{
@@ -41,8 +42,9 @@ func TestAMissingSecretOfValuesNeedsEvidence(t *testing.T) {
 		wantCodes []string
 	}{
 		{
-			name:  "only notes a Secret that is absent",
-			files: valuesFrom("Secret", Object{Kind: "Secret", Name: "login", Namespace: "web"}.YAML()),
+			name:      "only notes a Secret that is absent",
+			files:     valuesFrom("Secret", Object{Kind: "Secret", Name: "login", Namespace: "web"}.YAML()),
+			wantCodes: noFindings,
 		},
 		{
 			name:      "reports it beside a Secret with a similar name",
@@ -62,10 +64,11 @@ func TestAMissingSecretOfValuesNeedsEvidence(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := validateFiles(t, tt.files, ".")
+			got := validateRepository(t, tt.files)
 
-			got.expectCodes(t, tt.wantCodes...)
-			got.expectNote(t, "Secret web/web-values$", len(tt.wantCodes) == 0)
+			got.expectFindings(t, tt.wantCodes...)
+			wantNoteInstead := len(tt.wantCodes) == 0
+			got.expectNotePresence(t, "Secret web/web-values$", wantNoteInstead)
 		})
 	}
 
@@ -83,6 +86,7 @@ func TestAMissingSecretOfValuesNeedsEvidence(t *testing.T) {
 }
 
 // The Kustomization b waits for a Deployment that needs the Secret db-login.
+// If b itself applies that Secret, neither can ever become ready.
 func TestASecretIsAppliedTooLateOnlyIfALaterManifestDefinesIt(t *testing.T) {
 	deployment := PodOwner{
 		Kind:      "Deployment",
@@ -108,7 +112,11 @@ func TestASecretIsAppliedTooLateOnlyIfALaterManifestDefinesIt(t *testing.T) {
 			appliedLater: Object{Kind: "Secret", Name: "db-login", Namespace: "web"}.YAML(),
 			wantCodes:    []string{"AppliedTooLate"},
 		},
-		{name: "accepts a resource whose operator may create the Secret", appliedLater: rabbitMQ},
+		{
+			name:         "accepts a resource whose operator may create the Secret",
+			appliedLater: rabbitMQ,
+			wantCodes:    noFindings,
+		},
 		{
 			name:         "reports the Secret beside such a resource",
 			appliedLater: rabbitMQ + Object{Kind: "Secret", Name: "db-login", Namespace: "web"}.YAML(),
@@ -124,23 +132,24 @@ func TestASecretIsAppliedTooLateOnlyIfALaterManifestDefinesIt(t *testing.T) {
 				ManifestsB: tt.appliedLater,
 			}.Files()
 
-			got := validateFiles(t, files, ".")
+			got := validateRepository(t, files)
 
-			got.expectCodes(t, tt.wantCodes...)
+			got.expectFindings(t, tt.wantCodes...)
 		})
 	}
 }
 
 func TestAnObjectWithoutANameIsReportedAtItsLine(t *testing.T) {
 	named := Kustomization{Name: "apps", Path: "./clusters/eu", Spec: "prune: true"}.YAML()
+	unnamed := strings.Replace(named, "name: apps, ", "", 1) // It starts on line 2, below "---".
 	files := Files{
 		"clusters/eu/sync.yaml": FluxBootstrap("eu"),
-		"clusters/eu/apps.yaml": strings.Replace(named, "name: apps, ", "", 1),
+		"clusters/eu/apps.yaml": unnamed,
 	}
 
-	got := validateFiles(t, files, ".")
+	got := validateRepository(t, files)
 
-	got.expectExitCode(t, 1)
+	got.expectExitCode(t, exitErrorsFound)
 	isAtTheObject := func(f result) bool {
 		return f.File == "clusters/eu/apps.yaml" && f.Line == 2 && strings.Contains(f.Message, "has no metadata.name")
 	}

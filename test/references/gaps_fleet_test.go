@@ -7,16 +7,18 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// part is a Kustomization of a cluster with the folder that it applies. Its name is that of its namespace.
-type part struct{ cluster, name string }
+// This file generates the repositories of TestAnUnreadableInputHidesNoFindingSilently.
 
-func (p part) folder() string { return p.cluster + "/" + p.name }
+// app is a Kustomization of a cluster with the folder that it applies. Its name is that of its namespace.
+type app struct{ cluster, name string }
 
-func (p part) file() string { return "clusters/" + p.cluster + "/" + p.name + ".yaml" }
+func (a app) folder() string { return a.cluster + "/" + a.name }
 
-// randomFleet returns two clusters whose parts have one mistake each, and otherwise use each other correctly.
-func randomFleet(random *rand.Rand) (files Files, parts []part, wantCodes map[part]string) {
-	files, wantCodes = Files{}, map[part]string{}
+func (a app) kustomizationFile() string { return "clusters/" + a.cluster + "/" + a.name + ".yaml" }
+
+// randomFleet returns two clusters whose apps have one mistake each, and otherwise use each other correctly.
+func randomFleet(random *rand.Rand) (files Files, apps []app, wantCodes map[app]string) {
+	files, wantCodes = Files{}, map[app]string{}
 	names := []string{"billing", "catalog", "delivery", "search"}
 
 	for _, cluster := range []string{"prod", "staging"} {
@@ -27,43 +29,43 @@ func randomFleet(random *rand.Rand) (files Files, parts []part, wantCodes map[pa
 		}
 
 		for i, name := range names {
-			p := part{cluster: cluster, name: name}
+			a := app{cluster: cluster, name: name}
 			choices := mistakes(name)
 			chosen := choices[random.IntN(len(choices))]
-			parts = append(parts, p)
-			wantCodes[p] = chosen.wantCode
+			apps = append(apps, a)
+			wantCodes[a] = chosen.wantCode
 
 			claim := Claim{Name: "data", Namespace: name}.YAML()
 			if chosen.wantCode == "DataLoss" {
 				claim = Removed(claim)
 			}
 
-			// The parts form a ring: each provides a Secret to the next, and uses that of the previous one.
+			// The apps form a ring: each provides a Secret to the next, and uses that of the previous one.
 			next, previous := names[(i+1)%len(names)], names[(i+len(names)-1)%len(names)]
 			ring := secret("from-"+name, next) + pod("user", name, "imagePullSecrets: [{name: from-"+previous+"}]")
 
 			spec := "prune: true, " + Added(chosen.spec)
-			files[p.file()] = Kustomization{Name: name, Path: "./" + p.folder(), Spec: spec}.YAML()
+			files[a.kustomizationFile()] = Kustomization{Name: name, Path: "./" + a.folder(), Spec: spec}.YAML()
 			files[namespacesFile] += Namespace(name)
-			files[p.folder()+"/kustomization.yaml"] = "resources:\n- objects.yaml\n"
-			files[p.folder()+"/objects.yaml"] = claim + ring + Added(chosen.objects)
+			files[a.folder()+"/kustomization.yaml"] = "resources:\n- objects.yaml\n"
+			files[a.folder()+"/objects.yaml"] = claim + ring + Added(chosen.objects)
 			files["crds/"+name+"/crd.yaml"] = DiskCRD{Group: name + ".example.com"}.YAML()
 		}
 	}
 
-	return files, parts, wantCodes
+	return files, apps, wantCodes
 }
 
-// mistake is what the new revision gets wrong in a part.
+// mistake is what the new revision gets wrong in an app.
 type mistake struct {
 	wantCode string
-	// spec has fields that are added to the part's Kustomization.
+	// spec has fields that are added to the app's Kustomization.
 	spec string
-	// objects are added to the part's folder.
+	// objects are added to the app's folder.
 	objects string
 }
 
-// mistakes returns the mistakes that the part with a name can have.
+// mistakes returns the mistakes that the app with a name can have.
 func mistakes(name string) []mistake {
 	mounting := func(secretName string) string {
 		return "volumes: [{name: v, secret: {secretName: " + secretName + "}}]"
@@ -81,21 +83,27 @@ func mistakes(name string) []mistake {
 	missingDeployment := "{apiVersion: apps/v1, kind: Deployment, name: gone-" + name + ", namespace: " + name + "}"
 
 	return []mistake{
+		// A misspelt dependency.
 		{wantCode: "DependencyMissing", spec: "dependsOn: [{name: flux-sytsem}]"},
+		// A dependency that nothing defines.
 		{wantCode: "DependencyMissing", spec: "dependsOn: [{name: before-" + name + "}]"},
+		// A health check of a Deployment that nothing defines.
 		{wantCode: "DependencyMissing", spec: "healthChecks: [" + missingDeployment + "]"},
 		{
 			wantCode: "ReferenceMissing",
-			objects:  pod("slip", name, mounting(name+"-lgoin")) + secret(name+"-login", name),
+			// The name of the Secret is misspelt.
+			objects: pod("slip", name, mounting(name+"-lgoin")) + secret(name+"-login", name),
 		},
 		{
 			wantCode: "ReferenceMissing",
-			objects:  pod("apart", name, mounting(name+"-token")) + secret(name+"-token", "default"),
+			// The Secret is in another namespace.
+			objects: pod("apart", name, mounting(name+"-token")) + secret(name+"-token", "default"),
 		},
 		{wantCode: "NamespaceMissing", objects: secret("lost", "lost-"+name)},
 		{wantCode: "SelectorUnmatched", objects: frontend.YAML() + serviceOfOtherPods.YAML()},
+		// A resource is applied together with the Kustomization that would install its CRD.
 		{wantCode: "AppliedTooLate", objects: disk.YAML() + applierOfDiskCRD.YAML()},
-		{wantCode: "DataLoss"}, // randomFleet removes the part's claim.
+		{wantCode: "DataLoss"}, // randomFleet removes the app's claim.
 	}
 }
 

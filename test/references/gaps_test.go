@@ -21,18 +21,19 @@ type breakage struct {
 	name      string
 	unrelated bool
 	// file is the one to change, and edit gives its new text.
-	file func(part) string
+	file func(app) string
 	edit func(text string) string
 }
 
 // Each Kustomization of a random repository has one mistake. When an input becomes unreadable, each finding stays, or
 // the run names the input that hid it. No finding is added elsewhere, and no other cluster is affected.
+// An app is one such Kustomization with its folder. To repeat a failure, pass -seed N -fleets 1.
 func TestAnUnreadableInputHidesNoFindingSilently(t *testing.T) {
 	for n := range uint64(*fleets) {
 		t.Run(fmt.Sprint("seed ", *seed+n), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(*seed+n, 0))
-			files, parts, wantCodes := randomFleet(random)
+			files, apps, wantCodes := randomFleet(random)
 
 			// An even seed validates the change, and an odd seed only the new revision.
 			hasBase := (*seed+n)%2 == 0
@@ -41,20 +42,21 @@ func TestAnUnreadableInputHidesNoFindingSilently(t *testing.T) {
 				dir, args, revisions = filepath.Join(dir, "new"), []string{"."}, []string{"."}
 			}
 			intact := validateIn(t, dir, args)
-			for _, p := range parts {
-				want := wantCodes[p]
-				isDetectable := hasBase || want != "DataLoss"
-				if got := intact.codesAt(p); isDetectable && !slices.Contains(got, want) {
-					t.Fatalf("with all inputs readable, %v has the findings %v, want %s", p, got, want)
+			for _, a := range apps {
+				want := wantCodes[a]
+				isDetectable := hasBase || want != "DataLoss" // A removal shows only against a base.
+				if got := intact.codesAt(a); isDetectable && !slices.Contains(got, want) {
+					t.Fatalf("with all inputs readable, %v has the findings %v, want %s", a, got, want)
 				}
 			}
 
+			// Break one input of a random app at a time.
 			for _, b := range breakages() {
-				broken, revision := parts[random.IntN(len(parts))], revisions[random.IntN(len(revisions))]
+				broken, revision := apps[random.IntN(len(apps))], revisions[random.IntN(len(revisions))]
 				restore := rewrite(t, filepath.Join(dir, revision, b.file(broken)), b.edit)
 				got := validateIn(t, dir, args)
 
-				for _, violation := range violations(intact, got, parts, broken, b.unrelated) {
+				for _, violation := range violations(intact, got, apps, broken, b.unrelated) {
 					t.Errorf("with %s in %s/%s: %s", b.name, revision, b.file(broken), violation)
 				}
 				restore()
@@ -65,8 +67,8 @@ func TestAnUnreadableInputHidesNoFindingSilently(t *testing.T) {
 
 // breakages lists the ways to make an input unreadable.
 func breakages() []breakage {
-	objects := func(p part) string { return p.folder() + "/objects.yaml" }
-	fileNamed := func(name string) func(part) string { return func(part) string { return name } }
+	objects := func(a app) string { return a.folder() + "/objects.yaml" }
+	fileNamed := func(name string) func(app) string { return func(app) string { return name } }
 	replaceWith := func(text string) func(string) string { return func(string) string { return text } }
 	return []breakage{
 		{name: "invalid YAML", file: objects, edit: func(text string) string { return text + "\na: @b\n" }},
@@ -74,12 +76,12 @@ func breakages() []breakage {
 		{name: "a missing file", file: objects, edit: replaceWith("")},
 		{
 			name: "a remote base",
-			file: func(p part) string { return p.folder() + "/kustomization.yaml" },
+			file: func(a app) string { return a.folder() + "/kustomization.yaml" },
 			edit: replaceWith(`resources:
 - https://git.example.com/vendor/base.git//deploy?ref=v1
 `),
 		},
-		{name: "an artifact", file: part.file, edit: func(text string) string {
+		{name: "an OCI artifact as the source", file: app.kustomizationFile, edit: func(text string) string {
 			return strings.Replace(text, "GitRepository, name: flux-system", "OCIRepository, name: vendor", 1) +
 				Object{
 					APIVersion: "source.toolkit.fluxcd.io/v1",
@@ -104,11 +106,11 @@ func breakages() []breakage {
 	}
 }
 
-// codesAt returns the codes of the findings at a part, sorted and each once.
-func (r report) codesAt(p part) []string {
+// codesAt returns the codes of the findings at an app, sorted and each once.
+func (r report) codesAt(a app) []string {
 	codes := map[string]bool{}
 	for _, f := range r.Results {
-		if strings.HasSuffix(f.File, p.file()) || strings.Contains(f.File, p.folder()+"/") {
+		if strings.HasSuffix(f.File, a.kustomizationFile()) || strings.Contains(f.File, a.folder()+"/") {
 			codes[f.Code] = true
 		}
 	}
@@ -117,33 +119,34 @@ func (r report) codesAt(p part) []string {
 }
 
 // violations compares the reports before and after a breakage, and describes each difference that is not allowed.
-func violations(intact, got report, parts []part, broken part, unrelated bool) []string {
+func violations(intact, got report, apps []app, broken app, unrelated bool) []string {
 	var out []string
-	for _, p := range parts {
-		before, after := intact.codesAt(p), got.codesAt(p)
+	for _, a := range apps {
+		before, after := intact.codesAt(a), got.codesAt(a)
 		lost := slices.ContainsFunc(before, func(code string) bool { return !slices.Contains(after, code) })
 		added := slices.ContainsFunc(after, func(code string) bool { return !slices.Contains(before, code) })
+		// Such a note reads "... INPUT, whose objects are not all known: OBJECTS".
 		isExplained := slices.ContainsFunc(got.Summary.Notes, func(note string) bool {
 			gap, hidden, _ := strings.Cut(note, "known: ")
-			return strings.Contains(hidden, p.name) &&
+			return strings.Contains(hidden, a.name) &&
 				(strings.Contains(gap, broken.name) || strings.Contains(gap, "vendor/base"))
 		})
 
 		switch {
-		case !lost && !added:
-		case unrelated || p.cluster != broken.cluster:
-			out = append(out, fmt.Sprintf("the unaffected %v has %v, want %v", p, after, before))
-		case p == broken:
-			if lost && (got.exit == 0 || len(after) == 0) {
+		case !lost && !added: // The findings are the same.
+		case unrelated || a.cluster != broken.cluster: // The breakage cannot reach this app.
+			out = append(out, fmt.Sprintf("the unaffected %v has %v, want %v", a, after, before))
+		case a == broken: // It may lose its finding only for another one, in a run that fails.
+			if lost && (got.exitCode == 0 || len(after) == 0) {
 				out = append(
 					out,
-					fmt.Sprintf("%v has %v in place of %v, with exit code %d", p, after, before, got.exit),
+					fmt.Sprintf("%v has %v in place of %v, with exit code %d", a, after, before, got.exitCode),
 				)
 			}
-		case added || !isExplained:
+		case added || !isExplained: // A neighbour may only lose a finding, and only with a note.
 			out = append(
 				out,
-				fmt.Sprintf("%v has %v in place of %v, with the notes %q", p, after, before, got.Summary.Notes),
+				fmt.Sprintf("%v has %v in place of %v, with the notes %q", a, after, before, got.Summary.Notes),
 			)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 func TestReferencesAreNotCheckedInFilesThatNoClusterApplies(t *testing.T) {
 	const mistakes = "envFrom: [{configMapRef: {name: old-setings}}], imagePulPolicy: Always"
 	valid := Workload{Kind: "Deployment", Name: "old", Namespace: "web", AppLabel: "old", Image: "a:1"}.YAML()
+	// The mistakes are inserted into the container, after its image.
 	deployment := strings.Replace(valid, "'a:1'", "'a:1', "+mistakes, 1)
 	app := Files{
 		"w/old/kustomization.yaml": "resources: [all.yaml]\n",
@@ -27,7 +28,7 @@ func TestReferencesAreNotCheckedInFilesThatNoClusterApplies(t *testing.T) {
 		})
 	}
 
-	cluster := clusterListing("sync.yaml")
+	cluster := clusterListing("sync.yaml") // It applies only itself, and not w/old.
 
 	tests := []struct {
 		name          string
@@ -67,14 +68,14 @@ func TestReferencesAreNotCheckedInFilesThatNoClusterApplies(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := validateFiles(t, tt.files, ".")
+			got := validateRepository(t, tt.files)
 
 			if tt.wantUnapplied == "" {
-				got.expectCodes(t, "FieldUnknown", "ReferenceMissing")
-				got.expectNote(t, "nothing applies: ", false)
+				got.expectFindings(t, "FieldUnknown", "ReferenceMissing")
+				got.expectNotePresence(t, "nothing applies: ", false)
 			} else {
-				got.expectCodes(t, "FieldUnknown")
-				got.expectNote(t, regexp.QuoteMeta("nothing applies: 1 ("+tt.wantUnapplied+")"), true)
+				got.expectFindings(t, "FieldUnknown")
+				got.expectNotePresence(t, regexp.QuoteMeta("nothing applies: 1 ("+tt.wantUnapplied+")"), true)
 			}
 		})
 	}
@@ -104,6 +105,7 @@ func TestMissingValuesAreReportedOnlyWhereAClusterGetsTheRelease(t *testing.T) {
 }
 
 // The new object has an outdated API version. The cluster applies only the folder apps.
+// A folder counts as a sample by its name, such as archive or examples.
 func TestWarningsAreLeftOutInSampleFoldersThatNothingApplies(t *testing.T) {
 	outdated := Object{
 		APIVersion: "source.toolkit.fluxcd.io/v1beta1",
@@ -116,34 +118,34 @@ func TestWarningsAreLeftOutInSampleFoldersThatNothingApplies(t *testing.T) {
 		return FluxRelease{}.Files().With(Files{folder + "/source.yaml": Added(outdated)})
 	}
 
-	const warning, note = "v1beta1", "warnings are left out"
+	const versionWarning, leftOutNote = "v1beta1", "warnings are left out"
 
 	RunCases(t, []Case{
 		{
 			Name:         "warns in an archive that is applied",
 			Files:        addedIn("apps/archive"),
 			WantFindings: []string{"warning APINotServed"},
-			WantOutput:   warning,
-			WantNoMatch:  note,
+			WantOutput:   versionWarning,
+			WantNoMatch:  leftOutNote,
 		},
 		{
 			Name:         "warns in an ordinary folder that is not applied",
 			Files:        addedIn("other"),
 			WantFindings: []string{"warning APINotServed"},
-			WantOutput:   warning,
-			WantNoMatch:  note,
+			WantOutput:   versionWarning,
+			WantNoMatch:  leftOutNote,
 		},
 		{
 			Name:        "only notes an archive that is not applied",
 			Files:       addedIn("archive/apps"),
-			WantOutput:  note,
-			WantNoMatch: warning,
+			WantOutput:  leftOutNote,
+			WantNoMatch: versionWarning,
 		},
 		{
 			Name:        "only notes examples that are not applied",
 			Files:       addedIn("other/examples"),
-			WantOutput:  note,
-			WantNoMatch: warning,
+			WantOutput:  leftOutNote,
+			WantNoMatch: versionWarning,
 		},
 	})
 }

@@ -12,11 +12,11 @@ func TestAPrintedMapIsNotBlamedOnAnEqualOne(t *testing.T) {
 	const values = `values:
     guests: {enabled: false}
     ingress: {enabled: false}`
-	const lineOfGuests = 8
+	const lineOfGuests = 8 // The values start on line 7 of the HelmRelease.
 
-	got := validateFiles(t, FluxRelease{Template: template, Spec: values, WithNamespace: true}.Files(), ".")
+	got := validateRepository(t, FluxRelease{Template: template, Spec: values, WithNamespace: true}.Files())
 
-	got.expectCodes(t, "ValueMisread")
+	got.expectFindings(t, "ValueMisread")
 	if line := got.Results[0].Line; line != lineOfGuests {
 		t.Errorf("the finding is at line %d, want %d", line, lineOfGuests)
 	}
@@ -28,8 +28,8 @@ func TestAnUnquotedNumberIsMisreadOnlyIfItIsATagOrVersion(t *testing.T) {
 		name         string
 		key          string
 		chartDefault string
-		value        string
-		image        string
+		value        string // What the release sets the key to.
+		image        string // That of the chart's Deployment.
 		wantCodes    []string
 	}{
 		{
@@ -38,6 +38,7 @@ func TestAnUnquotedNumberIsMisreadOnlyIfItIsATagOrVersion(t *testing.T) {
 			chartDefault: "3.5",
 			value:        "2.0",
 			image:        "a:1",
+			wantCodes:    noFindings,
 		},
 		{
 			name:         "accepts a threshold that resembles the tag of an image",
@@ -45,6 +46,7 @@ func TestAnUnquotedNumberIsMisreadOnlyIfItIsATagOrVersion(t *testing.T) {
 			chartDefault: "2.0",
 			value:        "2.0",
 			image:        "a:2.1",
+			wantCodes:    noFindings,
 		},
 		{
 			name:         "reports the tag of an image",
@@ -122,9 +124,9 @@ func TestAnUnquotedNumberIsMisreadOnlyIfItIsATagOrVersion(t *testing.T) {
 			}.Files()
 			files["charts/web/values.yaml"] = tt.key + ": " + tt.chartDefault
 
-			got := validateFiles(t, files, ".")
+			got := validateRepository(t, files)
 
-			got.expectCodes(t, tt.wantCodes...)
+			got.expectFindings(t, tt.wantCodes...)
 		})
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 )
 
+// This file breaks one reference at a time, for the tests in references_test.go that count how many are found.
+
 // markedLine matches a line in testdata/profiles whose value names something else: "secretName: tls # reference".
 var markedLine = regexp.MustCompile(`^(.*: )(\S+) # reference$`)
 
@@ -57,6 +59,7 @@ func withTypo(value string, random *rand.Rand) string {
 		return strconv.Itoa(number + 1 + random.IntN(9))
 	}
 
+	// Draw again until the typo changes the name, and touches no separator.
 	for {
 		i := random.IntN(len(value) - 1)
 		before, letter, next, after := value[:i], value[i:i+1], value[i+1:i+2], value[i+2:]
@@ -74,7 +77,8 @@ func withTypo(value string, random *rand.Rand) string {
 	}
 }
 
-// otherName adds a word, drops or replaces the last one, or takes an unrelated name.
+// otherName adds a word, drops or replaces the last one, or takes an unrelated name. A number becomes
+// another port.
 func otherName(value string, random *rand.Rand) string {
 	if _, err := strconv.Atoi(value); err == nil {
 		return []string{"8000", "3001", "5000"}[random.IntN(3)]

@@ -7,6 +7,7 @@ import (
 )
 
 // Secrets are often created in the cluster, so the name of the database beside the release makes no difference.
+// No file defines db-pguser-web, which the Postgres operator would create for the database db.
 func TestValuesMayComeFromASecretThatAnOperatorCreates(t *testing.T) {
 	release := FluxRelease{
 		Template: "{{ if .Values.password }}{{ end }}",
@@ -22,7 +23,7 @@ func TestValuesMayComeFromASecretThatAnOperatorCreates(t *testing.T) {
 				Namespace:  "web",
 			}
 
-			got := validateFiles(t, release.With(Files{"apps/db.yaml": database.YAML()}), ".")
+			got := validateRepository(t, release.With(Files{"apps/db.yaml": database.YAML()}))
 
 			got.expectNoFindings(t)
 		})
@@ -30,6 +31,7 @@ func TestValuesMayComeFromASecretThatAnOperatorCreates(t *testing.T) {
 }
 
 // The missing Service llm-gpu-predictor looks like a typo, unless its name starts with that of a custom resource.
+// An operator usually names what it creates after its resource.
 func TestAServiceMayComeFromAnUnknownOperator(t *testing.T) {
 	ingress := Object{
 		APIVersion: "networking.k8s.io/v1",
@@ -50,7 +52,7 @@ func TestAServiceMayComeFromAnUnknownOperator(t *testing.T) {
 		modelName string
 		wantCodes []string
 	}{
-		{name: "accepts it beside a resource that it is named after", modelName: "llm-gpu"},
+		{name: "accepts it beside a resource that it is named after", modelName: "llm-gpu", wantCodes: noFindings},
 		{
 			name:      "reports it beside an unrelated resource",
 			modelName: "speech",
@@ -68,9 +70,9 @@ func TestAServiceMayComeFromAnUnknownOperator(t *testing.T) {
 			}
 			files := FluxCluster(Files{"apps/all.yaml": ingress + similarService + model.YAML()})
 
-			got := validateFiles(t, files, ".")
+			got := validateRepository(t, files)
 
-			got.expectCodes(t, tt.wantCodes...)
+			got.expectFindings(t, tt.wantCodes...)
 		})
 	}
 }
@@ -89,15 +91,15 @@ func TestAVariableMayComeFromOneOfSeveralUnappliedConfigMaps(t *testing.T) {
 	}
 
 	t.Run("reports a variable that the only ConfigMap lacks", func(t *testing.T) {
-		got := validateFiles(t, files, ".")
+		got := validateRepository(t, files)
 
-		got.expectCodes(t, "ManifestInvalid")
+		got.expectFindings(t, "ManifestInvalid")
 	})
 
 	t.Run("accepts it beside a second ConfigMap", func(t *testing.T) {
 		second := ConfigMap{Name: "vars", Namespace: "flux-system", Data: "ZONE: a"}
 
-		got := validateFiles(t, files.With(Files{"local/a/vars.yaml": second.YAML()}), ".")
+		got := validateRepository(t, files.With(Files{"local/a/vars.yaml": second.YAML()}))
 
 		got.expectNoFindings(t)
 	})

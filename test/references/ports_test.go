@@ -8,11 +8,14 @@ import (
 )
 
 const (
+	// Ports of a container: that of the application, and that of its metrics exporter.
 	clientPort  = "{name: client, containerPort: 11211}"
 	metricsPort = "{name: metrics, containerPort: 9150}"
-	toClient    = "{name: client, port: 11211, targetPort: client}"
-	toMetrics   = "{name: metrics, port: 9150, targetPort: metrics}"
-	toBoth      = toClient + ", " + toMetrics
+
+	// Ports of a Service that target them by name.
+	toClient  = "{name: client, port: 11211, targetPort: client}"
+	toMetrics = "{name: metrics, port: 9150, targetPort: metrics}"
+	toBoth    = toClient + ", " + toMetrics
 )
 
 // Charts often keep the Service's port of an exporter that is turned off, and a pod may listen on a number that it
@@ -34,8 +37,9 @@ func TestAServicePortWithoutAContainerPort(t *testing.T) {
 		wantCodes []string
 	}{
 		{
-			name:  "accepts a chart's port for an exporter that is off",
-			files: inChart(ports{container: clientPort, service: toBoth}.YAML()),
+			name:      "accepts a chart's port for an exporter that is off",
+			files:     inChart(ports{container: clientPort, service: toBoth}.YAML()),
+			wantCodes: noFindings,
 		},
 		{
 			name:      "reports it if a ServiceMonitor scrapes it",
@@ -70,12 +74,14 @@ func TestAServicePortWithoutAContainerPort(t *testing.T) {
 			wantCodes: []string{"ReferenceMissing"},
 		},
 		{
-			name:  "accepts an undeclared number in a chart",
-			files: inChart(ports{container: "{containerPort: 8080}", service: "{port: 80}"}.YAML()),
+			name:      "accepts an undeclared number in a chart",
+			files:     inChart(ports{container: "{containerPort: 8080}", service: "{port: 80}"}.YAML()),
+			wantCodes: noFindings,
 		},
 		{
-			name:  "accepts an undeclared number in a manifest",
-			files: inManifest(ports{container: "{containerPort: 8080}", service: "{port: 80}"}.YAML()),
+			name:      "accepts an undeclared number in a manifest",
+			files:     inManifest(ports{container: "{containerPort: 8080}", service: "{port: 80}"}.YAML()),
+			wantCodes: noFindings,
 		},
 		{
 			name:      "reports the exporter's port in a manifest",
@@ -85,9 +91,9 @@ func TestAServicePortWithoutAContainerPort(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := validateFiles(t, tt.files, ".")
+			got := validateRepository(t, tt.files)
 
-			got.expectCodes(t, tt.wantCodes...)
+			got.expectFindings(t, tt.wantCodes...)
 		})
 	}
 }
@@ -137,6 +143,7 @@ func TestAChangeIsEvidenceOfAWrongPort(t *testing.T) {
 				container: "{containerPort: 8080}",
 				service:   "{port: " + Changed("80", "81") + ", targetPort: 8081}",
 			}.YAML(),
+			wantFindings: noFindings,
 		},
 		{
 			name:         "reports a removed exporter",
@@ -154,6 +161,7 @@ func TestAChangeIsEvidenceOfAWrongPort(t *testing.T) {
 				container: metricsPort,
 				service:   "{name: a, port: 80}" + Added(", {name: b, port: 443}"),
 			}.YAML(),
+			wantFindings: noFindings,
 		},
 		{
 			name: "accepts an unchanged port of an exporter that is off",
@@ -161,6 +169,7 @@ func TestAChangeIsEvidenceOfAWrongPort(t *testing.T) {
 				container: clientPort,
 				service:   "{name: client, port: " + Changed("1", "2") + ", targetPort: client}, " + toMetrics,
 			}.YAML(),
+			wantFindings: noFindings,
 		},
 	}
 	for _, tt := range tests {
@@ -185,6 +194,7 @@ func (p ports) YAML() string {
 		Metadata:  "labels: {app: web}",
 		Body:      "spec: {selector: {app: web}, ports: [" + p.service + "]}",
 	}
+	// Workload has no field for ports, so they are inserted after the image of its container.
 	return strings.Replace(deployment, "'a:1'", "'a:1', ports: ["+p.container+"]", 1) + service.YAML()
 }
 

@@ -27,8 +27,10 @@ import (
 
 var seed = flag.Uint64("seed", 1, "seed of the mutations")
 
+// standIn is the small chart in testdata/standin.
 const standIn = "shop"
 
+// Each line of a profile that ends in "# reference" gives two mutants: one with a typo, and one with another name.
 func TestBrokenReferencesOfAStandInAreFound(t *testing.T) {
 	expectTyposAreFound(t, "testdata/standin", []string{standIn})
 }
@@ -75,7 +77,7 @@ func expectTyposAreFound(t *testing.T, dir string, charts []string) {
 	tallies := map[string]tally{}
 	for i, m := range all {
 		found := findings[mutantFile(i)]
-		if m.line == 0 {
+		if isUnchanged := m.line == 0; isUnchanged {
 			if len(found) > 0 {
 				t.Errorf("%s has findings without a mutation: %v", m.chart, found)
 			}
@@ -115,7 +117,7 @@ func expectTyposAreFound(t *testing.T, dir string, charts []string) {
 		t.Fatal("no line of a profile is marked as a reference")
 	}
 	if got.found*10 < got.all*9 {
-		t.Errorf("%d of %d typos are found, want nine in ten", got.found, got.all)
+		t.Errorf("%d of %d typos are found, want nine in ten; the log names each miss", got.found, got.all)
 	}
 	if got.atLine*10 < got.found*9 {
 		t.Errorf("%d of %d found typos are reported at their line, want nine in ten", got.atLine, got.found)

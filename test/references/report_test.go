@@ -14,6 +14,13 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
+// The exit codes of validate.
+const (
+	exitPassed      = 0
+	exitErrorsFound = 1
+	exitNotChecked  = 2
+)
+
 // report is the JSON output of validate, with its exit code.
 type report struct {
 	Results []result
@@ -22,8 +29,17 @@ type report struct {
 		NotChecked []struct{ Names []string }
 	}
 
-	exit int
+	exitCode int
 }
+
+// result is one finding.
+type result struct {
+	File, Severity, Code, Message string
+	Line                          int
+}
+
+// noFindings is what a case wants if its repository is accepted.
+var noFindings []string
 
 // validateIn runs validate with all warnings in a folder.
 func validateIn(t *testing.T, dir string, args []string) report {
@@ -31,7 +47,7 @@ func validateIn(t *testing.T, dir string, args []string) report {
 
 	var out, stderr strings.Builder
 	var r report
-	r.exit = cli.Run(t.Context(), cli.Env{
+	r.exitCode = cli.Run(t.Context(), cli.Env{
 		Name:       "portcullis",
 		Stdout:     &out,
 		Stderr:     &stderr,
@@ -51,8 +67,15 @@ func validateIn(t *testing.T, dir string, args []string) report {
 	return r
 }
 
-// validateFiles validates some paths of the new revision, without a base.
-func validateFiles(t *testing.T, files Files, paths ...string) report {
+// validateRepository validates the whole new revision, without a base.
+func validateRepository(t *testing.T, files Files) report {
+	t.Helper()
+
+	return validatePaths(t, files, ".")
+}
+
+// validatePaths validates some paths of the new revision, without a base.
+func validatePaths(t *testing.T, files Files, paths ...string) report {
 	t.Helper()
 
 	return validateIn(t, filepath.Join(files.Write(t), "new"), paths)
@@ -69,8 +92,8 @@ func (r report) codes() []string {
 	return codes
 }
 
-// expectCodes stops the test unless the findings have exactly these codes, in alphabetical order.
-func (r report) expectCodes(t *testing.T, want ...string) {
+// expectFindings stops the test unless the findings have exactly these codes, in alphabetical order.
+func (r report) expectFindings(t *testing.T, want ...string) {
 	t.Helper()
 
 	if got := r.codes(); !slices.Equal(got, want) {
@@ -82,13 +105,13 @@ func (r report) expectCodes(t *testing.T, want ...string) {
 func (r report) expectExitCode(t *testing.T, want int) {
 	t.Helper()
 
-	if r.exit != want {
-		t.Errorf("exit code = %d, want %d; report: %+v", r.exit, want, r)
+	if r.exitCode != want {
+		t.Errorf("exit code = %d, want %d; report: %+v", r.exitCode, want, r)
 	}
 }
 
-// expectNote checks whether a note of the summary matches a regular expression.
-func (r report) expectNote(t *testing.T, pattern string, want bool) {
+// expectNotePresence checks whether a note of the summary matches a regular expression.
+func (r report) expectNotePresence(t *testing.T, pattern string, want bool) {
 	t.Helper()
 
 	if got := slices.ContainsFunc(r.Summary.Notes, regexp.MustCompile(pattern).MatchString); got != want {
@@ -96,15 +119,9 @@ func (r report) expectNote(t *testing.T, pattern string, want bool) {
 	}
 }
 
-// result is one finding.
-type result struct {
-	File, Severity, Code, Message string
-	Line                          int
-}
-
 // expectNoFindings requires a report without findings.
 func (r report) expectNoFindings(t *testing.T) {
 	t.Helper()
 
-	r.expectCodes(t)
+	r.expectFindings(t)
 }

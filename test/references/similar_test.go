@@ -9,6 +9,7 @@ import (
 // The Secret db-auth may exist only in the cluster. It is taken for a mistake only when the change writes that name
 // beside the similar db-login, and all other objects are known.
 func TestASimilarNameCountsOnlyWhereTheChangeWritesTheReference(t *testing.T) {
+	// The chart's Pod mounts the Secret that the value name gives.
 	const template = `{apiVersion: v1, kind: Pod, metadata: {name: 'a{{ .Values.name }}'}, spec: {
   containers: [{name: a, image: a}],
   volumes: [{name: v, secret: {secretName: '{{ .Values.name }}'}}]}}`
@@ -20,12 +21,14 @@ func TestASimilarNameCountsOnlyWhereTheChangeWritesTheReference(t *testing.T) {
 	dbLogin := Namespace("web") + secret("db-login", "web")
 	unreadable := Kustomization{Name: "vendor", Path: "./missing", Spec: "prune: true"}.YAML()
 
+	const suggestionAtTheValue = `web.yaml:7:.*did you mean "db-login"`
+
 	RunCases(t, []Case{
 		{
 			Name:         "reports a new reference beside a similar name",
 			Files:        releaseMounting(Changed("other", "db-auth"), dbLogin),
 			WantFindings: []string{"warning ReferenceMissing"},
-			WantMatch:    `web.yaml:7:.*did you mean "db-login"`,
+			WantMatch:    suggestionAtTheValue,
 		},
 		{
 			Name:  "accepts an old reference beside a new similar name",

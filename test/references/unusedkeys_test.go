@@ -6,8 +6,9 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The template reads only name and hosts.
+// The template reads only name and hosts, so any other value of the release has no effect.
 func TestAnUnusedKeyIsReportedUnlessItIsEmpty(t *testing.T) {
+	const chartDefaults = "{name: web, hosts: [a], contact: '', policy: Never}"
 	const template = "name: '{{ .Values.name }}', hosts: '{{ join \",\" .Values.hosts }}'"
 
 	tests := []struct {
@@ -15,8 +16,8 @@ func TestAnUnusedKeyIsReportedUnlessItIsEmpty(t *testing.T) {
 		values    string
 		wantCodes []string
 	}{
-		{name: "accepts an empty list", values: "volumes: []"},
-		{name: "accepts an empty map", values: "volumes: {}"},
+		{name: "accepts an empty list", values: "volumes: []", wantCodes: noFindings},
+		{name: "accepts an empty map", values: "volumes: {}", wantCodes: noFindings},
 		{name: "reports a list with an item", values: "volumes: [a]", wantCodes: []string{"UnknownValue"}},
 		{
 			name:      "reports an empty list under a misspelt key",
@@ -41,23 +42,24 @@ func TestAnUnusedKeyIsReportedUnlessItIsEmpty(t *testing.T) {
 				Spec:          "values: {" + tt.values + "}",
 				WithNamespace: true,
 			}.Files()
-			files["charts/web/values.yaml"] = "{name: web, hosts: [a], contact: '', policy: Never}"
+			files["charts/web/values.yaml"] = chartDefaults
 
-			got := validateFiles(t, files, ".")
+			got := validateRepository(t, files)
 
-			got.expectCodes(t, tt.wantCodes...)
+			got.expectFindings(t, tt.wantCodes...)
 		})
 	}
 }
 
 // The chart pin does not read the key replicas of its own values.yaml, but the chart web would.
+// pin only wraps web as a dependency. An Application installs web directly.
 func TestAKeyIsNotUnusedIfAnotherChartReadsItsFile(t *testing.T) {
 	tests := []struct {
 		name      string
 		helm      string
 		wantCodes []string
 	}{
-		{name: "accepts it if web gets that file", helm: "{valueFiles: [/pin/values.yaml]}"},
+		{name: "accepts it if web gets that file", helm: "{valueFiles: [/pin/values.yaml]}", wantCodes: noFindings},
 		{name: "reports it otherwise", helm: "{}", wantCodes: []string{"UnknownValue"}},
 	}
 	for _, tt := range tests {
@@ -72,9 +74,9 @@ dependencies: [{name: web, version: 1.0.0, repository: 'file://../charts/web'}]
 `,
 			})
 
-			got := validateFiles(t, files, ".")
+			got := validateRepository(t, files)
 
-			got.expectCodes(t, tt.wantCodes...)
+			got.expectFindings(t, tt.wantCodes...)
 		})
 	}
 }
