@@ -8,7 +8,7 @@ import (
 
 // The labels add lines to the rendered text, which moves the syntax error, but does not cause it.
 func TestInvalidYAMLIsNotBlamedOnValuesThatOnlyMoveIt(t *testing.T) {
-	files := webChart().with(fluxCluster("prod")).with(repoFiles{
+	files := webChart().with(fluxApplyingApps("prod")).with(repoFiles{
 		"web/values.yaml": "labels: {a: b}\nnote: a\nbroken: false\n",
 		"web/templates/all.yaml": `apiVersion: v1
 kind: ConfigMap
@@ -60,6 +60,7 @@ data:
 }
 
 // Three Applications of two charts read shared.txt. Neither chart knows the key region.
+// The findings of all releases about one line are printed as one.
 func TestOneWrittenKeyGivesOneFinding(t *testing.T) {
 	const shared = "{valueFiles: [/shared.txt]}"
 	files := webChart().with(repoFiles{
@@ -78,11 +79,13 @@ func TestOneWrittenKeyGivesOneFinding(t *testing.T) {
 	)
 
 	// An error is printed once too, but JSON has it for each release.
-	files["shared.txt"] = "replicas: many"
+	files["shared.txt"] = "replicas: many" // The chart web of a and b needs an integer.
+	const oneErrorThenSummary = `\A.*also in Application argocd/b\).*\n1 passed, 2 failed`
+	const errorForAThenB = `(?s)SchemaViolation.*"name": "b".*SchemaViolation`
 	files.expectRun(t, "validate .", cli.ExitFaults,
-		matches(`\A.*also in Application argocd/b\).*\n1 passed, 2 failed`),
+		matches(oneErrorThenSummary),
 	)
 	files.expectRun(t, "validate -o json .", cli.ExitFaults,
-		matches(`(?s)SchemaViolation.*"name": "b".*SchemaViolation`),
+		matches(errorForAThenB),
 	)
 }

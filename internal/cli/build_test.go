@@ -19,8 +19,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// In the example fleet, the Kustomization apps adds the label team to the Secret database and the HelmRelease
+// shop/web. That release creates the namespace web, adds the annotation owner, and sets the image tag 2. Its chart has
+// a CRD, a Cart and the hook migrate.
 func TestBuildPrintsWhatFluxSends(t *testing.T) {
-	objects := builtObjects(t, writeFleet(t, nil), "--cluster clusters/prod .")
+	objects := builtObjects(t, writeExampleFleet(t, nil), "--cluster clusters/prod .")
 
 	tests := []struct {
 		name   string
@@ -76,6 +79,7 @@ func TestBuildPrintsWhatFluxSends(t *testing.T) {
 			name:   "does not mark a hook as managed by Helm",
 			object: "Pod web/migrate",
 			field:  values.Path{"metadata", "labels", "app.kubernetes.io/managed-by"},
+			want:   nil,
 		},
 		{
 			name:   "prints the image of a hook",
@@ -109,6 +113,7 @@ func TestBuildPrintsWhatFluxSends(t *testing.T) {
 	}
 }
 
+// Two Applications deploy one folder to different clusters. Each gets its own copy, with its tracking ID.
 func TestBuildPrintsAFolderForEachApplication(t *testing.T) {
 	application := func(name, destination string) string {
 		return `---
@@ -122,7 +127,7 @@ spec:
 `
 	}
 
-	dir := writeFleet(t, repoFiles{
+	dir := writeExampleFleet(t, repoFiles{
 		"argo/apps.yaml": application("east", "name: east, namespace: a") +
 			application("west", "name: west, namespace: b"),
 		"argo/common/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n",
@@ -142,10 +147,10 @@ spec:
 	}
 }
 
-// An ignore of the missing chart does not make the output complete.
+// The chart of the HelmRelease shop/cache is not available. An ignore of that does not make the output complete.
 func TestBuildAndImagesWithAMissingChart(t *testing.T) {
 	const config = "version: 1\nignores: [{code: ChartPending, reason: accepted}]\n"
-	dir := writeFleet(t, repoFiles{".portcullis.yaml": config})
+	dir := writeExampleFleet(t, repoFiles{".portcullis.yaml": config})
 	const missing = "incomplete (chart not available): HelmRelease shop/cache of clusters/prod"
 
 	tests := []struct {
@@ -196,7 +201,7 @@ func TestBuildAndImagesWithAMissingChart(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			stdout, stderr, exitCode := runOnFleet(t, dir, tt.args)
+			stdout, stderr, exitCode := runInFolder(t, dir, tt.args)
 
 			expectExitCode(t, exitCode, tt.wantExitCode, stderr)
 			expectContains(t, stdout, tt.wantStdout)
@@ -208,6 +213,7 @@ func TestBuildAndImagesWithAMissingChart(t *testing.T) {
 	}
 }
 
+// A file name has no slash or colon, is unique whatever its case, and is cut if it is long.
 func TestBuildWritesSafeFileNames(t *testing.T) {
 	role := func(name string) string {
 		return `---
@@ -217,10 +223,11 @@ metadata: {name: '` + name + "'}\n"
 	}
 
 	roles := role("../../escape") + role("system:view") + role("System:View") + role(strings.Repeat("x", 300))
-	dir := writeFleet(t, repoFiles{"roles/all.yaml": roles})
+	dir := writeExampleFleet(t, repoFiles{"roles/all.yaml": roles})
 
-	runOnFleet(t, dir, "build --output-dir out roles")
+	_, stderr, exitCode := runInFolder(t, dir, "build --output-dir out roles")
 
+	expectExitCode(t, exitCode, cli.ExitOK, stderr)
 	got, err := fs.Glob(os.DirFS(dir), "out/*/*")
 	noError(t, err)
 	want := []string{
@@ -234,8 +241,8 @@ metadata: {name: '` + name + "'}\n"
 	}
 }
 
-// writeFleet writes the case cluster/images-flux, which has the clusters prod and stage, and further files.
-func writeFleet(t *testing.T, files repoFiles) string {
+// writeExampleFleet writes the case cluster/images-flux, which has the clusters prod and stage, and further files.
+func writeExampleFleet(t *testing.T, files repoFiles) string {
 	t.Helper()
 
 	dir := t.TempDir()
@@ -244,8 +251,8 @@ func writeFleet(t *testing.T, files repoFiles) string {
 	return dir
 }
 
-// runOnFleet runs a command line in a folder on disk.
-func runOnFleet(t *testing.T, dir, args string) (stdout, stderr string, code int) {
+// runInFolder runs a command line in a folder on disk.
+func runInFolder(t *testing.T, dir, args string) (stdout, stderr string, code int) {
 	t.Helper()
 
 	absolute := func(name string) string {
@@ -273,7 +280,7 @@ func runOnFleet(t *testing.T, dir, args string) (stdout, stderr string, code int
 func builtObjects(t *testing.T, dir, args string) map[string]map[string]any {
 	t.Helper()
 
-	stdout, stderr, _ := runOnFleet(t, dir, "build -o json "+args)
+	stdout, stderr, _ := runInFolder(t, dir, "build -o json "+args)
 	var built struct{ Objects []report.BuiltObject }
 	if err := json.Unmarshal([]byte(stdout), &built); err != nil {
 		t.Fatalf("%v: %s", err, stderr)

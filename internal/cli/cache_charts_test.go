@@ -15,10 +15,12 @@ import (
 )
 
 // To unpack and load a chart costs more than all else that a warm run does for its release.
+// The repository has two releases of a local chart, and one of a remote chart, which is served from ../remote.
 func TestAWarmRunOpensNoChartOfAnUnchangedRelease(t *testing.T) {
 	for _, args := range []string{"validate .", "validate --base ../base ."} {
 		t.Run(args, func(t *testing.T) {
-			store, files := &countingStore{}, threeReleases()
+			cache, files := &countingCache{}, threeReleases()
+			// The base is a copy of the repository.
 			for name, text := range maps.Clone(files) {
 				if !strings.HasPrefix(name, "../") {
 					files["../base/"+name] = text
@@ -26,14 +28,14 @@ func TestAWarmRunOpensNoChartOfAnUnchangedRelease(t *testing.T) {
 			}
 
 			// Fill the cache, and edit a file that the release of the remote chart does not read.
-			store.expectSuccess(t, files, "validate .")
+			cache.expectSuccess(t, files, "validate .")
 			files["shared.txt"] = "replicas: 3"
-			want := store.run(t, files, args+" --no-cache")
+			want := cache.run(t, files, args+" --no-cache")
 
 			// Run again, with a remote chart that cannot be opened.
 			var out bytes.Buffer
 			env := files.env(&out)
-			env.Cache = func() memo.Store { return store }
+			env.Cache = func() memo.Store { return cache }
 			env.Puller = func(cli.PullOptions) replay.Puller { return unopenableCharts{files} }
 			code := cli.Run(t.Context(), env, strings.Fields(args))
 

@@ -10,36 +10,39 @@ import (
 
 // One cache is kept through a seeded series of edits. After each, the commands print what they print without it.
 func TestTheCacheNeverChangesTheOutput(t *testing.T) {
+	const edits = 50
+	const minDistinctOutputs = 20 // Fewer would mean that the edits hardly matter.
+
 	random := rand.New(rand.NewPCG(1, 29))
-	store := &countingStore{}
+	cache := &countingCache{}
 	files := threeReleases()
-	variants := fileVariants()
+	variants := fileVariants() // The valid and invalid contents that each file can get.
 	names := slices.Sorted(maps.Keys(variants))
 	commandsInTurn := []string{"validate a.yaml", "validate --base ../base .", "diff --base ../base ."}
 	distinctOutputs := map[string]bool{}
 
-	for step := range 50 {
+	for step := range edits {
 		name := names[random.IntN(len(names))]
 		edit := editFile(files, name, variants[name][random.IntN(len(variants[name]))])
 		files = edit.after
 		t.Logf("step %d edits %s", step, name)
 
 		for _, args := range []string{"validate -o json .", commandsInTurn[step%len(commandsInTurn)]} {
-			want := store.run(t, edit.withBase, args+" --no-cache")
-			if store.gets.Load()+store.puts.Load() > 0 {
+			want := cache.run(t, edit.withBase, args+" --no-cache")
+			if cache.reads.Load()+cache.writes.Load() > 0 { // Each run counts from zero.
 				t.Fatal("--no-cache uses the cache")
 			}
-			if got := store.run(t, edit.withBase, args); got != want {
+			if got := cache.run(t, edit.withBase, args); got != want {
 				t.Fatalf("%s prints\n%s\nand without the cache\n%s", args, got, want)
 			}
 			distinctOutputs[want] = true
 		}
 
-		expectComparisonAgreesWithFullRun(t, store, edit)
+		expectComparisonAgreesWithFullRun(t, cache, edit)
 	}
 
-	if len(distinctOutputs) < 20 {
-		t.Errorf("the edits lead to %d distinct outputs, want at least 20", len(distinctOutputs))
+	if len(distinctOutputs) < minDistinctOutputs {
+		t.Errorf("the edits lead to %d distinct outputs, want at least %d", len(distinctOutputs), minDistinctOutputs)
 	}
 }
 
@@ -60,7 +63,7 @@ func editFile(files repoFiles, file, content string) fileEdit {
 
 	edit.withBase = maps.Clone(edit.after)
 	for name, text := range files {
-		if fs.ValidPath(name) {
+		if isInRepository := fs.ValidPath(name); isInRepository {
 			edit.withBase["../base/"+name] = text
 		} else {
 			edit.before[name] = edit.after[name] // Both revisions get the remote chart as it is now.
@@ -71,12 +74,12 @@ func editFile(files repoFiles, file, content string) fileEdit {
 }
 
 // expectComparisonAgreesWithFullRun requires that --base reports each finding that an edit adds, and invents none.
-func expectComparisonAgreesWithFullRun(t *testing.T, store *countingStore, edit fileEdit) {
+func expectComparisonAgreesWithFullRun(t *testing.T, cache *countingCache, edit fileEdit) {
 	t.Helper()
 
-	before := store.findings(t, edit.before, "--all-warnings .")
-	after := store.findings(t, edit.after, "--all-warnings .")
-	compared := store.findings(t, edit.withBase, "--base ../base .")
+	before := cache.findings(t, edit.before, "--all-warnings .")
+	after := cache.findings(t, edit.after, "--all-warnings .")
+	compared := cache.findings(t, edit.withBase, "--base ../base .")
 
 	// A comparison reports a missing reference at the changed line, so that position may differ.
 	for id, got := range compared {

@@ -17,37 +17,37 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// countingStore is a cache in memory that counts its reads and writes.
-type countingStore struct {
-	entries    sync.Map
-	gets, puts atomic.Int64
-	// releases counts the puts that hold the objects of a release.
-	releases atomic.Int64
+// countingCache is a cache in memory that counts its reads and writes.
+type countingCache struct {
+	entries       sync.Map
+	reads, writes atomic.Int64
+	// releaseWrites counts the writes that hold the objects of a release.
+	releaseWrites atomic.Int64
 }
 
-func (s *countingStore) Get(key []byte) ([]byte, bool) {
-	s.gets.Add(1)
+func (s *countingCache) Get(key []byte) ([]byte, bool) {
+	s.reads.Add(1)
 	found, _ := s.entries.Load(string(key))
 	value, ok := found.([]byte)
 	return value, ok
 }
 
-func (s *countingStore) Put(key, value []byte) {
-	s.puts.Add(1)
+func (s *countingCache) Put(key, value []byte) {
+	s.writes.Add(1)
 	if bytes.Contains(value, []byte(`"Rendered":`)) {
-		s.releases.Add(1)
+		s.releaseWrites.Add(1)
 	}
 
 	s.entries.Store(string(key), value)
 }
 
-// run returns the output and the exit code, and counts the use of the store from zero.
-func (s *countingStore) run(t *testing.T, files repoFiles, args string) string {
+// run resets the counters, runs a command line with the cache, and returns its output followed by "exit N".
+func (s *countingCache) run(t *testing.T, files repoFiles, args string) string {
 	t.Helper()
 
-	s.gets.Store(0)
-	s.puts.Store(0)
-	s.releases.Store(0)
+	s.reads.Store(0)
+	s.writes.Store(0)
+	s.releaseWrites.Store(0)
 	var out bytes.Buffer
 	env := files.env(&out)
 	env.Cache = func() memo.Store { return s }
@@ -57,7 +57,7 @@ func (s *countingStore) run(t *testing.T, files repoFiles, args string) string {
 }
 
 // expectSuccess runs a command line with the cache, and requires the exit code 0.
-func (s *countingStore) expectSuccess(t *testing.T, files repoFiles, args string) {
+func (s *countingCache) expectSuccess(t *testing.T, files repoFiles, args string) {
 	t.Helper()
 
 	if out := s.run(t, files, args); !strings.HasSuffix(out, "exit 0") {
@@ -71,7 +71,7 @@ type reportedFinding struct {
 }
 
 // findings runs validate, and returns its findings by fingerprint.
-func (s *countingStore) findings(t *testing.T, files repoFiles, args string) map[string]reportedFinding {
+func (s *countingCache) findings(t *testing.T, files repoFiles, args string) map[string]reportedFinding {
 	t.Helper()
 
 	var report struct{ Results []reportedFinding }
@@ -111,7 +111,7 @@ spec:
   chart: {spec: {chart: db, sourceRef: {kind: HelmRepository, name: charts}}}
   valuesFrom: [{kind: Secret, name: db}]
 `
-	const secret = `apiVersion: v1
+	const secretWithPort = `apiVersion: v1
 kind: Secret
 metadata: {name: db, namespace: apps}
 stringData: {values.yaml: 'port: %s'}`
@@ -120,11 +120,11 @@ kind: Service
 metadata: {name: db}
 spec: {ports: [{port: {{ .Values.port }}}]}
 `
-	const widget = `apiVersion: example.com/v1
+	const widgetNamed = `apiVersion: example.com/v1
 kind: Widget
 metadata: {name: %s}
 spec: {{ .Values.replicas }}`
-	const crd = `apiVersion: apiextensions.k8s.io/v1
+	const crdWithMaximum = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: widgets.example.com}
 spec:
@@ -144,28 +144,28 @@ spec:
 		},
 		"b.yaml": {
 			argoApp{name: "b"}.yaml(),
-			argoApp{name: "b", helm: "{releaseName: a}"}.yaml(),
+			argoApp{name: "b", helm: "{releaseName: a}"}.yaml(), // Collides with the release a.
 			"",
 		},
 		"shared.txt": {
 			"replicas: 2",
 			"replicas: 5",
-			"replicas: x",
-			"\nreplicas: x",
-			"region: a",
+			"replicas: x",   // Violates the schema.
+			"\nreplicas: x", // The same error on another line.
+			"region: a",     // An unknown key.
 			"region: a # portcullis:ignore UnknownValue why",
 			"",
 		},
 		"web/values.yaml":      {"replicas: 1", "replicas: 7"},
-		"web/crds/widget.yaml": {fmt.Sprintf(crd, 9), fmt.Sprintf(crd, 3), ""},
+		"web/crds/widget.yaml": {fmt.Sprintf(crdWithMaximum, 9), fmt.Sprintf(crdWithMaximum, 3), ""},
 		"web/templates/widget.yaml": {
-			fmt.Sprintf(widget, "{{ .Release.Name }}"),
-			fmt.Sprintf(widget, "same"),
-			fmt.Sprintf(widget, "h, annotations: {helm.sh/hook: pre-install}"),
+			fmt.Sprintf(widgetNamed, "{{ .Release.Name }}"),
+			fmt.Sprintf(widgetNamed, "same"), // Both releases render one object.
+			fmt.Sprintf(widgetNamed, "h, annotations: {helm.sh/hook: pre-install}"),
 		},
 		"db.yaml": {release, release + "  postRenderers: [{kustomize: {patches: [{target: {kind: Service}, " +
 			"patch: '- {op: add, path: /spec/type, value: Bad}'}]}}]"},
-		"secret.yaml": {fmt.Sprintf(secret, "5432"), fmt.Sprintf(secret, "99999"), ""},
+		"secret.yaml": {fmt.Sprintf(secretWithPort, "5432"), fmt.Sprintf(secretWithPort, "99999"), ""},
 		"source.yaml": {`apiVersion: source.toolkit.fluxcd.io/v1
 kind: HelmRepository
 metadata: {name: charts, namespace: apps}
@@ -188,4 +188,5 @@ func (files repoFiles) Find(context.Context, chart.Query) (*chart.Chart, error) 
 	return chart.Open(files.env(nil).DirFS("/"), "remote", chart.DefaultLimits())
 }
 
+// File serves no remote files. With Find, it lets a repository stand in for the downloads.
 func (repoFiles) File(context.Context, string, bool) ([]byte, error) { return nil, fs.ErrNotExist }

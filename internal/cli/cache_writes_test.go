@@ -7,22 +7,27 @@ import (
 )
 
 // Each build and each render is stored, so the writes to the cache show a slowdown without a clock.
+// A first run may grow with the repository. A comparison after the same edit must not.
 func TestAWarmComparisonBuildsAndRendersOnlyWhatChanged(t *testing.T) {
-	const few, many = 2, 8
+	const fewPairs, manyPairs = 2, 8
 	const maxWritesPerPair = 3 // For one release and one overlay.
 
-	small := countCacheWrites(t, few)
-	large := countCacheWrites(t, many)
+	smallRepo := countCacheWrites(t, fewPairs)
+	largeRepo := countCacheWrites(t, manyPairs)
 
-	const limit = maxWritesPerPair * (many - few)
-	if got := large.firstRun - small.firstRun; got == 0 || got > limit {
-		t.Errorf("a first run stores %d more results in the larger repository, want 1 to %d", got, limit)
+	const maxExtraWrites = maxWritesPerPair * (manyPairs - fewPairs)
+	if got := largeRepo.firstRun - smallRepo.firstRun; got == 0 || got > maxExtraWrites {
+		t.Errorf("a first run stores %d more results in the larger repository, want 1 to %d", got, maxExtraWrites)
 	}
-	if large.comparison != small.comparison {
-		t.Errorf("the comparison stores %d results, want %d as in the smaller one", large.comparison, small.comparison)
+	if largeRepo.comparison != smallRepo.comparison {
+		t.Errorf(
+			"the comparison stores %d results, want %d as in the smaller one",
+			largeRepo.comparison,
+			smallRepo.comparison,
+		)
 	}
-	if large.comparedReleases != 1 {
-		t.Errorf("the comparison stores %d releases, want only the edited one", large.comparedReleases)
+	if largeRepo.comparedReleases != 1 {
+		t.Errorf("the comparison stores %d releases, want only the edited one", largeRepo.comparedReleases)
 	}
 }
 
@@ -55,14 +60,18 @@ type cacheWrites struct{ firstRun, comparison, comparedReleases int64 }
 func countCacheWrites(t *testing.T, pairs int) cacheWrites {
 	t.Helper()
 
-	store, files := &countingStore{}, applicationsWithOverlays(pairs)
-	store.expectSuccess(t, files, "validate .")
-	firstRun := store.puts.Load()
+	cache, files := &countingCache{}, applicationsWithOverlays(pairs)
+	cache.expectSuccess(t, files, "validate .")
+	firstRun := cache.writes.Load()
 
 	files = files.with(files.inFolder("../base"))
 	files["release0.yaml"] = strings.Replace(files["release0.yaml"], "replicas: 2", "replicas: 3", 1)
 	files["overlays/overlay0/kustomization.yaml"] = "resources: [../../common]\ncommonAnnotations: {team: b}"
-	store.expectSuccess(t, files, "validate --base ../base .")
+	cache.expectSuccess(t, files, "validate --base ../base .")
 
-	return cacheWrites{firstRun: firstRun, comparison: store.puts.Load(), comparedReleases: store.releases.Load()}
+	return cacheWrites{
+		firstRun:         firstRun,
+		comparison:       cache.writes.Load(),
+		comparedReleases: cache.releaseWrites.Load(),
+	}
 }

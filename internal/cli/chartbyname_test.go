@@ -21,8 +21,10 @@ metadata: {name: vendor, namespace: default}
 kind: %[2]s
 spec: {interval: 1h, %[3]s}
 `
-	cluster := fluxCluster("prod", "postBuild: {substituteFrom: [{kind: Secret, name: settings}]}")
+	// The Secret settings is not in Git, so the value of ${host} is unknown.
+	cluster := fluxApplyingApps("prod", "postBuild: {substituteFrom: [{kind: Secret, name: settings}]}")
 	files := cluster.with(webChart().inFolder("charts"))
+	// The origin shows that vendor is another repository.
 	files[".git/config"] = "[remote \"origin\"]\nurl = https://git.example.com/fleet\n"
 
 	tests := []struct {

@@ -15,7 +15,7 @@ func TestInvalidConfigurationIsRefusedWithItsCause(t *testing.T) {
 	tests := []struct {
 		name      string
 		config    string
-		wantError string
+		wantError string // A regular expression. ":2:" is the line in the configuration.
 	}{
 		{name: "no version", config: "exclude: []", wantError: `:1: "version: 1" is required`},
 		{
@@ -139,7 +139,7 @@ func TestInitDeclaresTheEnvironmentsOfARootChart(t *testing.T) {
 	files.expectRun(t, "init", cli.ExitOK, matches("clusters: 2"))
 	files.expectRun(t, "init", cli.ExitFailure, matches("already exists"))
 
-	// Now each path selects the releases that depend on it.
+	// Now each path selects the releases that depend on it. There are four: root and web, in dev and in prod.
 	files.expectRun(t, "validate .", cli.ExitFaults,
 		matches("^web/values-prod.yaml:1:1: error"),
 		matches("^3 passed, 1 failed, 0 warnings, 0 skipped$"),
@@ -151,6 +151,7 @@ func TestInitDeclaresTheEnvironmentsOfARootChart(t *testing.T) {
 	files.expectRun(t, "validate .portcullis.yaml", cli.ExitFaults, matches("^3 passed, 1 failed"))
 }
 
+// The chart prints the Kubernetes version. That of a cluster wins over the general one, and the flag over both.
 func TestFlagsWinOverTheConfiguration(t *testing.T) {
 	files := webChart().with(repoFiles{
 		"a/app.yaml":       argoApp{name: "a"}.yaml(),
@@ -158,9 +159,11 @@ func TestFlagsWinOverTheConfiguration(t *testing.T) {
 		".portcullis.yaml": "version: 1\nkubeVersion: 1.30\nclusters: [{name: old, paths: [a], kubeVersion: 1.28}]",
 	})
 
+	const aRenderedFor128 = `(?s)argocd/a of old[^#]*v1\.28\.0`
+	const bRenderedFor130 = `(?s)argocd/b[^#]*v1\.30\.0`
 	files.expectRun(t, "render -f .", cli.ExitOK,
-		matches(`(?s)argocd/a of old[^#]*v1\.28\.0`),
-		matches(`(?s)argocd/b[^#]*v1\.30\.0`),
+		matches(aRenderedFor128),
+		matches(bRenderedFor130),
 	)
 	files.expectRun(t, "render --kube-version 1.33 -f .", cli.ExitOK,
 		matches(`v1\.33\.0`),
@@ -185,6 +188,7 @@ func TestTheDocumentedConfigurationFitsParserAndSchema(t *testing.T) {
 
 	files.expectRun(t, "validate .", cli.ExitOK, matches("0 failed"))
 
+	// The printed JSON schema accepts the same example, and refuses mistakes in it.
 	printedSchema := repoFiles{}.expectRun(t, "schema config", cli.ExitOK)
 	document, err := jsonschema.UnmarshalJSON(strings.NewReader(printedSchema))
 	noError(t, err)

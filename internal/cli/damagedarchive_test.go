@@ -10,14 +10,16 @@ import (
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
-const applicationOfNewestPatch = `apiVersion: argoproj.io/v1alpha1
+// applicationAt returns an Application of the GitLab chart at a version or range.
+func applicationAt(version string) string {
+	return `apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata: {name: gitlab, namespace: argocd}
 spec:
   project: default
   destination: {server: "https://kubernetes.default.svc", namespace: gitlab}
-  source: {repoURL: "https://charts.example.com", chart: gitlab, targetRevision: 10.4.x}
-`
+  source: {repoURL: "https://charts.example.com", chart: gitlab, targetRevision: ` + version + "}\n"
+}
 
 // With half of the archive of 10.4.1, a command answers as it does without that chart, and warns once.
 func TestASelectedArchiveThatIsCutOffCountsAsMissing(t *testing.T) {
@@ -30,7 +32,7 @@ func TestASelectedArchiveThatIsCutOffCountsAsMissing(t *testing.T) {
 	noError(t, err)
 	repoFiles{"gitlab-10.4.1.tgz": string(archive[:len(archive)/2])}.writeTo(t, chartsWithDamaged)
 
-	pinnedCore := testfile.Text(t, "testdata/good/in/gitlab.yaml") // It names 10.4.1.
+	pinnedCore := testfile.Text(t, "testdata/good/in/gitlab.yaml") // A GitLabCore of type Static at 10.4.1.
 	followMinor := strings.NewReplacer("type: Static", "type: Patch", "version: 10.4.1", `minor: "10.4"`)
 
 	tests := []struct {
@@ -46,7 +48,7 @@ func TestASelectedArchiveThatIsCutOffCountsAsMissing(t *testing.T) {
 		{
 			name:     "an Application of a nearby version",
 			command:  "validate",
-			resource: strings.Replace(applicationOfNewestPatch, "10.4.x", "10.4.2", 1),
+			resource: applicationAt("10.4.2"),
 		},
 		{name: "a pinned GitLabCore", command: "validate", resource: pinnedCore},
 		{
@@ -57,14 +59,15 @@ func TestASelectedArchiveThatIsCutOffCountsAsMissing(t *testing.T) {
 		{
 			name:     "a pinned Application",
 			command:  "validate",
-			resource: strings.Replace(applicationOfNewestPatch, "10.4.x", "10.4.1", 1),
+			resource: applicationAt("10.4.1"),
 		},
-		{name: "an Application with a range", command: "validate", resource: applicationOfNewestPatch},
+		{name: "an Application with a range", command: "validate", resource: applicationAt("10.4.x")},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			dir := t.TempDir()
 			repoFiles{"stdin": tt.resource}.writeTo(t, dir)
+			// runIn pipes the file stdin to the command, and serves the given folder as "charts".
 			args := strings.Fields(tt.command + " --charts charts -")
 
 			want := runIn(t, dir, chartsWithout, args)

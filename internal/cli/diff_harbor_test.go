@@ -8,7 +8,7 @@ import (
 
 // Any part of an address but its host may be a token. Here the token is the word MARKED.
 func TestDiffShowsOnlyTheHostOfAWebhook(t *testing.T) {
-	shop := harborYAML("Project", "shop", "")
+	shop := projectYAML("shop")
 	addresses := []string{
 		"https://chat.example.com/hooks/MARKED",
 		"https://chat.example.com/api/v1/events?room=MARKED",
@@ -50,7 +50,7 @@ func TestDiffShowsOnlyTheHostOfAWebhook(t *testing.T) {
 			}
 			for _, format := range []string{"text", "markdown", "json"} {
 				t.Run(address+" "+tt.name+" as "+format, func(t *testing.T) {
-					exitCode, output := runInTempDir(t, files, nil, "diff --base DIR/old DIR/new -o "+format)
+					exitCode, output := runInTempDir(t, files, "diff --base DIR/old DIR/new -o "+format)
 
 					expectExitCode(t, exitCode, cli.ExitOK, output)
 					expectContains(t, output, tt.wantShown...)

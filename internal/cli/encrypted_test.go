@@ -6,18 +6,20 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
+// ciphertext is a value as SOPS encrypts it.
 const ciphertext = "ENC[AES256_GCM,data:a/b/,iv:aXY=,tag:dGFn,type:str]"
 
 // A HelmRelease takes the integer replicas from a generated Secret. Ciphertext may stand for any value, but the keys
 // and the plain values of an encrypted file are still checked.
 func TestEncryptedValuesOfASecretGeneratorAreUnknown(t *testing.T) {
 	const (
-		metadata      = "sops_mac=" + ciphertext + "\nsops_version=3.9.1\n"
-		keyAsReplicas = "valuesKey: key, targetPath: replicas"
+		sopsMetadata   = "sops_mac=" + ciphertext + "\nsops_version=3.9.1\n"
+		keyAsAllValues = "valuesKey: key"
+		keyAsReplicas  = "valuesKey: key, targetPath: replicas"
 	)
-	files := webChart().with(fluxCluster("prod", "decryption: {provider: sops}")).with(repoFiles{
-		"apps/a.env":  "key=" + ciphertext + "\n" + metadata,
-		"apps/b.env":  "other=" + ciphertext + "\n" + metadata,
+	files := webChart().with(fluxApplyingApps("prod", "decryption: {provider: sops}")).with(repoFiles{
+		"apps/a.env":  "key=" + ciphertext + "\n" + sopsMetadata,
+		"apps/b.env":  "other=" + ciphertext + "\n" + sopsMetadata,
 		"apps/a.bin":  `{"data": "` + ciphertext + `", "sops": {"mac": "` + ciphertext + `"}}`,
 		"apps/a.ini":  "[db]\nkey = " + ciphertext + "\n[sops]\nmac = " + ciphertext + "\n",
 		"apps/a.yaml": "replicas: " + ciphertext + "\nsops: {mac: '" + ciphertext + "'}\n",
@@ -26,63 +28,71 @@ func TestEncryptedValuesOfASecretGeneratorAreUnknown(t *testing.T) {
 
 	tests := []struct {
 		name         string
-		generator    string
-		valuesFrom   string
+		generator    string // Fields of the secretGenerator.
+		valuesFrom   string // Fields of the reference to its Secret.
 		wantExitCode int
 		wantOutput   outputCheck
 	}{
 		{
-			name:       "accepts a value of an env file",
-			generator:  "envs: [a.env]",
-			valuesFrom: keyAsReplicas,
-			wantOutput: matches(" 0 warnings"),
+			name:         "accepts a value of an env file",
+			generator:    "envs: [a.env]",
+			valuesFrom:   keyAsReplicas,
+			wantExitCode: cli.ExitOK,
+			wantOutput:   matches(" 0 warnings"),
 		},
 		{
-			name:       "accepts two env files",
-			generator:  "envs: [a.env, b.env]",
-			valuesFrom: keyAsReplicas,
-			wantOutput: matches(" 0 warnings"),
+			name:         "accepts two env files",
+			generator:    "envs: [a.env, b.env]",
+			valuesFrom:   keyAsReplicas,
+			wantExitCode: cli.ExitOK,
+			wantOutput:   matches(" 0 warnings"),
 		},
 		{
-			name:       "accepts all values from an env file",
-			generator:  "envs: [a.env]",
-			valuesFrom: "valuesKey: key",
-			wantOutput: matches(" 0 warnings"),
+			name:         "accepts all values from an env file",
+			generator:    "envs: [a.env]",
+			valuesFrom:   keyAsAllValues,
+			wantExitCode: cli.ExitOK,
+			wantOutput:   matches(" 0 warnings"),
 		},
 		{
-			name:       "accepts a binary file as a value",
-			generator:  "files: [key=a.bin]",
-			valuesFrom: keyAsReplicas,
-			wantOutput: matches(" 0 warnings"),
+			name:         "accepts a binary file as a value",
+			generator:    "files: [key=a.bin]",
+			valuesFrom:   keyAsReplicas,
+			wantExitCode: cli.ExitOK,
+			wantOutput:   matches(" 0 warnings"),
 		},
 		{
-			name:       "accepts a binary file as all values",
-			generator:  "files: [key=a.bin]",
-			valuesFrom: "valuesKey: key",
-			wantOutput: matches(" 0 warnings"),
+			name:         "accepts a binary file as all values",
+			generator:    "files: [key=a.bin]",
+			valuesFrom:   keyAsAllValues,
+			wantExitCode: cli.ExitOK,
+			wantOutput:   matches(" 0 warnings"),
 		},
 		{
-			name:       "accepts an INI file as a value",
-			generator:  "files: [key=a.ini]",
-			valuesFrom: keyAsReplicas,
-			wantOutput: matches(" 0 warnings"),
+			name:         "accepts an INI file as a value",
+			generator:    "files: [key=a.ini]",
+			valuesFrom:   keyAsReplicas,
+			wantExitCode: cli.ExitOK,
+			wantOutput:   matches(" 0 warnings"),
 		},
 		{
-			name:       "accepts a YAML file as a value",
-			generator:  "files: [key=a.yaml]",
-			valuesFrom: keyAsReplicas,
-			wantOutput: matches(" 0 warnings"),
+			name:         "accepts a YAML file as a value",
+			generator:    "files: [key=a.yaml]",
+			valuesFrom:   keyAsReplicas,
+			wantExitCode: cli.ExitOK,
+			wantOutput:   matches(" 0 warnings"),
 		},
 		{
-			name:       "accepts a YAML file as all values",
-			generator:  "files: [key=a.yaml]",
-			valuesFrom: "valuesKey: key",
-			wantOutput: matches(" 0 warnings"),
+			name:         "accepts a YAML file as all values",
+			generator:    "files: [key=a.yaml]",
+			valuesFrom:   keyAsAllValues,
+			wantExitCode: cli.ExitOK,
+			wantOutput:   matches(" 0 warnings"),
 		},
 		{
 			name:         "refuses an invalid plain value in a YAML file",
 			generator:    "files: [key=b.yaml]",
-			valuesFrom:   "valuesKey: key",
+			valuesFrom:   keyAsAllValues,
 			wantExitCode: cli.ExitFaults,
 			wantOutput:   matches("replicas.*must be"),
 		},

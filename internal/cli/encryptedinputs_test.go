@@ -10,6 +10,8 @@ import (
 )
 
 // Unless they are decrypted first, two env files both have the key sops_mac, and a patch has no readable kind.
+// Flux decrypts them only with spec.decryption, and Argo CD only through a plugin. A build that must fail gives
+// ExitFaults; one that cannot be checked without the key gives ExitFailure.
 func TestEncryptedInputsFailABuildThatNothingDecrypts(t *testing.T) {
 	const (
 		metadata    = "sops_mac=" + ciphertext + "\nsops_version=3.9.1\n"
@@ -17,9 +19,9 @@ func TestEncryptedInputsFailABuildThatNothingDecrypts(t *testing.T) {
 		patch       = "patches: [{path: patch.yaml}]"
 		legacyPatch = "patchesStrategicMerge: [patch.yaml]"
 
-		repeatedKey = "error: .*illegally repeats the key `sops_mac`"
-		notChecked  = "not checked: kind encrypted"
-		refused     = "patch.yaml:1:1: error: .*is not decrypted"
+		repeatedKey  = "error: .*illegally repeats the key `sops_mac`"
+		notChecked   = "not checked: kind encrypted"
+		notDecrypted = "patch.yaml:1:1: error: .*is not decrypted"
 	)
 	argoCDWithSource := func(source string) repoFiles {
 		return repoFiles{"argo/a.yaml": `apiVersion: argoproj.io/v1alpha1
@@ -31,6 +33,7 @@ spec:
   source: {repoURL: 'https://git.example.com/fleet.git', path: apps` + source + "}\n"}
 	}
 
+	plainArgoCD := argoCDWithSource("")
 	sidecar := repoFiles{"install/values.yaml": "configs: {cmp: {plugins: {sops: {discover: {fileName: '*.env'}}}}}\n"}
 
 	tests := []struct {
@@ -42,20 +45,21 @@ spec:
 	}{
 		{
 			name:          "env files fail under Flux without decryption",
-			applier:       fluxCluster("prod"),
+			applier:       fluxApplyingApps("prod"),
 			kustomization: twoEnvFiles,
 			wantExitCode:  cli.ExitFaults,
 			wantOutput:    matches(repeatedKey),
 		},
 		{
 			name:          "env files pass if Flux decrypts them",
-			applier:       fluxCluster("prod", sopsDecryption),
+			applier:       fluxApplyingApps("prod", sopsDecryption),
 			kustomization: twoEnvFiles,
+			wantExitCode:  cli.ExitOK,
 			wantOutput:    doesNotMatch("sops_mac"),
 		},
 		{
 			name:          "env files fail under Argo CD",
-			applier:       argoCDWithSource(""),
+			applier:       plainArgoCD,
 			kustomization: twoEnvFiles,
 			wantExitCode:  cli.ExitFaults,
 			wantOutput:    matches(repeatedKey),
@@ -69,50 +73,52 @@ spec:
 		},
 		{
 			name:          "env files are not checked beside KSOPS",
-			applier:       argoCDWithSource(""),
+			applier:       plainArgoCD,
 			kustomization: twoEnvFiles + "\ngenerators: [ksops.yaml]",
 			wantExitCode:  cli.ExitFailure,
 			wantOutput:    doesNotMatch("sops_mac"),
 		},
 		{
 			name:          "env files pass if a sidecar may decrypt them",
-			applier:       argoCDWithSource("").with(sidecar),
+			applier:       plainArgoCD.with(sidecar),
 			kustomization: twoEnvFiles,
+			wantExitCode:  cli.ExitOK,
 			wantOutput:    doesNotMatch("sops_mac"),
 		},
 		{
 			name:          "env files pass if nothing applies them",
 			applier:       repoFiles{},
 			kustomization: twoEnvFiles,
+			wantExitCode:  cli.ExitOK,
 			wantOutput:    doesNotMatch("sops_mac"),
 		},
 		{
 			name:          "a patch fails under Flux without decryption",
-			applier:       fluxCluster("prod"),
+			applier:       fluxApplyingApps("prod"),
 			kustomization: patch,
 			wantExitCode:  cli.ExitFaults,
-			wantOutput:    matches(refused + ".*spec.decryption"),
+			wantOutput:    matches(notDecrypted + ".*spec.decryption"),
 		},
 		{
 			name:          "a patch is not checked while suspended",
-			applier:       fluxCluster("prod", "suspend: true"),
+			applier:       fluxApplyingApps("prod", "suspend: true"),
 			kustomization: patch,
 			wantExitCode:  cli.ExitFailure,
 			wantOutput:    matches(notChecked),
 		},
 		{
 			name:          "a patch fails in patchesStrategicMerge despite decryption",
-			applier:       fluxCluster("prod", sopsDecryption),
+			applier:       fluxApplyingApps("prod", sopsDecryption),
 			kustomization: legacyPatch,
 			wantExitCode:  cli.ExitFaults,
-			wantOutput:    matches(refused + ".*list it under patches"),
+			wantOutput:    matches(notDecrypted + ".*list it under patches"),
 		},
 		{
 			name:          "a patch fails under Argo CD",
-			applier:       argoCDWithSource(""),
+			applier:       plainArgoCD,
 			kustomization: patch,
 			wantExitCode:  cli.ExitFaults,
-			wantOutput:    matches(refused),
+			wantOutput:    matches(notDecrypted),
 		},
 		{
 			name:          "a patch is not checked if nothing applies it",
@@ -123,7 +129,7 @@ spec:
 		},
 		{
 			name:          "a patch fails in one cluster and is not checked in the one that decrypts",
-			applier:       fluxCluster("prod").with(fluxCluster("test", sopsDecryption)),
+			applier:       fluxApplyingApps("prod").with(fluxApplyingApps("test", sopsDecryption)),
 			kustomization: patch,
 			wantExitCode:  cli.ExitFaults,
 			wantOutput:    matches(notChecked),
@@ -131,9 +137,9 @@ spec:
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			files := tt.applier.with(inputsOf(tt.kustomization)).with(repoFiles{
+			files := tt.applier.with(filesNamedBy(tt.kustomization)).with(repoFiles{
 				"apps/kustomization.yaml": "resources: [a.yaml]\n" + tt.kustomization,
-				"apps/a.yaml":             namespacedConfigMap("a"),
+				"apps/a.yaml":             configMapInDefault("a"),
 				"apps/a.env":              "a=" + ciphertext + "\n" + metadata,
 				"apps/b.env":              "b=" + ciphertext + "\n" + metadata,
 			})
@@ -143,10 +149,10 @@ spec:
 	}
 }
 
-// inputsOf returns the patch and the generator that a kustomization file names.
-func inputsOf(kustomization string) repoFiles {
+// filesNamedBy returns the patch and the generator that a kustomization file names.
+func filesNamedBy(kustomization string) repoFiles {
 	files := repoFiles{
-		"apps/patch.yaml": encryptedKind,
+		"apps/patch.yaml": fullyEncryptedManifest,
 		"apps/ksops.yaml": "apiVersion: viaduct.ai/v1\nkind: ksops\nmetadata: {name: a}\n",
 	}
 

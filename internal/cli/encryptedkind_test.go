@@ -6,8 +6,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
-// encryptedKind is a manifest in which SOPS has encrypted every value, even the kind.
-const encryptedKind = `apiVersion: ` + ciphertext + `
+// fullyEncryptedManifest is a manifest in which SOPS has encrypted every value, even the kind.
+const fullyEncryptedManifest = `apiVersion: ` + ciphertext + `
 kind: ` + ciphertext + `
 metadata:
   name: ` + ciphertext + `
@@ -16,6 +16,8 @@ sops:
   unencrypted_suffix: _unencrypted
 `
 
+// Without the key, such a manifest cannot be checked (ExitFailure). It is an error (ExitFaults) only if Flux must fail
+// on it: because nothing decrypts it, or because Kustomize edits it first.
 func TestAnEncryptedKindIsNotCheckedIfFluxDecryptsIt(t *testing.T) {
 	const (
 		asResource = "resources: [a.yaml, secret.yaml]"
@@ -31,42 +33,42 @@ func TestAnEncryptedKindIsNotCheckedIfFluxDecryptsIt(t *testing.T) {
 	}{
 		{
 			name:          "does not check a resource",
-			cluster:       fluxCluster("prod", sopsDecryption),
+			cluster:       fluxApplyingApps("prod", sopsDecryption),
 			kustomization: asResource,
 			wantExitCode:  cli.ExitFailure,
 			wantOutput:    matches(notChecked),
 		},
 		{
 			name:          "does not check a patch",
-			cluster:       fluxCluster("prod", sopsDecryption),
+			cluster:       fluxApplyingApps("prod", sopsDecryption),
 			kustomization: "resources: [a.yaml]\npatches: [{path: secret.yaml}]",
 			wantExitCode:  cli.ExitFailure,
 			wantOutput:    matches(notChecked),
 		},
 		{
 			name:          "fails without decryption",
-			cluster:       fluxCluster("prod"),
+			cluster:       fluxApplyingApps("prod"),
 			kustomization: asResource,
 			wantExitCode:  cli.ExitFaults,
 			wantOutput:    matches("error: .*set spec.decryption"),
 		},
 		{
 			name:          "does not check it while suspended",
-			cluster:       fluxCluster("prod", "suspend: true"),
+			cluster:       fluxApplyingApps("prod", "suspend: true"),
 			kustomization: asResource,
 			wantExitCode:  cli.ExitFailure,
 			wantOutput:    matches(notChecked),
 		},
 		{
 			name:          "fails if Kustomize adds a plain label",
-			cluster:       fluxCluster("prod", sopsDecryption),
+			cluster:       fluxApplyingApps("prod", sopsDecryption),
 			kustomization: asResource + "\nlabels: [{pairs: {a: b}}]",
 			wantExitCode:  cli.ExitFaults,
 			wantOutput:    matches("error: .*metadata.labels.a is a plain"),
 		},
 		{
 			name:          "fails if Kustomize sets a namespace",
-			cluster:       fluxCluster("prod", sopsDecryption),
+			cluster:       fluxApplyingApps("prod", sopsDecryption),
 			kustomization: asResource + "\nnamespace: default",
 			wantExitCode:  cli.ExitFaults,
 			wantOutput:    matches("error: .*kustomize build failed"),
@@ -76,8 +78,8 @@ func TestAnEncryptedKindIsNotCheckedIfFluxDecryptsIt(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			files := tt.cluster.with(repoFiles{
 				"apps/kustomization.yaml": tt.kustomization,
-				"apps/a.yaml":             namespacedConfigMap("a"),
-				"apps/secret.yaml":        encryptedKind,
+				"apps/a.yaml":             configMapInDefault("a"),
+				"apps/secret.yaml":        fullyEncryptedManifest,
 			})
 
 			files.expectRun(t, "validate .", tt.wantExitCode, tt.wantOutput, doesNotMatch(`ENC\[`))
@@ -87,24 +89,25 @@ func TestAnEncryptedKindIsNotCheckedIfFluxDecryptsIt(t *testing.T) {
 	t.Run("does not check it if nothing applies it", func(t *testing.T) {
 		files := repoFiles{
 			"apps/kustomization.yaml": "resources: [secret.yaml]",
-			"apps/secret.yaml":        encryptedKind,
+			"apps/secret.yaml":        fullyEncryptedManifest,
 		}
 
 		files.expectRun(t, "validate .", cli.ExitFailure, matches(notChecked))
 	})
 }
 
+// The change removes the PersistentVolumeClaim data from a folder that Flux prunes.
 func TestAnEncryptedKindHidesNoDeletionBesideIt(t *testing.T) {
-	after := fluxCluster("prod", sopsDecryption).with(repoFiles{"apps/secret.yaml": encryptedKind})
-	before := after.with(repoFiles{"apps/claim.yaml": dataClaim})
+	after := fluxApplyingApps("prod", sopsDecryption).with(repoFiles{"apps/secret.yaml": fullyEncryptedManifest})
+	before := after.with(repoFiles{"apps/claim.yaml": volumeClaimYAML})
 
 	oldAndNew(before, after).expectRun(t, "validate --base old new", cli.ExitFaults, matches("data.*DataLoss"))
 }
 
 // The base cannot be encrypted anew, so the advice about encrypted_regex would not help.
 func TestRemovingAnEncryptedKindNeedsAReviewByHand(t *testing.T) {
-	after := fluxCluster("prod", sopsDecryption).with(repoFiles{"apps/a.yaml": namespacedConfigMap("a")})
-	before := after.with(repoFiles{"apps/secret.yaml": encryptedKind})
+	after := fluxApplyingApps("prod", sopsDecryption).with(repoFiles{"apps/a.yaml": configMapInDefault("a")})
+	before := after.with(repoFiles{"apps/secret.yaml": fullyEncryptedManifest})
 
 	oldAndNew(before, after).expectRun(t, "validate --base old new", cli.ExitFailure,
 		matches("by hand and pass --allow-unchecked .NotCompared"),

@@ -8,8 +8,10 @@ import (
 
 // The chart requires a password that the release lacks. That is only a warning if the encrypted patch in apps/a could
 // set it.
+// The patch's kind and name are encrypted, so only its keys and its folder show what it may target. With the warning,
+// the release is not checked (ExitFailure).
 func TestAnEncryptedPatchMaySetTheValuesOfARelease(t *testing.T) {
-	const values = "spec: {values: {password: '" + ciphertext + "'}}\n"
+	const patchWithValues = "spec: {values: {password: '" + ciphertext + "'}}\n"
 	const patchWarning = "warning: .*encrypted patch apps/a/patch.yaml"
 	const renderError = "error: .*RenderFailed"
 
@@ -22,14 +24,14 @@ func TestAnEncryptedPatchMaySetTheValuesOfARelease(t *testing.T) {
 	}{
 		{
 			name:          "warns if the patch has values",
-			patch:         values,
+			patch:         patchWithValues,
 			releaseFolder: "a",
 			wantExitCode:  cli.ExitFailure,
 			wantOutput:    matches(patchWarning),
 		},
 		{
 			name:          "fails if the release is in another folder",
-			patch:         values,
+			patch:         patchWithValues,
 			releaseFolder: "b",
 			wantExitCode:  cli.ExitFaults,
 			wantOutput:    matches(renderError),
@@ -58,14 +60,14 @@ func TestAnEncryptedPatchMaySetTheValuesOfARelease(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			files := webChart().with(fluxCluster("prod", sopsDecryption)).with(repoFiles{
+			files := webChart().with(fluxApplyingApps("prod", sopsDecryption)).with(repoFiles{
 				"web/templates/password.yaml": `# {{ required "a password is needed" .Values.password }}`,
 				"apps/kustomization.yaml":     "resources: [a, b]",
-				"apps/a/patch.yaml":           encryptedKind + tt.patch,
+				"apps/a/patch.yaml":           fullyEncryptedManifest + tt.patch,
 				"apps/a/kustomization.yaml":   "resources: [all.yaml]\npatches: [{path: patch.yaml}]",
 				"apps/b/kustomization.yaml":   "resources: [all.yaml]",
-				"apps/a/all.yaml":             namespacedConfigMap("a"),
-				"apps/b/all.yaml":             namespacedConfigMap("b"),
+				"apps/a/all.yaml":             configMapInDefault("a"),
+				"apps/b/all.yaml":             configMapInDefault("b"),
 			})
 			files["apps/"+tt.releaseFolder+"/all.yaml"] = webHelmRelease()
 
@@ -78,8 +80,9 @@ func TestAnEncryptedPatchMaySetTheValuesOfARelease(t *testing.T) {
 	}
 }
 
+// The change turns persist off, so Helm deletes the claim. The encrypted patch sets only a token.
 func TestDataLossStaysAnErrorBesideAnEncryptedPatch(t *testing.T) {
-	unchanged := webChart().with(fluxCluster("prod", sopsDecryption)).with(repoFiles{
+	unchanged := webChart().with(fluxApplyingApps("prod", sopsDecryption)).with(repoFiles{
 		"web/templates/claim.yaml": `{{ if .Values.persist }}
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -88,7 +91,7 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 {{ end }}
 `,
 		"apps/kustomization.yaml": "resources: [all.yaml]\npatches: [{path: patch.yaml}]",
-		"apps/patch.yaml":         encryptedKind + "spec: {values: {token: '" + ciphertext + "'}}\n",
+		"apps/patch.yaml":         fullyEncryptedManifest + "spec: {values: {token: '" + ciphertext + "'}}\n",
 	})
 	before := unchanged.with(repoFiles{"apps/all.yaml": webHelmRelease("values: {persist: true}")})
 	after := unchanged.with(repoFiles{"apps/all.yaml": webHelmRelease("values: {persist: false}")})

@@ -16,6 +16,9 @@ import (
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
+// TestCodeEntries uses this file to run the example in each entry of docs/reference/codes. Each code block above the
+// output of an entry is a file, and a diff block gives two revisions of it.
+
 // entryFiles holds the text of each file of an example. The key is the line that names the file, such as "# web.yaml".
 type entryFiles map[string]string
 
@@ -43,9 +46,10 @@ func readExample(t *testing.T, entry, chartsDir string) entryExample {
 	input, _ := splitAtOutput(entry)
 	base, files := entryFiles{}, entryFiles{}
 	for _, block := range fencedBlock.FindAllStringSubmatch(input, -1) {
-		header, content := cutFileHeader(block[2])
-		if block[1] == "diff" {
-			base[header], files[header] = sideOfDiff(content, "+"), sideOfDiff(content, "-")
+		language, body := block[1], block[2]
+		header, content := cutFileHeader(body)
+		if language == "diff" {
+			base[header], files[header] = oldSideOf(content), newSideOf(content)
 		} else {
 			base[header], files[header] = content, content
 		}

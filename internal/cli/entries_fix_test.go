@@ -15,18 +15,22 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
+// TestCodeEntries uses this file to prove that the fix in each entry of docs/reference/codes works. The fix is the
+// diff and sh blocks below the output of the entry.
+
 const (
-	// fixOutside starts the sentence of an entry whose fix is not an edit.
-	fixOutside = "\nThe fix lies outside "
-	// nextCommit starts the paragraph between two commits of a fix.
-	nextCommit = "\nOnce that is deployed"
+	// fixIsNoEditMarker starts the sentence of an entry whose fix is not an edit.
+	fixIsNoEditMarker = "\nThe fix lies outside "
+	// nextCommitMarker starts the paragraph between two commits of a fix.
+	nextCommitMarker = "\nOnce that is deployed"
 )
 
+// validateCommand captures the flags of a command in a fix.
 var validateCommand = regexp.MustCompile(`^portcullis validate (.+) \.\n$`)
 
 // followFix makes each commit of an entry's fix. No commit may fail or get a finding that the example did not have,
-// and no finding of the code may be left at the end. The usual findings do not count.
-func followFix(t *testing.T, code, entry string, example entryExample, usual findingSet) {
+// and no finding of the code may be left at the end. The baseline findings do not count.
+func followFix(t *testing.T, code, entry string, example entryExample, baseline findingSet) {
 	t.Helper()
 
 	_, fix := splitAtOutput(entry)
@@ -35,30 +39,30 @@ func followFix(t *testing.T, code, entry string, example entryExample, usual fin
 	}
 
 	fixed := example
-	var left findingSet
-	for i, commit := range strings.Split(fix, nextCommit) {
+	var remaining findingSet
+	for i, commit := range strings.Split(fix, nextCommitMarker) {
 		if i > 0 {
-			fixed.base = fixed.files
+			fixed.base = fixed.files // The previous commit is deployed by now.
 		}
 		fixed = fixed.withFix(t, commit)
-		left = expectNothingNew(t, example, fixed, usual)
+		remaining = expectNothingNew(t, example, fixed, baseline)
 	}
 
 	// A base hides the findings that it has too, so the last run must be of the same kind as the example's run.
 	if example.base == nil && fixed.base != nil {
 		fixed.base = nil
-		left = expectNothingNew(t, example, fixed, usual)
+		remaining = expectNothingNew(t, example, fixed, baseline)
 	}
 
-	for key, message := range left {
-		if key.Code == code && message != usual[key] {
+	for key, message := range remaining {
+		if key.Code == code && message != baseline[key] {
 			t.Errorf("the fix leaves the finding %v: %s", key, message)
 		}
 	}
 }
 
 // expectNothingNew requires that the fixed example passes without a new finding, and returns its findings.
-func expectNothingNew(t *testing.T, example, fixed entryExample, usual findingSet) findingSet {
+func expectNothingNew(t *testing.T, example, fixed entryExample, baseline findingSet) findingSet {
 	t.Helper()
 
 	after, exitCode := fixed.findings(t)
@@ -66,16 +70,16 @@ func expectNothingNew(t *testing.T, example, fixed entryExample, usual findingSe
 		t.Errorf("after the fix, the exit code is %d: %v", exitCode, after)
 	}
 
-	unusual := maps.Clone(after)
-	for key := range usual {
-		delete(unusual, key)
+	beyondBaseline := maps.Clone(after)
+	for key := range baseline {
+		delete(beyondBaseline, key)
 	}
-	if len(unusual) == 0 {
+	if len(beyondBaseline) == 0 {
 		return after
 	}
 
 	before, _ := example.findings(t)
-	for key, message := range unusual {
+	for key, message := range beyondBaseline {
 		if _, existed := before[key]; !existed {
 			t.Errorf("the fix causes the finding %v: %s", key, message)
 		}
@@ -93,12 +97,12 @@ type findingKey struct {
 // findingSet holds the message of each finding.
 type findingSet map[findingKey]string
 
-// usualFindings returns the warnings that examples/gitlab.yaml gets without any mistake, such as the one about the Role
-// of the stand-in chart. A mistake that stops the render hides them, so they appear with its fix.
-func usualFindings(t *testing.T, chartsDir string) findingSet {
+// baselineFindings returns the warnings that examples/gitlab.yaml gets without any mistake, such as that about the
+// Role of the stand-in chart. A mistake that stops the render hides them, so they appear with its fix.
+func baselineFindings(t *testing.T, chartsDir string) findingSet {
 	t.Helper()
 
-	unchanged := entryExample{files: entryFiles{gitLabPatch: ""}, chartsDir: chartsDir}
+	unchanged := entryExample{files: entryFiles{gitLabPatchHeader: ""}, chartsDir: chartsDir}
 	findings, _ := unchanged.findings(t)
 	return findings
 }
@@ -170,8 +174,8 @@ func applyDiff(t *testing.T, text, diff string) string {
 
 	// The leading line break makes a match start at the beginning of a line.
 	text = "\n" + text
-	oldLines := "\n" + sideOfDiff(diff, "+")
-	newLines := "\n" + sideOfDiff(diff, "-")
+	oldLines := "\n" + oldSideOf(diff)
+	newLines := "\n" + newSideOf(diff)
 	if count := strings.Count(text, oldLines); count != 1 {
 		t.Fatalf("the diff\n%sfits in %d places of%s", diff, count, text)
 	}

@@ -12,6 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
+// TestCodeEntries uses this file to compare the output that an entry of docs/reference/codes shows with the real one.
+
 var (
 	// textBlock matches the output of an entry. Its first line may be a command with flags.
 	textBlock = regexp.MustCompile("(?ms)^```text\n(?:\\$ portcullis validate ([^\n]*) \\.\n)?(.*?)^```$")
@@ -36,6 +38,7 @@ func splitAtOutput(entry string) (input, fix string) {
 func firstFinding(t *testing.T, got answer, code string) string {
 	t.Helper()
 
+	// A finding starts with "FILE:LINE:COLUMN: SEVERITY: RESOURCE [CODE]", and ends at an empty line.
 	paragraph := regexp.MustCompile(`(?m)^.*:\d+:\d+: ((?:error|warning): .*\[` + code + `\]\n(?:.+\n)+)`)
 	match := paragraph.FindStringSubmatch(got.stdout)
 	if match == nil {
@@ -51,8 +54,8 @@ func headingOf(output string) string {
 	return heading
 }
 
-// expectShown requires that the entry of a code shows an output. With -update, it rewrites the entry.
-func expectShown(t *testing.T, code, output string) {
+// expectEntryShows requires that the entry of a code shows an output. With -update, it rewrites the entry.
+func expectEntryShows(t *testing.T, code, output string) {
 	t.Helper()
 
 	entry := codeEntries(t)[code]
@@ -67,12 +70,14 @@ func expectShown(t *testing.T, code, output string) {
 	}
 }
 
+// rewriteOutput replaces the output of an entry in its page.
 func rewriteOutput(t *testing.T, entry, output string) {
 	t.Helper()
 
 	groups := textBlock.FindStringSubmatchIndex(entry)
-	beforeOutput := entry[:groups[4]]
-	afterOutput := entry[groups[5]:]
+	outputStart, outputEnd := groups[4], groups[5] // The bounds of the second group.
+	beforeOutput := entry[:outputStart]
+	afterOutput := entry[outputEnd:]
 	rewritten := beforeOutput + output + "\n" + afterOutput
 
 	pages, err := filepath.Glob(docs + "/reference/codes/*.md")

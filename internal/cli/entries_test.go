@@ -21,25 +21,28 @@ import (
 // exampleRepository is the folder that an entry starts from if it names a file in it.
 const exampleRepository = "examples/shop/"
 
-// webhookOnly starts the comment of an entry whose input the CLI cannot check.
-const webhookOnly = "<!-- only the webhook reports it"
+// webhookOnlyMarker starts the comment of an entry whose input the CLI cannot check.
+const webhookOnlyMarker = "<!-- only the webhook reports it"
 
-// fixNeedsStandIn starts the comment of an entry whose fix cannot be followed on the published charts.
-const fixNeedsStandIn = "<!-- the fix is followed only on the stand-ins"
+// fixNeedsStandInMarker starts the comment of an entry whose fix cannot be followed on the published charts.
+const fixNeedsStandInMarker = "<!-- the fix is followed only on the stand-ins"
 
-// gitLabPatch is the first line of a block that is merged into the example of a GitLabCore.
-const gitLabPatch = "# examples/gitlab.yaml, with:"
+// gitLabPatchHeader is the first line of a block that is merged into the example of a GitLabCore.
+const gitLabPatchHeader = "# examples/gitlab.yaml, with:"
 
 // gitConfig makes a folder a checkout of the repository that the examples name.
 const gitConfig = "[remote \"origin\"]\n\turl = https://git.example.com/fleet.git\n"
 
 var (
+	// fencedBlock captures the language and the content of a Markdown code block.
 	fencedBlock = regexp.MustCompile("(?ms)^```(\\w+)\n(.*?)^```$")
-	fileHeader  = regexp.MustCompile(`^# (\S+?)(, with:)?$`)
+	// fileHeader captures the name in "# NAME" or "# NAME, with:".
+	fileHeader = regexp.MustCompile(`^# (\S+?)(, with:)?$`)
 )
 
 // TestCodeEntries runs the input of each entry in docs/reference/codes, compares the output that the entry shows,
 // and follows its fix. With -update, it writes that output into the page.
+// An entry is a section "### CODE" with blocks for its input files, a text block for the output, and then the fix.
 func TestCodeEntries(t *testing.T) {
 	chartsDir := t.TempDir()
 	for _, chart := range charts.All() {
@@ -47,25 +50,30 @@ func TestCodeEntries(t *testing.T) {
 	}
 
 	noError(t, charts.GitLab().WriteArchives(chartsDir, charts.Published()...))
-	usual := usualFindings(t, chartsDir)
+	baseline := baselineFindings(t, chartsDir)
 	for code, text := range codeEntries(t) {
 		t.Run(code, func(t *testing.T) {
 			if !textBlock.MatchString(text) {
 				t.Fatal("the entry needs a text block for the output")
 			}
-			if _, fix := splitAtOutput(text); !fencedBlock.MatchString(fix) && !strings.Contains(fix, fixOutside) {
+			if _, fix := splitAtOutput(
+				text,
+			); !fencedBlock.MatchString(fix) &&
+				!strings.Contains(fix, fixIsNoEditMarker) {
 				t.Fatalf(
 					"below its output, the entry needs a diff or sh block, or a sentence that starts with %q",
-					fixOutside,
+					fixIsNoEditMarker,
 				)
 			}
-			if strings.Contains(text, webhookOnly) {
-				return
+			if strings.Contains(text, webhookOnlyMarker) {
+				return // TestWebhookCodeEntries runs it.
 			}
 
 			example := readExample(t, text, chartsDir)
-			expectShown(t, code, firstFinding(t, example.validate(t), code))
-			followFix(t, code, text, example, usual)
+			printed := firstFinding(t, example.validate(t), code)
+
+			expectEntryShows(t, code, printed)
+			followFix(t, code, text, example, baseline)
 		})
 	}
 }
@@ -77,9 +85,9 @@ func TestCodeEntriesOnThePublishedCharts(t *testing.T) {
 		t.Skip("PUBLISHED_CHARTS is not set")
 	}
 
-	usual := usualFindings(t, published)
+	baseline := baselineFindings(t, published)
 	for code, text := range codeEntries(t) {
-		if strings.Contains(text, gitLabPatch) && !strings.Contains(text, webhookOnly) {
+		if strings.Contains(text, gitLabPatchHeader) && !strings.Contains(text, webhookOnlyMarker) {
 			t.Run(code, func(t *testing.T) {
 				_, shown := outputBlock(text)
 				example := readExample(t, text, published)
@@ -89,8 +97,8 @@ func TestCodeEntriesOnThePublishedCharts(t *testing.T) {
 				if headingOf(got) != headingOf(shown) {
 					t.Errorf("the entry shows\n%s\nand the published chart gives\n%s", shown, got)
 				}
-				if !strings.Contains(text, fixNeedsStandIn) {
-					followFix(t, code, text, example, usual)
+				if !strings.Contains(text, fixNeedsStandInMarker) {
+					followFix(t, code, text, example, baseline)
 				}
 			})
 		}
@@ -127,6 +135,12 @@ func codeEntries(t *testing.T) map[string]string {
 
 	return entries
 }
+
+// oldSideOf returns the text before a diff.
+func oldSideOf(diff string) string { return sideOfDiff(diff, "+") }
+
+// newSideOf returns the text after a diff.
+func newSideOf(diff string) string { return sideOfDiff(diff, "-") }
 
 // sideOfDiff returns a file of one revision: the block without the lines of the other.
 func sideOfDiff(block, other string) string {

@@ -28,8 +28,8 @@ status:
   version: 10.2.4
   targetVersion: 10.3.0
   upgrade: {version: 10.3.0, step: Window, valuesHeld: true, nextWindow: "2026-05-09T01:00:00Z"}`
-	fixedVersion, followsPatches := entryPatches(t, finding.NewerPatch)
-	edit, cancelsUpgrade := entryPatches(t, finding.ChangePostponed)
+	pinsVersion, followsPatches := entryPatches(t, finding.NewerPatch)
+	editDuringWait, cancelsUpgrade := entryPatches(t, finding.ChangePostponed)
 
 	var archives fs.FS = build.Archives(t, charts.GitLab(), "10.2.4", "10.3.0")
 	if published := os.Getenv("PUBLISHED_CHARTS"); published != "" {
@@ -42,22 +42,28 @@ status:
 		Patches: map[string]chart.Patch{"10.3.0": {Version: "10.3.7", AppVersion: "v19.3.6"}},
 	}, render.Render)
 
+	// stored is the object in the cluster, if any; written is the example, and fixed is the example after its fix.
 	tests := map[finding.Code]struct{ stored, written, fixed *unstructured.Unstructured }{
-		finding.NewerPatch: {written: exampleWith(t, fixedVersion), fixed: exampleWith(t, followsPatches)},
+		finding.NewerPatch: {
+			written: patchedGitLabExample(t, pinsVersion),
+			fixed:   patchedGitLabExample(t, followsPatches),
+		},
 		finding.ChangePostponed: {
-			stored:  exampleWith(t, waitingForWindow),
-			written: exampleWith(t, waitingForWindow, edit),
-			fixed:   exampleWith(t, waitingForWindow, cancelsUpgrade),
+			stored:  patchedGitLabExample(t, waitingForWindow),
+			written: patchedGitLabExample(t, waitingForWindow, editDuringWait),
+			fixed:   patchedGitLabExample(t, waitingForWindow, cancelsUpgrade),
 		},
 	}
 
 	for code, tt := range tests {
 		t.Run(string(code), func(t *testing.T) {
 			before := admissionWarnings(t, reviewer, admit.Request{Old: tt.stored, New: tt.written})
-			expectShown(t, string(code), before[code])
+			expectEntryShows(t, string(code), before[code])
 
-			for left, warning := range admissionWarnings(t, reviewer, admit.Request{Old: tt.stored, New: tt.fixed}) {
-				if left == code || before[left] == "" {
+			after := admissionWarnings(t, reviewer, admit.Request{Old: tt.stored, New: tt.fixed})
+			for remaining, warning := range after {
+				isNew := before[remaining] == ""
+				if remaining == code || isNew {
 					t.Errorf("after the fix, the review reports\n%s", warning)
 				}
 			}
@@ -72,11 +78,11 @@ func entryPatches(t *testing.T, code finding.Code) (written, fixed string) {
 	entry := codeEntries(t)[string(code)]
 	example := readExample(t, entry, "")
 	_, fix := splitAtOutput(entry)
-	return example.files[gitLabPatch], example.withFix(t, fix).files[gitLabPatch]
+	return example.files[gitLabPatchHeader], example.withFix(t, fix).files[gitLabPatchHeader]
 }
 
-// exampleWith returns examples/gitlab.yaml in a namespace, with merge patches.
-func exampleWith(t *testing.T, patches ...string) *unstructured.Unstructured {
+// patchedGitLabExample returns examples/gitlab.yaml in a namespace, with merge patches.
+func patchedGitLabExample(t *testing.T, patches ...string) *unstructured.Unstructured {
 	t.Helper()
 
 	core := &unstructured.Unstructured{}

@@ -3,22 +3,26 @@ package cli_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
 // A reference needs the resource, even if the object stays in Harbor.
+// Each case runs validate --base on resources in the namespace registry, which Flux applies and prunes.
 func TestRemovingAHarborResourceThatIsStillReferenced(t *testing.T) {
-	shop := harborYAML("Project", "shop", "")
-	shopRenamedInGit := harborYAML("Project", "store", "name: shop")
-	orphanedShop := harborYAML("Project", "shop", "deletionPolicy: Orphan")
+	shop := projectYAML("shop")
+	shopAsResourceStore := projectYAML("store", "name: shop")
+	orphanedShop := projectYAML("shop", "deletionPolicy: Orphan")
+	policyOfShop := shopRetention{name: "a", keepLatest: 3}.yaml()
 	memberByRef := harborYAML("Member", "ci",
 		"projectRef: {name: shop}, role: guest, memberUser: {userRef: {name: ci}}")
-	systemRobot := strings.Replace(robotYAML("ci", "shop", ""), "level: project", "level: system", 1)
+	systemRobot := strings.Replace(robot{name: "ci", project: "shop"}.yaml(), "level: project", "level: system", 1)
 
 	validateHarborChanges(t, []harborChange{
 		{
 			name:        "reports the project of a policy",
-			before:      orphanedShop + retentionYAML("a", "3"),
-			after:       retentionYAML("a", "3"),
+			before:      orphanedShop + policyOfShop,
+			after:       policyOfShop,
 			wantFinding: "ReferenceMissing",
 		},
 		{
@@ -28,20 +32,21 @@ func TestRemovingAHarborResourceThatIsStillReferenced(t *testing.T) {
 			wantFinding: "ReferenceMissing",
 		},
 		{
-			name:     "accepts a project that is not pruned",
-			before:   orphanedShop + retentionYAML("a", "3"),
-			after:    retentionYAML("a", "3"),
-			fluxSpec: "prune: false",
+			name:              "accepts a project that is not pruned",
+			before:            orphanedShop + policyOfShop,
+			after:             policyOfShop,
+			kustomizationSpec: "prune: false",
+			wantFinding:       noFinding,
 		},
 		{
 			name:        "reports a reference to the former resource name",
-			before:      shop + retentionYAML("a", "3"),
-			after:       shopRenamedInGit + retentionYAML("a", "3"),
+			before:      shop + policyOfShop,
+			after:       shopAsResourceStore + policyOfShop,
 			wantFinding: "ReferenceMissing",
 		},
 		{
 			name:        "reports the user of a member",
-			before:      shop + userYAML("ci", "") + memberByRef,
+			before:      shop + userYAML("ci") + memberByRef,
 			after:       shop + memberByRef,
 			wantFinding: "ReferenceMissing",
 		},
@@ -49,50 +54,61 @@ func TestRemovingAHarborResourceThatIsStillReferenced(t *testing.T) {
 }
 
 // Pruning the resource in the former namespace deletes the object that the moved resource is meant to manage.
+// That is an error if both connections are known to lead to one Harbor. Only a deletionPolicy that is already deployed
+// can keep the object.
 func TestMovingHarborResourcesToAnotherNamespace(t *testing.T) {
-	shop := harborYAML("Project", "shop", "")
+	shop := projectYAML("shop")
+	connectionToA := connectionYAML("harbor", "https://a.example.com")
+	connectionToB := connectionYAML("harbor", "https://b.example.com")
+	memberBob := guest{project: "shop", user: "bob"}.yaml()
 	inOtherNamespace := strings.NewReplacer("namespace: registry", "namespace: team").Replace
-	orphanedShop := harborYAML("Project", "shop", "deletionPolicy: Orphan")
+	orphanedShop := projectYAML("shop", "deletionPolicy: Orphan")
 
 	validateHarborChanges(t, []harborChange{
 		{
-			name:        "reports a moved project",
-			before:      withConnection(shop, "a"),
-			after:       inOtherNamespace(withConnection(shop, "a")),
-			wantFinding: "DeletedByMove",
+			name:         "reports a moved project",
+			before:       shop + connectionToA,
+			after:        inOtherNamespace(shop + connectionToA),
+			wantFinding:  "DeletedByMove",
+			wantExitCode: cli.ExitFaults,
 		},
 		{
-			name:        "reports a project that is orphaned only with the move",
-			before:      withConnection(shop, "a"),
-			after:       inOtherNamespace(withConnection(orphanedShop, "a")),
-			wantFinding: "DeletedByMove",
+			name:         "reports a project that is orphaned only with the move",
+			before:       shop + connectionToA,
+			after:        inOtherNamespace(orphanedShop + connectionToA),
+			wantFinding:  "DeletedByMove",
+			wantExitCode: cli.ExitFaults,
 		},
 		{
-			name:   "accepts a project that was orphaned before",
-			before: withConnection(orphanedShop, "a"),
-			after:  inOtherNamespace(withConnection(shop, "a")),
+			name:        "accepts a project that was orphaned before",
+			before:      orphanedShop + connectionToA,
+			after:       inOtherNamespace(shop + connectionToA),
+			wantFinding: noFinding,
 		},
 		{
-			name:        "reports the member of an orphaned project",
-			before:      withConnection(orphanedShop+guestYAML("shop", "bob"), "a"),
-			after:       inOtherNamespace(withConnection(shop+guestYAML("shop", "bob"), "a")),
-			wantFinding: "DeletedByMove",
+			name:         "reports the member of an orphaned project",
+			before:       orphanedShop + memberBob + connectionToA,
+			after:        inOtherNamespace(shop + memberBob + connectionToA),
+			wantFinding:  "DeletedByMove",
+			wantExitCode: cli.ExitFaults,
 		},
 		{
-			name:   "accepts a different member",
-			before: withConnection(orphanedShop+guestYAML("shop", "bob"), "a"),
-			after:  inOtherNamespace(withConnection(shop+guestYAML("shop", "eve"), "a")),
+			name:        "accepts a different member",
+			before:      orphanedShop + memberBob + connectionToA,
+			after:       inOtherNamespace(shop + guest{project: "shop", user: "eve"}.yaml() + connectionToA),
+			wantFinding: noFinding,
 		},
 		{
-			name:     "accepts a project that is not pruned",
-			before:   withConnection(shop, "a"),
-			after:    inOtherNamespace(withConnection(shop, "a")),
-			fluxSpec: "prune: false",
+			name:              "accepts a project that is not pruned",
+			before:            shop + connectionToA,
+			after:             inOtherNamespace(shop + connectionToA),
+			kustomizationSpec: "prune: false",
+			wantFinding:       noFinding,
 		},
 		{
 			name:        "reports a move to another Harbor as a rename",
-			before:      withConnection(shop, "a"),
-			after:       inOtherNamespace(withConnection(shop, "b")),
+			before:      shop + connectionToA,
+			after:       inOtherNamespace(shop + connectionToB),
 			wantFinding: "DeletedByRename",
 		},
 		{
@@ -102,9 +118,10 @@ func TestMovingHarborResourcesToAnotherNamespace(t *testing.T) {
 			wantFinding: "DeletedByMove",
 		},
 		{
-			name:   "accepts a moved schedule",
-			before: withConnection(gcScheduleYAML("a", ""), "a"),
-			after:  inOtherNamespace(withConnection(gcScheduleYAML("a", ""), "a")),
+			name:        "accepts a moved schedule",
+			before:      gcScheduleYAML("a") + connectionToA,
+			after:       inOtherNamespace(gcScheduleYAML("a") + connectionToA),
+			wantFinding: noFinding,
 		},
 	})
 }

@@ -9,14 +9,17 @@ import (
 )
 
 func TestExplainDescribesListsAndSuggestsCodes(t *testing.T) {
+	// A code is found in any letter case.
 	repoFiles{}.expectRun(t, "explain schemaviolation", cli.ExitOK,
 		matches("values.schema.json"),
 		matches("^Fix:$"),
 	)
+	// Without a code, each is listed with its summary.
 	repoFiles{}.expectRun(t, "explain", cli.ExitOK, matches("^NotBuilt +A part"))
 	repoFiles{}.expectRun(t, "explain NotBuild", cli.ExitFailure, matches(`did you mean "NotBuilt"`))
 }
 
+// A shell's completion script calls one of two hidden commands of Cobra, with the words typed so far.
 func TestAShellCompletesTheOutputFormats(t *testing.T) {
 	for _, request := range []string{"__complete", "__completeNoDesc"} {
 		var out bytes.Buffer

@@ -10,8 +10,8 @@ import (
 func TestConfiguredIgnoresAndSeverities(t *testing.T) {
 	files := webChart().with(repoFiles{"apps/a.yaml": argoApp{name: "a", helm: "{valuesObject: {region: north}}"}.yaml()})
 	const (
-		ignored = `\A1 passed, 0 failed, 0 warnings, 0 skipped, 1 ignored`
-		unused  = `(?s)^.portcullis.yaml:2:1: .*IgnoreUnused.*UnknownValue`
+		warningIsIgnored           = `\A1 passed, 0 failed, 0 warnings, 0 skipped, 1 ignored`
+		ignoreUnusedAndWarningKept = `(?s)^.portcullis.yaml:2:1: .*IgnoreUnused.*UnknownValue`
 	)
 
 	tests := []struct {
@@ -22,52 +22,52 @@ func TestConfiguredIgnoresAndSeverities(t *testing.T) {
 		{
 			name:       "ignores by code",
 			config:     "ignores: [{code: UnknownValue, reason: r}]",
-			wantOutput: matches(ignored),
+			wantOutput: matches(warningIsIgnored),
 		},
 		{
 			name:       "ignores by folder",
 			config:     "ignores: [{file: apps, reason: r}]",
-			wantOutput: matches(ignored),
+			wantOutput: matches(warningIsIgnored),
 		},
 		{
 			name:       "ignores by patterns for file and key",
 			config:     "ignores: [{file: '**/a.*', key: reg*, reason: r}]",
-			wantOutput: matches(ignored),
+			wantOutput: matches(warningIsIgnored),
 		},
 		{
 			name:       "ignores by a pattern for the resource",
 			config:     "ignores: [{resource: Application argocd/*, reason: r}]",
-			wantOutput: matches(ignored),
+			wantOutput: matches(warningIsIgnored),
 		},
 		{
 			name:       "ignores by resource and a parent key",
 			config:     "ignores: [{resource: Application/a, key: spec.source, reason: r}]",
-			wantOutput: matches(ignored),
+			wantOutput: matches(warningIsIgnored),
 		},
 		{
 			name:       "ignores a code that is turned off",
 			config:     "severity: {UnknownValue: off}",
-			wantOutput: matches(ignored),
+			wantOutput: matches(warningIsIgnored),
 		},
 		{
 			name:       "a single star matches no subfolder",
 			config:     "ignores: [{code: UnknownValue, file: '*.yaml', reason: r}]",
-			wantOutput: matches(unused),
+			wantOutput: matches(ignoreUnusedAndWarningKept),
 		},
 		{
 			name:       "part of a key does not match",
 			config:     "ignores: [{key: reg, reason: r}]",
-			wantOutput: matches(unused),
+			wantOutput: matches(ignoreUnusedAndWarningKept),
 		},
 		{
 			name:       "another kind does not match",
 			config:     "ignores: [{resource: HelmRelease a, reason: r}]",
-			wantOutput: matches(unused),
+			wantOutput: matches(ignoreUnusedAndWarningKept),
 		},
 		{
 			name:       "another cluster does not match",
 			config:     "ignores: [{cluster: prod, reason: r}]",
-			wantOutput: matches(unused),
+			wantOutput: matches(ignoreUnusedAndWarningKept),
 		},
 		{
 			name:       "an ignore of DataLoss is not unused without a base",
@@ -104,7 +104,9 @@ func TestConfiguredIgnoresAndSeverities(t *testing.T) {
 }
 
 // A comment in a values file ignores a finding on its own line, or on the next line with a value.
+// The chart knows only the integer replicas, so region and zone are unknown values.
 func TestInlineIgnores(t *testing.T) {
+	const onlyZoneIsReported = `(?s)\A[^\n]*zone.*1 warning,.*1 ignored`
 	files := webChart().with(repoFiles{"a.yaml": argoApp{name: "a", helm: "{valueFiles: [prod.yaml]}"}.yaml()})
 
 	tests := []struct {
@@ -120,7 +122,7 @@ func TestInlineIgnores(t *testing.T) {
 		{
 			name:       "covers only the next value, with CRLF",
 			values:     "# portcullis:ignore UnknownValue why\r\n# more\r\nregion: a\r\nzone: b\r\n",
-			wantOutput: matches(`(?s)\A[^\n]*zone.*1 warning,.*1 ignored`),
+			wantOutput: matches(onlyZoneIsReported),
 		},
 		{
 			name:       "needs a reason",

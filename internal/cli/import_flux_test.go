@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
+// gitLabHelmRelease is the release prod/code, with the objects that the cases refer to. Its values are on line 8.
 const gitLabHelmRelease = `apiVersion: helm.toolkit.fluxcd.io/v2
 kind: HelmRelease
 metadata: {name: code, namespace: prod}
@@ -41,11 +42,13 @@ spec: {url: "oci://example.com/gitlab", ref: {tag: 10.4.1}}
 
 // import gitlab turns a HelmRelease into a GitLabCore, and prints the steps that hand the release over.
 func TestImportGitLabReadsAHelmRelease(t *testing.T) {
-	run := newStdinRunner(t)
-	replaced := func(from, to string) string { return strings.Replace(gitLabHelmRelease, from, to, 1) }
-	withSpec := func(field string) string { return replaced("spec:\n", "spec:\n  "+field+"\n") }
-	withValuesFrom := func(ref string) string { return replaced("name: servers}]", "name: servers}, "+ref+"]") }
-	twoReleases := gitLabHelmRelease + "---\n" + replaced("name: code", "name: other")
+	runWithStdin := newStdinRunner(t)
+	releaseReplacing := func(from, to string) string { return strings.Replace(gitLabHelmRelease, from, to, 1) }
+	withSpec := func(field string) string { return releaseReplacing("spec:\n", "spec:\n  "+field+"\n") }
+	withValuesFrom := func(ref string) string { return releaseReplacing("name: servers}]", "name: servers}, "+ref+"]") }
+	withVersionRange := releaseReplacing("10.4.1", "10.x")
+	withoutNamespace := releaseReplacing(", namespace: prod", "")
+	twoReleases := gitLabHelmRelease + "---\n" + releaseReplacing("name: code", "name: other")
 
 	tests := []struct {
 		name         string
@@ -97,7 +100,7 @@ func TestImportGitLabReadsAHelmRelease(t *testing.T) {
 		},
 		{
 			name: "takes the version from a chartRef",
-			stdin: replaced(
+			stdin: releaseReplacing(
 				"chart: {spec: {chart: gitlab, version: 10.4.1, sourceRef: {kind: HelmRepository, name: charts}}}",
 				"chartRef: {kind: OCIRepository, name: gitlab}",
 			),
@@ -107,21 +110,21 @@ func TestImportGitLabReadsAHelmRelease(t *testing.T) {
 		},
 		{
 			name:         "refuses a version range",
-			stdin:        replaced("10.4.1", "10.x"),
+			stdin:        withVersionRange,
 			args:         "-",
 			wantExitCode: cli.ExitFailure,
 			wantOutput:   []string{"--chart-version"},
 		},
 		{
 			name:       "resolves a range with --chart-version",
-			stdin:      replaced("10.4.1", "10.x"),
+			stdin:      withVersionRange,
 			args:       "- --chart-version 10.4.1",
 			wantOutput: []string{"version: 10.4.1"},
 		},
 		{
 			name: "resolves a range with the status",
 			stdin: strings.Replace(
-				replaced("10.4.1", "10.x"),
+				withVersionRange,
 				"spec:\n",
 				"status: {history: [{chartVersion: 10.4.1+1}]}\nspec:\n",
 				1,
@@ -167,21 +170,21 @@ func TestImportGitLabReadsAHelmRelease(t *testing.T) {
 		},
 		{
 			name:         "reports an invalid value at its line",
-			stdin:        replaced("edition: ce", "hosts: {https: []}"),
+			stdin:        releaseReplacing("edition: ce", "hosts: {https: []}"),
 			args:         "-",
 			wantExitCode: cli.ExitFaults,
 			wantOutput:   []string{":8:", "error"},
 		},
 		{
 			name:         "needs a namespace",
-			stdin:        replaced(", namespace: prod", ""),
+			stdin:        withoutNamespace,
 			args:         "-",
 			wantExitCode: cli.ExitFailure,
 			wantOutput:   []string{"--namespace"},
 		},
 		{
 			name:       "takes the namespace from -n",
-			stdin:      replaced(", namespace: prod", ""),
+			stdin:      withoutNamespace,
 			args:       "- -n git",
 			wantOutput: []string{"namespace: git"},
 		},
@@ -200,7 +203,7 @@ func TestImportGitLabReadsAHelmRelease(t *testing.T) {
 		},
 		{
 			name:         "refuses another chart",
-			stdin:        replaced("chart: gitlab", "chart: web"),
+			stdin:        releaseReplacing("chart: gitlab", "chart: web"),
 			args:         "-",
 			wantExitCode: cli.ExitFailure,
 			wantOutput:   []string{"no HelmRelease of the chart gitlab"},
@@ -216,7 +219,7 @@ func TestImportGitLabReadsAHelmRelease(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := run(t, tt.stdin, "import gitlab "+tt.args)
+			got := runWithStdin(t, tt.stdin, "import gitlab "+tt.args)
 
 			output := got.stdout + got.stderr
 			expectExitCode(t, got.code, tt.wantExitCode, output)

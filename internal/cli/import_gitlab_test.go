@@ -23,9 +23,11 @@ registry: {storage: {secret: registry-storage}}
 
 const importArgs = "import gitlab -f - -n prod --chart-version 10.4.1 "
 
+// import gitlab turns the values of a Helm release into a GitLabCore, and says what the handover would change.
 func TestImportGitLabReadsHelmValues(t *testing.T) {
-	run := newStdinRunner(t)
+	runWithStdin := newStdinRunner(t)
 	crlf := strings.ReplaceAll(helmValues, "\n", "\r\n")
+	// A byte order mark, and a zero byte after each ASCII character.
 	utf16 := "\xff\xfe" + strings.Join(strings.Split(crlf, ""), "\x00") + "\x00"
 
 	tests := []struct {
@@ -96,7 +98,7 @@ func TestImportGitLabReadsHelmValues(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := run(t, tt.stdin, importArgs+tt.flags)
+			got := runWithStdin(t, tt.stdin, importArgs+tt.flags)
 
 			output := got.stdout + got.stderr
 			expectExitCode(t, got.code, tt.wantExitCode, output)
@@ -105,8 +107,9 @@ func TestImportGitLabReadsHelmValues(t *testing.T) {
 	}
 }
 
+// The printed resource has no credential, and none is lost: with the Secret of --print-secret, it has all five again.
 func TestImportGitLabMovesCredentialsToASecret(t *testing.T) {
-	run := newStdinRunner(t)
+	runWithStdin := newStdinRunner(t)
 	const withFiveCredentials = helmValues + `prometheus:
   token: hidden-1
   url: "postgres://u:hidden-2@db"
@@ -115,14 +118,14 @@ func TestImportGitLabMovesCredentialsToASecret(t *testing.T) {
   config: "smtp:\n  password: hidden-5\n"
 `
 
-	resource := run(t, withFiveCredentials, importArgs)
+	resource := runWithStdin(t, withFiveCredentials, importArgs)
 	expectExitCode(t, resource.code, cli.ExitOK, resource.stderr)
 	expectOmits(t, resource.stdout+resource.stderr, "hidden-")
 
-	secret := run(t, withFiveCredentials, importArgs+"--print-secret")
+	secret := runWithStdin(t, withFiveCredentials, importArgs+"--print-secret")
 	expectExitCode(t, secret.code, cli.ExitOK, secret.stderr)
 
-	merged := run(t, resource.stdout+"---\n"+secret.stdout, "values --show-secrets -f -")
+	merged := runWithStdin(t, resource.stdout+"---\n"+secret.stdout, "values --show-secrets -f -")
 	if got := strings.Count(merged.stdout, "hidden-"); got != 5 {
 		t.Errorf("the resource and its Secret have %d credentials, want 5:\n%s%s", got, merged.stdout, merged.stderr)
 	}

@@ -89,7 +89,7 @@ func TestImportHarbor(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			harbor.Heal()
+			harbor.Heal() // Remove the fault of an earlier case.
 			if tt.forbiddenPath != "" {
 				harbor.Fail(fakeharbor.Fault{Path: tt.forbiddenPath, Status: http.StatusForbidden})
 			}

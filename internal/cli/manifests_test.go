@@ -53,8 +53,8 @@ spec: {%[2]s, prune: true, path: ./%[1]s, sourceRef: {kind: GitRepository, name:
 `, name, strings.Join(append(fields, "interval: 1m"), ", "))
 }
 
-// fluxCluster returns a cluster whose Flux Kustomization applies the folder apps, with further fields.
-func fluxCluster(cluster string, fields ...string) repoFiles {
+// fluxApplyingApps returns a cluster whose Flux Kustomization applies the folder apps, with further fields.
+func fluxApplyingApps(cluster string, fields ...string) repoFiles {
 	return repoFiles{"clusters/" + cluster + "/apps.yaml": fluxKustomization("apps", fields...)}
 }
 
@@ -69,18 +69,18 @@ spec:
   ` + strings.Join(fields, "\n  ") + "\n"
 }
 
-// namedConfigMap returns an empty ConfigMap without a namespace.
-func namedConfigMap(name string) string {
+// configMapWithoutNamespace returns an empty ConfigMap without a namespace.
+func configMapWithoutNamespace(name string) string {
 	return "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: " + name + "\n"
 }
 
-// namespacedConfigMap returns an empty ConfigMap in the namespace default.
-func namespacedConfigMap(name string) string {
-	return namedConfigMap(name) + "  namespace: default\n"
+// configMapInDefault returns an empty ConfigMap in the namespace default.
+func configMapInDefault(name string) string {
+	return configMapWithoutNamespace(name) + "  namespace: default\n"
 }
 
-// dataClaim is an object whose deletion loses data.
-const dataClaim = `apiVersion: v1
+// volumeClaimYAML is an object whose deletion loses data.
+const volumeClaimYAML = `apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: data, namespace: db}
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}

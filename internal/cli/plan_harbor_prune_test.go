@@ -9,11 +9,12 @@ import (
 
 // The cluster has a project and its tag rule in the namespace registry, which Git no longer has. The plan lists their
 // deletion, or says that it did not prune that namespace.
+// Without -A, a namespace that the files do not use is not pruned, unless its resources have moved.
 func TestPruningListsEveryDeletionOrNamesTheNamespace(t *testing.T) {
-	harbor := startShopHarbor(t)
+	harbor := startShopHarbor(t) // It has the project shop (ID 1), with an image and a tag rule (ID 1).
 	planWithPrune := "plan harbor DIR/git --prune --existing DIR/existing.yaml --url " + harbor.URL + " "
 
-	project := harborYAML("Project", "shop", "deletionPolicy: Delete")
+	project := projectYAML("shop", "deletionPolicy: Delete")
 	rule := harborYAML("ImmutableTagRule", "releases",
 		"deletionPolicy: Delete, projectRef: {name: shop}, tagSelectors: [{pattern: 'v*'}]")
 	existing := asReconciled(project, "u0", "harborProjectID: 1") +
@@ -21,7 +22,7 @@ func TestPruningListsEveryDeletionOrNamesTheNamespace(t *testing.T) {
 
 	inNamespaceTeam := strings.NewReplacer("namespace: registry", "namespace: team").Replace
 	moved := inNamespaceTeam(project + rule)
-	unrelatedProject := inNamespaceTeam(harborYAML("Project", "web", "suspend: true"))
+	unrelatedProject := inNamespaceTeam(projectYAML("web", "suspend: true"))
 	const ruleDeletion = "delete     ImmutableTagRule registry/releases\n" +
 		`             warning: the rule is kept while project "shop" is being deleted`
 
@@ -88,7 +89,7 @@ func TestPruningListsEveryDeletionOrNamesTheNamespace(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			files := repoFiles{"git/harbor.yaml": tt.resources, "existing.yaml": existing}
 
-			exitCode, output := runInTempDir(t, files, nil, planWithPrune+tt.flags)
+			exitCode, output := runInTempDir(t, files, planWithPrune+tt.flags)
 
 			expectExitCode(t, exitCode, tt.wantExitCode, output)
 			expectContains(t, output, tt.wantOutput)
@@ -96,10 +97,11 @@ func TestPruningListsEveryDeletionOrNamesTheNamespace(t *testing.T) {
 	}
 
 	t.Run("leaves the rule of an orphaned project in Harbor", func(t *testing.T) {
+		// The first policy in the text is that of the project.
 		orphaned := strings.Replace(existing, "deletionPolicy: Delete", "deletionPolicy: Orphan", 1)
 		files := repoFiles{"git/harbor.yaml": unrelatedProject, "existing.yaml": orphaned}
 
-		exitCode, output := runInTempDir(t, files, nil, planWithPrune+"-A")
+		exitCode, output := runInTempDir(t, files, planWithPrune+"-A")
 
 		expectExitCode(t, exitCode, cli.ExitOK, output)
 		expectContains(t, output, "orphan     ImmutableTagRule registry/releases\n"+

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 
@@ -11,22 +12,28 @@ import (
 func TestPlanHarborAcceptsRetentionByPullForAProxyCache(t *testing.T) {
 	harbor := fakeharbor.Start(t)
 	registry := harborYAML("Registry", "hub", "type: docker-registry, url: 'https://registry.example.com'")
-	cache := harborYAML("Project", "images", "registryRef: {name: hub}")
+	cache := projectYAML("images", "registryRef: {name: hub}") // The registry makes it a proxy cache.
 	policy := harborYAML("RetentionPolicy", "pulled",
 		"projectRef: {name: images}, rules: [{template: latestPulledN, params: {latestPulledN: 5}}]")
 
 	tests := []struct {
-		name        string
-		resources   string
-		existing    string // The resources in the cluster.
-		wantWarning bool
+		name         string
+		resources    string
+		existing     string // The resources in the cluster.
+		wantExitCode int
+		wantWarning  bool
 	}{
-		{name: "cache before the policy", resources: registry + cache + policy},
-		{name: "cache after the policy", resources: policy + cache + registry},
-		{name: "cache in the cluster", resources: policy, existing: cache},
+		{name: "accepts a cache before the policy", resources: registry + cache + policy},
+		{name: "accepts a cache after the policy", resources: policy + cache + registry},
 		{
-			name:        "ordinary project",
-			resources:   policy + harborYAML("Project", "images", ""),
+			name:         "does not warn of a cache in the cluster",
+			resources:    policy,
+			existing:     cache,
+			wantExitCode: cli.ExitFaults, // The policy is blocked, because that project is not in Harbor yet.
+		},
+		{
+			name:        "warns of an ordinary project",
+			resources:   policy + projectYAML("images"),
 			wantWarning: true,
 		},
 	}
@@ -38,8 +45,9 @@ func TestPlanHarborAcceptsRetentionByPullForAProxyCache(t *testing.T) {
 			}
 
 			args := "plan harbor DIR/git --existing DIR/existing.yaml --url " + harbor.URL
-			_, output := runInTempDir(t, files, nil, args)
+			exitCode, output := runInTempDir(t, files, args)
 
+			expectExitCode(t, exitCode, tt.wantExitCode, output)
 			expectContains(t, output, "RetentionPolicy registry/pulled")
 			if got := strings.Contains(output, "retains by pull"); got != tt.wantWarning {
 				t.Errorf("warns of retention by pull = %t, want %t:\n%s", got, tt.wantWarning, output)

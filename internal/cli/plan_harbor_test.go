@@ -10,6 +10,7 @@ import (
 )
 
 // plan harbor compares resources with a Harbor that has the private project shop and the user bob. It only reads.
+// The resources are in the namespace registry, and use the connection named harbor.
 func TestPlanHarbor(t *testing.T) {
 	harbor := fakeharbor.Start(t)
 	harbor.Add(
@@ -20,12 +21,10 @@ func TestPlanHarbor(t *testing.T) {
 		"users",
 		fakeharbor.Object{"username": "bob", "user_id": 2.0, "email": "bob@example.com", "realname": "bob"},
 	)
-	publicShop := harborYAML("Project", "shop", "public: true")
-	connection := func(name string) string {
-		return harborYAML("HarborConnection", name,
-			"baseURL: https://"+name+".example.com, "+
-				"credentials: {username: admin, passwordSecretRef: {name: admin}}")
-	}
+	publicShop := projectYAML("shop", "public: true")
+	firstConnection := connectionYAML("harbor", "https://harbor.example.com")
+	secondConnection := connectionYAML("second", "https://second.example.com")
+	projectOfSecond := strings.Replace(projectYAML("web"), "{name: harbor}", "{name: second}", 1)
 
 	tests := []struct {
 		name          string
@@ -38,7 +37,7 @@ func TestPlanHarbor(t *testing.T) {
 	}{
 		{
 			name:       "creates new objects",
-			resources:  harborYAML("Project", "web", "") + robotYAML("ci", "web", ""),
+			resources:  projectYAML("web") + robot{name: "ci", project: "web"}.yaml(),
 			wantOutput: "create     Project registry/web\ncreate     Robot registry/ci\n",
 		},
 		{
@@ -84,25 +83,24 @@ func TestPlanHarbor(t *testing.T) {
 		},
 		{
 			name:         "suggests a name for a misspelt reference",
-			resources:    publicShop + robotYAML("ci", "shpo", ""),
+			resources:    publicShop + robot{name: "ci", project: "shpo"}.yaml(),
 			wantExitCode: cli.ExitFaults,
 			wantOutput:   `did you mean "shop"?`,
 		},
 		{
 			name:         "refuses an invalid resource",
-			resources:    harborYAML("Project", "web", "public: 3"),
+			resources:    projectYAML("web", "public: 3"),
 			wantExitCode: cli.ExitFaults,
 			wantOutput:   "spec.public",
 		},
 		{
 			name:       "notes a connection to another address",
-			resources:  publicShop + connection("harbor"),
+			resources:  publicShop + firstConnection,
 			wantOutput: "The resources name https://harbor.example.com",
 		},
 		{
-			name: "refuses resources of two Harbors",
-			resources: publicShop + connection("harbor") + connection("second") +
-				strings.Replace(harborYAML("Project", "web", ""), "{name: harbor}", "{name: second}", 1),
+			name:         "refuses resources of two Harbors",
+			resources:    publicShop + firstConnection + secondConnection + projectOfSecond,
 			wantExitCode: cli.ExitFailure,
 			wantOutput:   "several Harbors",
 		},
@@ -136,7 +134,7 @@ func TestPlanHarbor(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			harbor.Heal()
+			harbor.Heal() // Remove the fault of an earlier case.
 			if tt.forbiddenPath != "" {
 				harbor.Fail(fakeharbor.Fault{Path: tt.forbiddenPath, Status: http.StatusForbidden})
 			}
@@ -146,7 +144,7 @@ func TestPlanHarbor(t *testing.T) {
 				args += " --existing DIR/existing.yaml"
 			}
 
-			exitCode, output := runInTempDir(t, files, nil, args)
+			exitCode, output := runInTempDir(t, files, args)
 
 			expectExitCode(t, exitCode, tt.wantExitCode, output)
 			expectContains(t, output, tt.wantOutput)

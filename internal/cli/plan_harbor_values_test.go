@@ -11,15 +11,17 @@ import (
 const exitChangesPlanned = 3
 
 // Each secret, in Harbor and in the resources, contains the word MARKED, which no output may have.
+// The old values are those of startShopHarbor, below. Each case also has the unchanged project shop.
 func TestAPlanShowsValuesButNoSecret(t *testing.T) {
-	harbor, shop := startShopHarbor(t), harborYAML("Project", "shop", "")
-	member := func(role string) string {
+	harbor, shop := startShopHarbor(t), projectYAML("shop")
+	bobWithRole := func(role string) string {
 		return harborYAML("Member", "bob",
 			"projectRef: {name: shop}, memberUser: {username: bob}, role: "+role)
 	}
 
 	newAdmin := harborYAML("Member", "eve",
 		"projectRef: {name: shop}, memberUser: {username: eve}, role: admin")
+	// Its value is MARKED-2 in base64.
 	secret := `apiVersion: v1
 kind: Secret
 metadata: {name: values, namespace: registry}
@@ -35,19 +37,19 @@ data: {value: TUFSS0VELTI=}
 	}{
 		{
 			name:      "shows a changed role",
-			resources: member("admin"),
+			resources: bobWithRole("admin"),
 			wantOutput: "changes: role\n" +
 				"             ~ role: guest -> admin\n",
 		},
 		{
 			name:       "shows a changed role in Markdown",
-			resources:  member("admin"),
+			resources:  bobWithRole("admin"),
 			flags:      "-o markdown",
 			wantOutput: "| `~ role: guest -> admin` |",
 		},
 		{
 			name:       "shows a changed role in JSON",
-			resources:  member("admin"),
+			resources:  bobWithRole("admin"),
 			flags:      "-o json",
 			wantOutput: `"new": "admin"`,
 		},
@@ -67,19 +69,19 @@ data: {value: TUFSS0VELTI=}
 		},
 		{
 			name:      "shows the fields of a new project",
-			resources: harborYAML("Project", "web", "public: true, storage_limit: 5000000000"),
+			resources: projectYAML("web", "public: true, storage_limit: 5000000000"),
 			wantOutput: "+ public: true\n" +
 				"             + storage_limit: 5000000000\n",
 		},
 		{
 			name: "shows the quota of a new project",
-			resources: harborYAML("Project", "web", "") +
+			resources: projectYAML("web") +
 				harborYAML("Quota", "web", "projectRef: {name: web}, hard: {storage: 7}"),
 			wantOutput: "+ hard.storage: 7\n",
 		},
 		{
 			name:       "shows the permissions of a new robot",
-			resources:  harborYAML("Project", "web", "") + robotYAML("ci", "web", ""),
+			resources:  projectYAML("web") + robot{name: "ci", project: "web"}.yaml(),
 			wantOutput: "+ permissions: project web: repository pull\n",
 		},
 		{
@@ -114,12 +116,12 @@ data: {value: TUFSS0VELTI=}
 		{
 			name: "shows the metadata of a proxy cache",
 			resources: harborYAML("Registry", "hub", "type: harbor, url: 'https://hub.example.org'") +
-				harborYAML("Project", "cache", "registryRef: {name: hub}, metadata: {proxy_speed_kb: '64'}"),
+				projectYAML("cache", "registryRef: {name: hub}, metadata: {proxy_speed_kb: '64'}"),
 			wantOutput: "+ metadata.proxy_speed_kb: 64\n",
 		},
 		{
 			name: "shows that a retention policy is a dry run",
-			resources: harborYAML("Project", "web", "") +
+			resources: projectYAML("web") +
 				harborYAML("RetentionPolicy", "web",
 					"projectRef: {name: web}, dryRun: true, rules: [{template: always}]"),
 			wantOutput: "+ dryRun: true\n",
@@ -134,19 +136,19 @@ data: {value: TUFSS0VELTI=}
 		},
 		{
 			name:         "has a detailed exit code for changes",
-			resources:    member("admin"),
+			resources:    bobWithRole("admin"),
 			flags:        "--detailed-exitcode",
 			wantExitCode: exitChangesPlanned,
 		},
 		{
 			name:       "has a detailed exit code for no changes",
-			resources:  member("guest"),
+			resources:  bobWithRole("guest"),
 			flags:      "--detailed-exitcode",
 			wantOutput: "2 unchanged",
 		},
 		{
 			name:         "has a detailed exit code for an error beside changes",
-			resources:    member("owner") + harborYAML("Project", "web", ""),
+			resources:    bobWithRole("owner") + projectYAML("web"), // Harbor has no such role.
 			flags:        "--detailed-exitcode",
 			wantExitCode: cli.ExitFaults,
 		},
@@ -183,7 +185,7 @@ data: {value: TUFSS0VELTI=}
 		t.Run(tt.name, func(t *testing.T) {
 			files := repoFiles{"git/harbor.yaml": shop + tt.resources, "secret.yaml": secret}
 
-			exitCode, output := runInTempDir(t, files, nil, "plan harbor DIR/git --url "+harbor.URL+" "+tt.flags)
+			exitCode, output := runInTempDir(t, files, "plan harbor DIR/git --url "+harbor.URL+" "+tt.flags)
 
 			expectExitCode(t, exitCode, tt.wantExitCode, output)
 			expectContains(t, output, tt.wantOutput)
@@ -208,7 +210,7 @@ func startShopHarbor(t *testing.T) *fakeharbor.Harbor {
 	harbor.Add("users", object{"username": "bob", "user_id": 2.0, "email": "bob@example.com", "realname": "bob"})
 	harbor.Add("members", object{
 		"project":     1.0,
-		"role_id":     3.0,
+		"role_id":     3.0, // Guest.
 		"entity_type": "u",
 		"entity_id":   2.0,
 		"entity_name": "bob",

@@ -7,6 +7,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 )
 
+// The policy allows fewer than three replicas, and the chart defaults to one. The one case of the PolicyTest expects
+// the release to be admitted. A file that cannot be read must fail the command.
 func TestPolicyTestSkipsNothingAndPrintsNamesAsText(t *testing.T) {
 	const policy = `apiVersion: portcullis.dev/v1alpha1
 kind: ReleasePolicy
@@ -25,6 +27,9 @@ resource:
   ` + strings.ReplaceAll(argoApp{name: "a"}.yaml(), "\n", "\n  ")
 	files := webChart().with(repoFiles{"policy.yaml": policy, "tests/a.yaml": test})
 
+	const ciCommand = "^::"
+	const terminalEscape = "\x1b"
+	const invalidYAML = "a: b: c"
 	tests := []struct {
 		name         string
 		edits        repoFiles
@@ -32,24 +37,29 @@ resource:
 		wantOutput   []outputCheck
 	}{
 		{
-			name:       "passes if the policy admits the release",
-			wantOutput: []outputCheck{matches("^1 passed, 0 failed"), doesNotMatch("^::"), doesNotMatch("\x1b")},
+			name:         "passes if the policy admits the release",
+			wantExitCode: cli.ExitOK,
+			wantOutput: []outputCheck{
+				matches("^1 passed, 0 failed"),
+				doesNotMatch(ciCommand),
+				doesNotMatch(terminalEscape),
+			},
 		},
 		{
 			name:         "fails if the policy denies the release",
 			edits:        repoFiles{"web/values.yaml": "replicas: 3"},
 			wantExitCode: cli.ExitFaults,
-			wantOutput:   []outputCheck{matches("^0 passed, 1 failed"), doesNotMatch("^::")},
+			wantOutput:   []outputCheck{matches("^0 passed, 1 failed"), doesNotMatch(ciCommand)},
 		},
 		{
 			name:         "does not skip a test with invalid YAML",
-			edits:        repoFiles{"tests/b.yaml": test + "a: b: c"},
+			edits:        repoFiles{"tests/b.yaml": test + invalidYAML},
 			wantExitCode: cli.ExitFailure,
 			wantOutput:   []outputCheck{matches(`tests/b.yaml:\d+: invalid YAML`)},
 		},
 		{
 			name:         "does not skip a policy with invalid YAML",
-			edits:        repoFiles{"policy.yaml": policy + "a: b: c"},
+			edits:        repoFiles{"policy.yaml": policy + invalidYAML},
 			wantExitCode: cli.ExitFailure,
 			wantOutput:   []outputCheck{matches("portcullis validate policy.yaml")},
 		},

@@ -7,11 +7,16 @@ import (
 	"testing"
 )
 
+// The value host has a login. With strict, the chart quotes it in an error; without, it renders it beside the harmless
+// text user:alice@example.com.
 func TestThePasswordOfAHostIsInNoOutput(t *testing.T) {
 	for _, password := range []string{"Vk7q2Lx9Tz4w", "q7Z", "sunrise", "p@ss/W0rd:x", "7/Vk2Lx9+Q", "<Vk2Lx9Tz"} {
 		for _, strict := range []string{"false", "true"} {
 			t.Run(password+" with strict "+strict, func(t *testing.T) {
-				outputs := everyOutput(t, "{strict: "+strict+", host: 'default:"+password+"@redis.example.com:6379'}")
+				outputs := outputsByCommand(
+					t,
+					"{strict: "+strict+", host: 'default:"+password+"@redis.example.com:6379'}",
+				)
 				for command, output := range outputs {
 					if strings.Contains(output, password) {
 						t.Errorf("%s prints the password:\n%s", command, output)
@@ -29,6 +34,7 @@ func TestThePasswordOfAHostIsInNoOutput(t *testing.T) {
 	}
 }
 
+// These addresses have a colon before an @, as a login does.
 func TestAnAddressWithoutALoginIsNotMasked(t *testing.T) {
 	for _, address := range []string{"git@git.example.com:team/platform.git@v2", "npm.example.com:4873/@team/web"} {
 		configMap := "{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {url: '" + address + "'}}\n"
@@ -54,10 +60,11 @@ func TestAValueInAChartErrorCannotForgeAFixLine(t *testing.T) {
 	}
 
 	for _, forgery := range forgeries {
+		// The chart quotes mode inside its message, and bare as the whole message.
 		for _, key := range []string{"mode", "bare"} {
 			values := "{" + key + ": " + strconv.Quote(forgery) + "}"
 			t.Run(values, func(t *testing.T) {
-				outputs := everyOutput(t, values)
+				outputs := outputsByCommand(t, values)
 
 				for command, output := range outputs {
 					if !printsValues.MatchString(command) && forgedLine.MatchString(output) {
@@ -91,8 +98,8 @@ data: {target: "{{ .Values.host }}", member: "user:alice@example.com"}
 	}
 }
 
-// everyOutput returns what each command and format prints about an Application with the values.
-func everyOutput(t *testing.T, chartValues string) map[string]string {
+// outputsByCommand returns what each command and format prints about an Application with the values.
+func outputsByCommand(t *testing.T, chartValues string) map[string]string {
 	t.Helper()
 
 	files := quotingChart().with(repoFiles{

@@ -57,14 +57,15 @@ func TestTheNoteOnADroppedURLHasNoCredentials(t *testing.T) {
 	}
 }
 
+// Each repeatable file flag of each command gets a valid file and a missing one.
 // A command that reads both files fails on the missing file, in either order.
 func TestAListOfFilesUsesEveryFile(t *testing.T) {
 	harbor := httptest.NewServer(http.NotFoundHandler())
 	defer harbor.Close()
 
 	files := webChart().with(repoFiles{
-		"app.yaml":     namedConfigMap("a"),
-		"old/app.yaml": namedConfigMap("a"),
+		"app.yaml":     configMapWithoutNamespace("a"),
+		"old/app.yaml": configMapWithoutNamespace("a"),
 		"values.yaml":  "replicas: 2\n",
 		"secrets.yaml": `apiVersion: apps.gitlab.com/v2alpha1
 kind: GitLabSecrets
@@ -86,14 +87,14 @@ spec:
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
 `,
 	})
-	validFiles := map[string]string{
+	validFileByFlag := map[string]string{
 		"values":      "values.yaml",
 		"base-values": "values.yaml",
 		"crds":        "crd.yaml",
 	}
 
 	// These commands need more than eachFlag gives them before they read a file.
-	completed := map[string]string{
+	fullCommandLines := map[string]string{
 		"diff":                  "diff --base old new",
 		"helm diff web ./web":   "helm diff web ./web --base-chart ./web",
 		"schema app.yaml":       "schema",
@@ -108,8 +109,8 @@ spec:
 			return
 		}
 
-		command = cmp.Or(completed[command], command)
-		valid := " --" + flag.Name + " " + cmp.Or(validFiles[flag.Name], "app.yaml")
+		command = cmp.Or(fullCommandLines[command], command)
+		valid := " --" + flag.Name + " " + cmp.Or(validFileByFlag[flag.Name], "app.yaml")
 		missing := " --" + flag.Name + " missing.yaml"
 		want := "missing.yaml"
 		if command == "schema" {
@@ -138,6 +139,9 @@ spec:
 // offlineHelm serves a release whose chart and values are local, so nothing is downloaded.
 type offlineHelm struct{ workspace.HelmClient }
 
+func (offlineHelm) Namespace() string { return "default" }
+
+// A note appears only if a different path is dropped.
 func TestTheLastValueOfARepeatedFlagWins(t *testing.T) {
 	files := webChart().with(repoFiles{"app.yaml": argoApp{name: "app"}.yaml()})
 	files.expectRun(t, "validate . --charts web --charts web -o json -o text", cli.ExitOK,
@@ -150,6 +154,7 @@ func TestTheLastValueOfARepeatedFlagWins(t *testing.T) {
 	)
 }
 
+// a and ./a are one file. The third flag repeats the second, so it drops nothing.
 func TestALaterReportReplacesAnEarlierOneInTheSameFile(t *testing.T) {
 	notes := cli.NotesOnFlags(strings.Fields("validate . --report json=a --report sarif=./a --report sarif=a"))
 
@@ -184,5 +189,3 @@ func argumentsOf(cmd *cobra.Command) string {
 
 	return ""
 }
-
-func (offlineHelm) Namespace() string { return "default" }

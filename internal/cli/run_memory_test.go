@@ -15,13 +15,13 @@ import (
 // a run holds: a weak pointer to it must become nil.
 func TestAFinishedRunLeavesNothingInMemory(t *testing.T) {
 	var out bytes.Buffer
-	var weakCache weak.Pointer[countingStore]
+	var weakCache weak.Pointer[countingCache]
 	opened := false
-	env := repoFiles{"apps/a.yaml": namedConfigMap("a")}.env(&out)
+	env := repoFiles{"apps/a.yaml": configMapWithoutNamespace("a")}.env(&out)
 	env.Cache = func() memo.Store {
-		store := &countingStore{}
-		weakCache, opened = weak.Make(store), true
-		return store
+		cache := &countingCache{}
+		weakCache, opened = weak.Make(cache), true
+		return cache
 	}
 
 	exitCode := cli.Run(t.Context(), env, []string{"validate", "apps"})
@@ -31,14 +31,15 @@ func TestAFinishedRunLeavesNothingInMemory(t *testing.T) {
 		t.Fatal("the run did not open the cache")
 	}
 
-	for range 600 {
+	const attempts, pause = 600, 50 * time.Millisecond
+	for range attempts {
 		runtime.GC()
 		if weakCache.Value() == nil {
 			return
 		}
 
-		time.Sleep(50 * time.Millisecond)
+		time.Sleep(pause)
 	}
 
-	t.Error("the cache is still in memory 30 seconds after the run")
+	t.Errorf("the cache is still in memory %s after the run", attempts*pause)
 }

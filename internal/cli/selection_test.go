@@ -10,6 +10,7 @@ import (
 )
 
 // Both Applications of the base have invalid replicas, and the patch repairs only the Application a.
+// The chart needs an integer. Naming a file checks only the releases that depend on it, as the overlay builds them.
 func TestANamedPatchSelectsWhatItChanges(t *testing.T) {
 	files := webChart().with(repoFiles{
 		"base/a.yaml":             argoApp{name: "a", helm: "{valuesObject: {replicas: patched}}"}.yaml(),
@@ -35,16 +36,16 @@ spec:
   chart: {spec: {chart: web, sourceRef: {kind: GitRepository, name: fleet}}}
   valuesFrom: [{kind: ConfigMap, name: web}]
 `
-	const settings = `apiVersion: v1
+	const settingsWithReplicas = `apiVersion: v1
 kind: ConfigMap
 metadata: {name: web}
 data:
   values.yaml: |
     replicas: `
 	files := webChart().with(repoFiles{
-		"prod.yaml":             release + "---\n" + settings + "2",
+		"prod.yaml":             release + "---\n" + settingsWithReplicas + "2",
 		"staging/release.yaml":  release,
-		"staging/settings.yaml": settings + "many",
+		"staging/settings.yaml": settingsWithReplicas + "many",
 		"source.yaml": `apiVersion: source.toolkit.fluxcd.io/v1
 kind: GitRepository
 metadata: {name: fleet}
@@ -64,8 +65,10 @@ spec:
 		"renovate.json": "{}",
 	})
 
+	// Files that neither mistake affects pass.
 	files.expectRun(t, "validate prod.yaml", cli.ExitOK, matches("^2 passed, 0 failed"))
 	files.expectRun(t, "validate renovate.json", cli.ExitOK, matches("^0 passed, 0 failed"))
+	// Each mistake is reported without the other.
 	files.expectRun(t, "validate staging/settings.yaml", cli.ExitFaults,
 		matches("^staging/settings.yaml:6:"),
 		doesNotMatch("set.yaml"),
@@ -77,11 +80,12 @@ spec:
 }
 
 func TestShardsReportEveryReleaseOnce(t *testing.T) {
+	const releases, releasesInOverlays = 12, 4
 	files := webChart()
-	for i := range 12 {
+	for i := range releases {
 		name := "app" + strconv.Itoa(i)
 		files["envs/"+name+"/app.yaml"] = argoApp{name: name}.yaml()
-		if i < 4 {
+		if i < releasesInOverlays {
 			files["envs/"+name+"/kustomization.yaml"] = "resources: [app.yaml]"
 		}
 	}
@@ -100,8 +104,8 @@ func TestShardsReportEveryReleaseOnce(t *testing.T) {
 
 	slices.Sort(want)
 	slices.Sort(got)
-	if len(want) != 12 {
-		t.Errorf("a run without shards reports %d releases, want 12", len(want))
+	if len(want) != releases {
+		t.Errorf("a run without shards reports %d releases, want %d", len(want), releases)
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the shards report %q, want %q", got, want)

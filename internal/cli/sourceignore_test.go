@@ -15,13 +15,15 @@ kind: GitRepository
 metadata: {name: flux-system, namespace: flux-system}
 spec: {interval: 1h, url: 'https://git.example.com/fleet.git'}
 `
-	const leftOut = "error: .*leaves out of the source"
+	const ignoreAllButSrc = "*\n!/src/\n"
+	const ignoredFileError = "error: .*leaves out of the source"
+	// The Flux Kustomization in tests/cluster applies tests/web from the source flux-system, which no file defines.
 	files := repoFiles{
 		"tests/kustomization.yaml":         "resources: [cluster]",
 		"tests/cluster/kustomization.yaml": "resources: [web.yaml]",
 		"tests/cluster/web.yaml":           strings.Replace(fluxKustomization("web"), "./web", "./tests/web", 1),
 		"tests/web/kustomization.yaml":     "resources: [a.yaml]",
-		"tests/web/a.yaml":                 namespacedConfigMap("a"),
+		"tests/web/a.yaml":                 configMapInDefault("a"),
 	}
 
 	tests := []struct {
@@ -31,21 +33,22 @@ spec: {interval: 1h, url: 'https://git.example.com/fleet.git'}
 		wantOutput   outputCheck
 	}{
 		{
-			name:       "accepts it if both the Kustomization and its path are ignored",
-			edits:      repoFiles{".sourceignore": "*\n!/src/\n"},
-			wantOutput: doesNotMatch(leftOut),
+			name:         "accepts it if both the Kustomization and its path are ignored",
+			edits:        repoFiles{".sourceignore": ignoreAllButSrc},
+			wantExitCode: cli.ExitOK,
+			wantOutput:   doesNotMatch(ignoredFileError),
 		},
 		{
 			name:         "fails if only a resource is ignored",
 			edits:        repoFiles{".sourceignore": "/tests/web/a.yaml\n"},
 			wantExitCode: cli.ExitFaults,
-			wantOutput:   matches(leftOut),
+			wantOutput:   matches(ignoredFileError),
 		},
 		{
 			name:         "fails if the repository defines the source",
-			edits:        repoFiles{".sourceignore": "*\n!/src/\n", "src/source.yaml": source},
+			edits:        repoFiles{".sourceignore": ignoreAllButSrc, "src/source.yaml": source},
 			wantExitCode: cli.ExitFaults,
-			wantOutput:   matches(leftOut),
+			wantOutput:   matches(ignoredFileError),
 		},
 		{
 			name: "fails if the path is kept, but its base is ignored",
@@ -54,10 +57,10 @@ spec: {interval: 1h, url: 'https://git.example.com/fleet.git'}
 				"tests/cluster/web.yaml":    fluxKustomization("web"),
 				"web/kustomization.yaml":    "resources: [../common]",
 				"common/kustomization.yaml": "resources: [a.yaml]",
-				"common/a.yaml":             namedConfigMap("a"),
+				"common/a.yaml":             configMapWithoutNamespace("a"),
 			},
 			wantExitCode: cli.ExitFaults,
-			wantOutput:   matches(leftOut),
+			wantOutput:   matches(ignoredFileError),
 		},
 	}
 	for _, tt := range tests {

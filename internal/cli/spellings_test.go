@@ -10,8 +10,9 @@ import (
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
+// Aliases and former spellings give the same stdout, stderr and exit code.
 func TestEverySpellingOfACommandGivesTheSameAnswer(t *testing.T) {
-	dir := workDir(t)
+	dir := workDir(t) // It has a GitLabCore in in/gitlab.yaml, and a GitLabSecrets in in/secrets.yaml.
 	chartDir := t.TempDir()
 	if err := charts.WriteArchives(chartDir, "10.4.1", "10.5.0"); err != nil {
 		t.Fatal(err)

@@ -15,19 +15,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
+// The namespace registry has four resources: a ready project, a project without a status, a robot in conflict, and a
+// ready retention policy with a warning.
 func TestStatusOfHarbor(t *testing.T) {
+	const noSpec = ""
 	var cluster harborCluster
 	for _, text := range []string{
-		harborYAML("Project", "shop",
-			"",
+		harborYAML("Project", "shop", noSpec,
 			`status: {conditions: [{type: Ready, status: "True", reason: Reconciled}]}`),
-		harborYAML("Project", "web", ""),
-		harborYAML("Robot", "ci",
-			"",
+		projectYAML("web"),
+		harborYAML("Robot", "ci", noSpec,
 			`status: {username: robot$ci,`,
 			`  conditions: [{type: Ready, status: "False", reason: Conflict, message: "taken\nby another"}]}`),
-		harborYAML("RetentionPolicy", "ten",
-			"",
+		harborYAML("RetentionPolicy", "ten", noSpec,
 			`status: {schedule: "0 0 0 * * *", forecast: {total: 9, wouldDelete: 2},`,
 			`  conditions: [{type: Ready, status: "True"},`,
 			`    {type: DeletesMore, status: "True", reason: ScheduledRun, message: more}]}`),
@@ -84,7 +84,7 @@ func TestStatusOfHarbor(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			cluster.forbidden = tt.forbidden
 
-			exitCode, output := runInTempDir(t, nil, cluster, "status "+tt.args)
+			exitCode, output := runWithCluster(t, nil, cluster, "status "+tt.args)
 
 			expectExitCode(t, exitCode, tt.wantExitCode, output)
 			expectContains(t, output, tt.wantOutput)
@@ -117,7 +117,8 @@ func (c harborCluster) List(
 
 	list := &unstructured.UnstructuredList{}
 	for _, u := range c.resources {
-		if strings.HasPrefix(resource.Resource, strings.TrimSuffix(strings.ToLower(u.GetKind()), "y")) {
+		stemOfPlural := strings.TrimSuffix(strings.ToLower(u.GetKind()), "y") // As in policy and policies.
+		if strings.HasPrefix(resource.Resource, stemOfPlural) {
 			list.Items = append(list.Items, *u)
 		}
 	}

@@ -9,10 +9,10 @@ import (
 // A HelmRelease sets the list env inline, and takes a value from a ConfigMap. Only a target path that names the whole
 // list competes with it.
 func TestATargetPathIntoAListShadowsNothing(t *testing.T) {
-	files := webChart().with(fluxCluster("prod")).with(repoFiles{
+	files := webChart().with(fluxApplyingApps("prod")).with(repoFiles{
 		"web/values.yaml":        "replicas: 1\nenv: []\n",
 		"web/templates/env.yaml": "# {{ toJson .Values.env }}",
-		"apps/settings.yaml":     namespacedConfigMap("settings") + "data: {key: b}\n",
+		"apps/settings.yaml":     configMapInDefault("settings") + "data: {key: b}\n",
 	})
 
 	tests := []struct {

@@ -8,6 +8,7 @@ import (
 )
 
 // The clusters of an ApplicationSet are unknown, so no folder that its path could name counts as unused.
+// An unused folder is treated differently: a broken one may be deleted, and the warnings of a base are left out.
 func TestAFolderThatATemplatedPathMatchesMayBeApplied(t *testing.T) {
 	const rootAndSet = `apiVersion: argoproj.io/v1alpha1
 kind: Application
@@ -29,10 +30,12 @@ spec:
       destination: {name: in-cluster, namespace: default}
       source: {repoURL: 'https://git.example.com/fleet.git', path: '%s'}
 `
+	const adviceToDelete = "delete it"
+	const warningsLeftOutNote = "left out"
 	brokenOverlay := repoFiles{"envs/prod/kustomization.yaml": "resources: [gone.yaml]"}
 	baseWithTypo := repoFiles{
 		"base/a/kustomization.yaml": "resources: [a.yaml]",
-		"base/a/a.yaml":             namespacedConfigMap("a") + "date: {}\n",
+		"base/a/a.yaml":             configMapInDefault("a") + "date: {}\n", // A typo of data.
 	}
 
 	tests := []struct {
@@ -47,27 +50,28 @@ spec:
 			path:         "envs/{{name}}",
 			folder:       brokenOverlay,
 			wantExitCode: cli.ExitFaults,
-			wantOutput:   []outputCheck{doesNotMatch("delete it")},
+			wantOutput:   []outputCheck{doesNotMatch(adviceToDelete)},
 		},
 		{
 			name:         "advises deleting a broken overlay that does not match",
 			path:         "other/{{name}}",
 			folder:       brokenOverlay,
 			wantExitCode: cli.ExitFaults,
-			wantOutput:   []outputCheck{matches("delete it")},
+			wantOutput:   []outputCheck{matches(adviceToDelete)},
 		},
 		{
-			name:       "warns of a base that matches",
-			path:       "base/{{name}}",
-			folder:     baseWithTypo,
-			wantOutput: []outputCheck{matches("FieldUnknown"), doesNotMatch("left out")},
+			name:         "warns of a base that matches",
+			path:         "base/{{name}}",
+			folder:       baseWithTypo,
+			wantExitCode: cli.ExitOK,
+			wantOutput:   []outputCheck{matches("FieldUnknown"), doesNotMatch(warningsLeftOutNote)},
 		},
 		{
 			name:         "leaves out a base that does not match",
 			path:         "other/{{name}}",
 			folder:       baseWithTypo,
 			wantExitCode: cli.ExitFailure,
-			wantOutput:   []outputCheck{matches("left out"), doesNotMatch("FieldUnknown")},
+			wantOutput:   []outputCheck{matches(warningsLeftOutNote), doesNotMatch("FieldUnknown")},
 		},
 	}
 	for _, tt := range tests {

@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
+// The Application misspells the value replicas. Its line is quoted from a file and from standard input alike.
 func TestATerminalShowsTheSourceLine(t *testing.T) {
 	application := argoApp{name: "a", helm: "{valuesObject: {replica: 2}}"}.yaml()
 	files := webChart().with(repoFiles{"a.yaml": application, "stdin": application})
@@ -35,11 +36,11 @@ To look up a code, run: portcullis explain UnknownValue
 // Only a terminal gets a line that starts with "Fix:".
 func TestTheCacheKeepsTheFormsOfTerminalAndPipeApart(t *testing.T) {
 	files := webChart().with(repoFiles{"a.yaml": argoApp{name: "a", helm: "{valuesObject: {replica: 2}}"}.yaml()})
-	store := &countingStore{}
+	cache := &countingCache{}
 
-	piped := store.run(t, files, "validate .")
-	onTerminal := files.onTerminal(t, store, "validate .")
-	pipedAgain := store.run(t, files, "validate .")
+	piped := cache.run(t, files, "validate .")
+	onTerminal := files.onTerminal(t, cache, "validate .")
+	pipedAgain := cache.run(t, files, "validate .")
 
 	expectContains(t, onTerminal, "Fix:")
 	expectOmits(t, pipedAgain, "Fix:")
@@ -58,7 +59,9 @@ func TestUserTextStaysTextOnATerminal(t *testing.T) {
 		}.yaml(),
 		"new/apps/escape.yaml": argoApp{name: "escape", path: "chart", helm: "\x1b[2J"}.yaml(),
 	})
-	unsafeText := regexp.MustCompile(`(?m)[\x00-\x08\x0b-\x1f\x7f-\x{9f}\x{202e}]|^\s*::|##(vso)?\[|hunter2`)
+	const ciCommand = `^\s*::|##(vso)?\[`
+	const passwordInURL = "hunter2"
+	unsafeText := regexp.MustCompile("(?m)" + controlCharacter + "|" + ciCommand + "|" + passwordInURL)
 	for _, line := range []string{"validate new", "validate --base old new"} {
 		got := files.onTerminal(t, nil, line)
 
@@ -130,8 +133,8 @@ secretGenerator: [{name: values, namespace: apps, files: [values.yaml]}]
 	}
 }
 
-// onTerminal returns what a command prints on a terminal without colours. The store may be nil.
-func (files repoFiles) onTerminal(t *testing.T, store memo.Store, line string) string {
+// onTerminal returns what a command prints on a terminal without colours. The cache may be nil.
+func (files repoFiles) onTerminal(t *testing.T, cache memo.Store, line string) string {
 	t.Helper()
 
 	var out bytes.Buffer
@@ -140,7 +143,7 @@ func (files repoFiles) onTerminal(t *testing.T, store memo.Store, line string) s
 	env.Stderr = io.Discard
 	env.Stdin = strings.NewReader(files["stdin"])
 	env.Lookup = onlyNoColor
-	env.Cache = func() memo.Store { return store }
+	env.Cache = func() memo.Store { return cache }
 	cli.Run(t.Context(), env, strings.Fields(line))
 	return out.String()
 }

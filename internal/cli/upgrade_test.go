@@ -13,6 +13,7 @@ import (
 )
 
 // The size in the claim template of Gitaly's StatefulSet is immutable.
+// The plan goes from chart 10.4.1 to a copy of 10.5.0 in which each case sets that size.
 func TestUpgradePlanRefusesAHopThatChangesAnImmutableField(t *testing.T) {
 	const (
 		gitalyTemplate = "gitlab-10.5.0/charts/gitlab/charts/gitaly/templates/gitaly.yaml"
@@ -41,6 +42,7 @@ func TestUpgradePlanRefusesAHopThatChangesAnImmutableField(t *testing.T) {
 			template := testfile.Text(t, filepath.Join(chartsDir, gitalyTemplate))
 			repoFiles{gitalyTemplate: strings.Replace(template, originalSize, tt.newSize, 1)}.writeTo(t, chartsDir)
 
+			// workDir has a valid GitLabCore in in/gitlab.yaml.
 			args := strings.Fields("upgrade plan --from 10.4.1 --to 10.5.0 -f in/gitlab.yaml")
 			got := runIn(t, workDir(t), chartsDir, args)
 

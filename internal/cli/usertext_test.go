@@ -14,8 +14,10 @@ import (
 )
 
 const (
-	// ciText has what a terminal or a CI runner would act on.
-	ciText = "a\x1b[31m\u009b1m\u202e\n::error::b\n  ::add-mask::c\n##[error]d ##vso[task.e]f"
+	// escapesAndCICommands has what a terminal or a CI runner would act on.
+	escapesAndCICommands = "a\x1b[31m\u009b1m\u202e\n::error::b\n  ::add-mask::c\n##[error]d ##vso[task.e]f"
+	// controlCharacter matches the right-to-left override, and each control character but tab and line feed.
+	controlCharacter = `[\x00-\x08\x0b-\x1f\x7f-\x{9f}\x{202e}]`
 	// urlWithPassword is a URL whose password no output may show.
 	urlWithPassword = "https://ci:hunter2@git.example.com/x"
 )
@@ -23,9 +25,8 @@ const (
 // Text from the repository is printed, but escaped, so that neither a terminal nor a CI runner acts on it.
 func TestUserTextStaysTextInEveryOutput(t *testing.T) {
 	files := userTextRepository()
-	controlOrCICommand := regexp.MustCompile(
-		`(?m)[\x00-\x08\x0b-\x1f\x7f-\x{9f}\x{202e}]|^\s*::(error::|add-mask)|##(vso)?\[`,
-	)
+	const ciCommand = `^\s*::(error::|add-mask)|##(vso)?\[` // Of GitHub Actions or Azure Pipelines.
+	controlOrCICommand := regexp.MustCompile("(?m)" + controlCharacter + "|" + ciCommand)
 	commands := []string{
 		"render -f new/apps",
 		"values -f new/apps",
@@ -57,9 +58,10 @@ func TestUserTextStaysTextInEveryOutput(t *testing.T) {
 	}
 }
 
+// Escaping loses nothing: a parser of each format gets back the file name or the value.
 func TestEscapedOutputParsesToTheOriginalText(t *testing.T) {
 	files := userTextRepository()
-	const fileName = "new/" + ciText + ".yml"
+	const fileName = "new/" + escapesAndCICommands + ".yml"
 
 	t.Run("JSON", func(t *testing.T) {
 		output := files.run(t, "validate new -o json").stdout
@@ -99,7 +101,7 @@ func TestEscapedOutputParsesToTheOriginalText(t *testing.T) {
 			if want := "a\n::error::b"; got.Note != want {
 				t.Errorf("note = %q, want %q", got.Note, want)
 			}
-			if key := ciText + " " + urlWithPassword; got.Extra[key] != 1 {
+			if key := escapesAndCICommands + " " + urlWithPassword; got.Extra[key] != 1 {
 				t.Errorf("extra = %#v, want 1 at %q", got.Extra, key)
 			}
 		})
@@ -130,7 +132,7 @@ func TestCredentialsInsideValuesAreShownOnlyOnRequest(t *testing.T) {
 
 // userTextRepository has a base in old, and in new a change with user text in every place that an output repeats.
 func userTextRepository() repoFiles {
-	text := strconv.QuoteToASCII(ciText + " " + urlWithPassword)
+	text := strconv.QuoteToASCII(escapesAndCICommands + " " + urlWithPassword)
 	application := func(name, path, values string) string {
 		return argoApp{name: name, path: path, helm: "{valuesObject: " + values + "}"}.yaml()
 	}
@@ -144,11 +146,13 @@ func userTextRepository() repoFiles {
 		"new/apps/name.yaml": strings.Replace(
 			application("name", "chart", "{}"),
 			"'name'",
-			strconv.QuoteToASCII(ciText),
+			strconv.QuoteToASCII(escapesAndCICommands),
 			1,
 		),
-		"new/apps/object.yaml":   namedConfigMap("a") + "  labels: {" + text + ": " + text + "}\n",
-		"new/" + ciText + ".yml": application("file", "chart", "{mode: c}"),
+		"new/apps/object.yaml": configMapWithoutNamespace(
+			"a",
+		) + "  labels: {" + text + ": " + text + "}\n",
+		"new/" + escapesAndCICommands + ".yml": application("file", "chart", "{mode: c}"),
 	}
 
 	for _, side := range []string{"old/", "new/", ""} {

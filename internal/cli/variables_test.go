@@ -14,6 +14,7 @@ func TestAnUndefinedVariableInSeveralClusters(t *testing.T) {
 		withRole       = "postBuild: {substitute: {role: x}}"
 		adviceToEscape = `write \$\$\{role\}`
 	)
+	const oneWarning = " 1 warning,"
 	fluxVersion := func(cluster, version string) repoFiles {
 		return repoFiles{"clusters/" + cluster + "/flux.yaml": `apiVersion: fluxcd.controlplane.io/v1
 kind: FluxInstance
@@ -21,8 +22,8 @@ metadata: {name: flux, namespace: flux-system}
 spec: {distribution: {registry: ghcr.io/fluxcd, version: ` + version + "}}\n"}
 	}
 
-	files := fluxCluster("e2e", withoutRole)
-	files["apps/a.yaml"] = namespacedConfigMap("a") + "data: {role: 'arn-${role}'}\n"
+	files := fluxApplyingApps("e2e", withoutRole)
+	files["apps/a.yaml"] = configMapInDefault("a") + "data: {role: 'arn-${role}'}\n"
 
 	tests := []struct {
 		name         string
@@ -31,33 +32,36 @@ spec: {distribution: {registry: ghcr.io/fluxcd, version: ` + version + "}}\n"}
 		wantOutput   []outputCheck
 	}{
 		{
-			name:      "warns once if only prod is known to run Flux 2.8",
-			moreFiles: fluxCluster("prod", withoutRole).with(fluxVersion("prod", "v2.8.8")),
+			name:         "warns once if only prod is known to run Flux 2.8",
+			moreFiles:    fluxApplyingApps("prod", withoutRole).with(fluxVersion("prod", "v2.8.8")),
+			wantExitCode: cli.ExitOK,
 			wantOutput: []outputCheck{
-				matches(" 1 warning,"),
+				matches(oneWarning),
 				matches("from Flux 2.9 on"),
 				matches(adviceToEscape),
 			},
 		},
 		{
-			name:      "warns once if only e2e is known to run Flux 2.8",
-			moreFiles: fluxCluster("prod", withoutRole).with(fluxVersion("e2e", "v2.8.8")),
+			name:         "warns once if only e2e is known to run Flux 2.8",
+			moreFiles:    fluxApplyingApps("prod", withoutRole).with(fluxVersion("e2e", "v2.8.8")),
+			wantExitCode: cli.ExitOK,
 			wantOutput: []outputCheck{
-				matches(" 1 warning,"),
+				matches(oneWarning),
 				matches("replaces it with nothing; from Flux 2.9 on"),
 			},
 		},
 		{
 			name:         "fails if prod runs Flux 2.9",
-			moreFiles:    fluxCluster("prod", withoutRole).with(fluxVersion("prod", "v2.9.0")),
+			moreFiles:    fluxApplyingApps("prod", withoutRole).with(fluxVersion("prod", "v2.9.0")),
 			wantExitCode: cli.ExitFaults,
 			wantOutput:   []outputCheck{matches("error: .*applies nothing")},
 		},
 		{
-			name:      "does not advise escaping if prod sets the variable",
-			moreFiles: fluxCluster("prod", withRole),
+			name:         "does not advise escaping if prod sets the variable",
+			moreFiles:    fluxApplyingApps("prod", withRole),
+			wantExitCode: cli.ExitOK,
 			wantOutput: []outputCheck{
-				matches(" 1 warning,"),
+				matches(oneWarning),
 				matches("as another Kustomization does"),
 				doesNotMatch(adviceToEscape),
 			},
@@ -66,9 +70,10 @@ spec: {distribution: {registry: ghcr.io/fluxcd, version: ` + version + "}}\n"}
 			name: "advises escaping if prod sets it only for another folder",
 			moreFiles: repoFiles{
 				"clusters/prod/db.yaml": fluxKustomization("db", withRole),
-				"db/a.yaml":             namespacedConfigMap("db"),
+				"db/a.yaml":             configMapInDefault("db"),
 			},
-			wantOutput: []outputCheck{matches(adviceToEscape)},
+			wantExitCode: cli.ExitOK,
+			wantOutput:   []outputCheck{matches(adviceToEscape)},
 		},
 	}
 	for _, tt := range tests {

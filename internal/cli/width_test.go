@@ -11,11 +11,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
+// The Application has an error on a long line. All runs share a cache, which must not replay the output of another
+// width. Commands and the heading of a finding are never wrapped.
 func TestANarrowTerminalGetsTheSameWordsOnShorterLines(t *testing.T) {
 	const unknown, narrow, wide = 0, 60, 200 // Widths in columns.
 	application := argoApp{name: "a", helm: "{valuesObject: {replicas: many}} # " + strings.Repeat("word ", 20)}.yaml()
 	files := webChart().with(repoFiles{"a.yaml": application})
-	store := &countingStore{}
+	cache := &countingCache{}
 
 	printAt := func(width int, command string) string {
 		var out bytes.Buffer
@@ -23,7 +25,7 @@ func TestANarrowTerminalGetsTheSameWordsOnShorterLines(t *testing.T) {
 		env.StdoutTerminal = true
 		env.TerminalWidth = width
 		env.Lookup = onlyNoColor
-		env.Cache = func() memo.Store { return store }
+		env.Cache = func() memo.Store { return cache }
 		cli.Run(t.Context(), env, strings.Fields(command))
 		return out.String()
 	}
@@ -58,5 +60,6 @@ func TestANarrowTerminalGetsTheSameWordsOnShorterLines(t *testing.T) {
 
 // wordsOf removes all white space, and the quoted source lines, which are cut and not wrapped.
 func wordsOf(output string) string {
-	return regexp.MustCompile(`(?m)^[ \d]{6} \|.*|\s`).ReplaceAllString(output, "")
+	const quotedSourceLine = `(?m)^[ \d]{6} \|.*`
+	return regexp.MustCompile(quotedSourceLine+`|\s`).ReplaceAllString(output, "")
 }
