@@ -22,6 +22,12 @@ func TestAdmissionPoliciesAreEvaluatedOnChangedObjects(t *testing.T) {
 		return releaseWithImage(Changed("web:1", "web:latest"), policies)
 	}
 	noLatestPolicy := admissionPolicy{Resource: "deployments", Expression: noLatestTag}.YAML()
+	policyThatPrintsTheToken := strings.Replace(
+		admissionPolicy{Resource: "secrets", Expression: "false"}.YAML(),
+		`"false"`,
+		`"false", messageExpression: object.data.token`,
+		1,
+	)
 
 	RunCases(t, []Case{
 		{
@@ -65,7 +71,7 @@ func TestAdmissionPoliciesAreEvaluatedOnChangedObjects(t *testing.T) {
 			}.YAML()),
 			WantExitCode: 1,
 			WantFindings: []string{"error AdmissionDenied"},
-			WantOutput:   "web.yaml:9:5: error: ",
+			WantOutput:   "web.yaml:9:5: error: ", // The line of values.image.
 		},
 		{
 			Name:         "warns of a new policy that an unchanged release violates",
@@ -97,15 +103,7 @@ func TestAdmissionPoliciesAreEvaluatedOnChangedObjects(t *testing.T) {
 		},
 		{
 			Name: "refuses a Secret without printing a message made from its data",
-			Files: releaseWithImage(
-				"web:1",
-				strings.Replace(
-					admissionPolicy{Resource: "secrets", Expression: "false"}.YAML(),
-					`"false"`,
-					`"false", messageExpression: object.data.token`,
-					1,
-				),
-			).With(Files{
+			Files: releaseWithImage("web:1", policyThatPrintsTheToken).With(Files{
 				"apps/secret.yaml": Added(Object{
 					Kind:      "Secret",
 					Name:      "a",
@@ -116,7 +114,7 @@ func TestAdmissionPoliciesAreEvaluatedOnChangedObjects(t *testing.T) {
 			WantExitCode: 1,
 			WantFindings: []string{"error AdmissionDenied"},
 			WantOutput:   "error: Secret web/a: fails ValidatingAdmissionPolicy rule: failed expression: false",
-			WantNoMatch:  "aHVudGVyMg",
+			WantNoMatch:  "aHVudGVyMg", // The token.
 		},
 	})
 }

@@ -7,6 +7,7 @@ import (
 )
 
 // If the result of a policy depends on something that the files do not show, the output says so and the change passes.
+// The policy is named rule. Most cases switch a Deployment to the tag latest, which the policy would deny.
 func TestAdmissionPoliciesThatDependOnUnknownFactsRefuseNothing(t *testing.T) {
 	const noLatestTag = "object.spec.template.spec.containers.all(c, !c.image.endsWith(':latest'))"
 	workload := Workload{Kind: "Deployment", Name: "web", AppLabel: "web", Image: "{{ .Values.image }}"}.YAML()

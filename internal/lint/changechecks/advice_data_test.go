@@ -7,9 +7,16 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Deleting an object gets a refused update through, but the advice must not propose that if it would lose data.
+// Deleting an object gets a refused update through, but the advice must not propose that if it would lose data. Each
+// case changes an immutable field, and its name says what the advice proposes.
 func TestAdviceOnARefusedUpdateDeletesNoData(t *testing.T) {
 	const deletesClaims = "persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}"
+	withRenamedClaimTemplate := strings.Replace(
+		Database{Name: "a", Namespace: "web", Image: "pg"}.YAML(),
+		"{metadata: {name: data}",
+		"{metadata: {name: "+Changed("data", "files")+"}",
+		1,
+	)
 
 	RunCases(t, []Case{
 		{
@@ -107,12 +114,7 @@ func TestAdviceOnARefusedUpdateDeletesNoData(t *testing.T) {
 		{
 			Name: "explains that a renamed claim template leaves its claims",
 			Files: fluxManifest{
-				Manifest: strings.Replace(
-					Database{Name: "a", Namespace: "web", Image: "pg"}.YAML(),
-					"{metadata: {name: data}",
-					"{metadata: {name: "+Changed("data", "files")+"}",
-					1,
-				),
+				Manifest:          withRenamedClaimTemplate,
 				KustomizationSpec: "prune: true",
 			}.Files(),
 			WantExitCode: 1,

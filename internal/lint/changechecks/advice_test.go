@@ -6,7 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The advice on an immutable field gives the commands that get the update through.
+// The advice on an immutable field gives the commands that get the update through. Each case is named after what the
+// advice proposes. The image of a Job is immutable.
 func TestAdviceOnARefusedUpdateGivesTheCommandOfTheDeployingTool(t *testing.T) {
 	const deleteThenRetry = "until the update has failed; (3) delete the object: kubectl delete job j -n web; " +
 		"(4) retry the update: "

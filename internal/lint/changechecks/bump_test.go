@@ -8,6 +8,16 @@ import (
 
 // A new chart version can change what a release deploys although its values stay the same.
 func TestANewChartVersionWarnsOfDroppedValuesAndChangedDefaults(t *testing.T) {
+	// The new version of the dependency db changes two defaults, but its template reads only port.
+	dbVersion := Changed("1.0.0", "2.0.0")
+	dependencyWithNewDefaults := Files{
+		"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n" +
+			"dependencies: [{name: db, version: " + dbVersion + "}]\n",
+		"charts/web/charts/db/Chart.yaml":         "apiVersion: v2\nname: db\nversion: " + dbVersion + "\n",
+		"charts/web/charts/db/values.yaml":        Changed("port: 80\nidle: 1", "port: 81\nidle: 2"),
+		"charts/web/charts/db/templates/all.yaml": ConfigMap{Data: "a: '{{ .Values.port }}'"}.YAML(),
+	}
+
 	RunCases(t, []Case{
 		{
 			Name: "warns of a value that the chart now reads at another path",
@@ -19,7 +29,7 @@ func TestANewChartVersionWarnsOfDroppedValuesAndChangedDefaults(t *testing.T) {
 				Changed("port: 80", "server: {port: 80}"),
 			),
 			WantFindings: []string{"warning ValueDropped"},
-			WantOutput:   "probably server.port",
+			WantOutput:   "it is probably server.port now",
 		},
 		{
 			Name: "accepts a value that lost its default but is still read",
@@ -39,28 +49,14 @@ func TestANewChartVersionWarnsOfDroppedValuesAndChangedDefaults(t *testing.T) {
 			),
 		},
 		{
-			Name: "warns of a changed default that a dependency uses",
-			Files: FluxRelease{}.Files().With(Files{
-				"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n" +
-					"dependencies: [{name: db, version: " + Changed("1.0.0", "2.0.0") + "}]\n",
-				"charts/web/charts/db/Chart.yaml": "apiVersion: v2\nname: db\nversion: " +
-					Changed("1.0.0", "2.0.0") + "\n",
-				"charts/web/charts/db/values.yaml": "port: " + Changed("80", "81") + "\nidle: " +
-					Changed("1", "2"),
-				"charts/web/charts/db/templates/all.yaml": ConfigMap{Data: "a: '{{ .Values.port }}'"}.YAML(),
-			}),
+			Name:         "warns of a changed default that a dependency uses",
+			Files:        FluxRelease{}.Files().With(dependencyWithNewDefaults),
 			WantFindings: []string{"warning DefaultChanged"},
 			WantOutput:   "uses: db.port (80 -> 81);",
 		},
 		{
-			Name: "accepts a changed default that the release overrides",
-			Files: withNewChartVersion(
-				FluxRelease{
-					Template: ConfigMap{Data: "a: '{{ .Values.port }}'"}.YAML(),
-					Spec:     "values: {port: 1}",
-				}.Files(),
-				"port: "+Changed("80", "81"),
-			),
+			Name:  "accepts a changed default that the release overrides",
+			Files: FluxRelease{Spec: "values: {db: {port: 1}}"}.Files().With(dependencyWithNewDefaults),
 		},
 		{
 			Name: "warns of a lower chart version",
@@ -68,7 +64,7 @@ func TestANewChartVersionWarnsOfDroppedValuesAndChangedDefaults(t *testing.T) {
 				"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: " + Changed("1.10.0", "1.9.0") + "\n",
 			}),
 			WantFindings: []string{"warning ChartDowngrade"},
-			WantOutput:   "Chart.yaml:3",
+			WantOutput:   "Chart.yaml:3", // The line of the version.
 		},
 		{
 			Name: "accepts a changed CRD that the upgrade replaces",
@@ -79,7 +75,8 @@ func TestANewChartVersionWarnsOfDroppedValuesAndChangedDefaults(t *testing.T) {
 	})
 }
 
-// The templates decide which values get a trial render. In each case they name the last key as often as before.
+// The templates decide which values get a trial render. In each case they name the last key as often as before. The
+// release sets web.port, while the new chart reads below server. So counting the word "port" cannot find this.
 func TestAValueBelowARenamedMapIsReportedAsDropped(t *testing.T) {
 	const defaults = "{web: {port: 80, enabled: true}, server: {port: 80}}"
 	renamedMap := Changed(".Values.web", ".Values.server")
@@ -128,7 +125,7 @@ func TestAValueBelowARenamedMapIsReportedAsDropped(t *testing.T) {
 			Case{
 				Files:        withNewChartVersion(release, defaults),
 				WantFindings: []string{"warning ValueDropped"},
-				WantOutput:   "web.port",
+				WantOutput:   "spec.values.web.port: worked before and has no effect now",
 			}.Check(t)
 		})
 	}

@@ -10,8 +10,9 @@ import (
 // SOPS binds a ciphertext to the path of its key, so it cannot be decrypted under another key.
 func TestASOPSValueThatMovesToAnotherKeyGetsAWarning(t *testing.T) {
 	encrypted := func(data string) string {
-		return "'ENC[AES256_GCM,data:" + data + ",iv:" + strings.Repeat("A", 43) + "=,tag:" + strings.Repeat("A", 22) +
-			"==,type:str]'"
+		iv := strings.Repeat("A", 43) + "="   // 32 bytes in base64.
+		tag := strings.Repeat("A", 22) + "==" // 16 bytes.
+		return "'ENC[AES256_GCM,data:" + data + ",iv:" + iv + ",tag:" + tag + ",type:str]'"
 	}
 
 	type secret struct{ name, data string }

@@ -58,7 +58,7 @@ func TestASealedSecretThatLeavesItsScopeGetsAWarning(t *testing.T) {
 				Manifests: sealed(secret{name: "login", namespace: "web", metadata: Added(scope("cluster-wide"))}),
 			}.Files(),
 			WantFindings: []string{"warning ManifestInvalid"},
-			WantOutput:   "scope cluster-wide",
+			WantOutput:   "for the scope cluster-wide",
 		},
 		{
 			Name: "warns of a namespace-wide secret that moves",

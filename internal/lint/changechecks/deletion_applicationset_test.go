@@ -13,7 +13,7 @@ func TestRemovingAnApplicationSetDeletesTheDataOfItsApplications(t *testing.T) {
 	RunCases(t, []Case{
 		{
 			Name: "refuses a removed set",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec:  AutomatedPrune,
 				Manifests: Removed(applicationSet{Name: "all", Elements: "{id: web}", Path: "web"}.YAML()),
 			}.Files(),
@@ -23,14 +23,14 @@ func TestRemovingAnApplicationSetDeletesTheDataOfItsApplications(t *testing.T) {
 		},
 		{
 			Name: "accepts a removed set if the root orphans its Applications",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec:  prunesByOrphaning,
 				Manifests: Removed(applicationSet{Name: "all", Elements: "{id: web}", Path: "web"}.YAML()),
 			}.Files(),
 		},
 		{
 			Name: "refuses a removed Application with the finalizer even if the root orphans",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec: prunesByOrphaning,
 				Manifests: Removed(Application{
 					Name:     "web",
@@ -43,8 +43,9 @@ func TestRemovingAnApplicationSetDeletesTheDataOfItsApplications(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
+			// create-only restricts the set's controller, but Kubernetes still deletes what a deleted set owns.
 			Name: "refuses a removed create-only set",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec: AutomatedPrune,
 				Manifests: Removed(applicationSet{
 					Name:     "all",
@@ -59,7 +60,7 @@ func TestRemovingAnApplicationSetDeletesTheDataOfItsApplications(t *testing.T) {
 		},
 		{
 			Name: "accepts a new path in a create-only set, which updates nothing",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec: AutomatedPrune,
 				Manifests: applicationSet{
 					Name:     "all",

@@ -29,7 +29,7 @@ func TestAChangeThatMakesArgoCDDeleteAClaimIsDataLoss(t *testing.T) {
 			Files:        ArgoRelease{Template: ConfigMap{}.YAML() + Removed(dataClaim), Spec: AutomatedPrune}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "Prune=false",
+			WantOutput:   "argocd.argoproj.io/sync-options: Prune=false,Delete=false",
 		},
 		{
 			Name:         "warns of a removed claim under manual sync",
@@ -44,6 +44,7 @@ func TestAChangeThatMakesArgoCDDeleteAClaimIsDataLoss(t *testing.T) {
 			}.Files(),
 		},
 		{
+			// Argo CD ignores that policy when it prunes.
 			Name: "refuses a removed claim that has only Helm's keep policy",
 			Files: ArgoRelease{
 				Template: ConfigMap{}.YAML() + Removed(Claim{Name: "data", Annotations: helmKeepPolicy}.YAML()),
@@ -66,7 +67,7 @@ func TestAChangeThatMakesArgoCDDeleteAClaimIsDataLoss(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "apps/web.yaml:4",
+			WantOutput:   "apps/web.yaml:4", // The line of the Application's name.
 		},
 		{
 			Name:  "accepts a renamed Application without the finalizer",
@@ -105,7 +106,7 @@ func TestAChangeThatMakesArgoCDDeleteAClaimIsDataLoss(t *testing.T) {
 			Files:        setWithoutElementB(""),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "set.yaml:5",
+			WantOutput:   "set.yaml:5", // The line of the list of elements.
 		},
 		{
 			Name:  "accepts a removed element if the set preserves resources",

@@ -15,8 +15,9 @@ func TestADeletionCascadesThroughOwnersUnlessADeployedSettingStopsIt(t *testing.
 
 	RunCases(t, []Case{
 		{
+			// Argo CD does not prune hooks.
 			Name: "accepts a removed Application that is a hook",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec: AutomatedPrune,
 				Manifests: Removed(Application{
 					Name:        "web",
@@ -28,8 +29,9 @@ func TestADeletionCascadesThroughOwnersUnlessADeployedSettingStopsIt(t *testing.
 			}.Files(),
 		},
 		{
+			// The root's option covers only what the root prunes. The finalizer of sets still deletes the set below it.
 			Name: "refuses a cascade below the one level that is orphaned",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec: prunesByOrphaning,
 				Manifests: Removed(Application{
 					Name:     "sets",
@@ -62,6 +64,7 @@ func TestADeletionCascadesThroughOwnersUnlessADeployedSettingStopsIt(t *testing.
 			WantOutput:   "applies the new setting that keeps it first",
 		},
 		{
+			// The parent may not prune apps, which goes on applying and pruning its folder.
 			Name: "refuses a claim removed from an owner that is left running",
 			Files: FluxApps{Manifests: Removed(dataClaim)}.Files().With(Files{
 				"clusters/prod/apps.yaml": Removed(withPruneDisabled(Kustomization{

@@ -10,6 +10,7 @@ import (
 func TestObjectsThatAreNeverDeletedAreNoDataLoss(t *testing.T) {
 	RunCases(t, []Case{
 		{
+			// The API server refuses to delete it.
 			Name:  "accepts the removal of the Namespace default",
 			Files: FluxApps{Spec: "prune: true", Manifests: Removed(Namespace("default"))}.Files(),
 		},
@@ -33,6 +34,7 @@ func TestObjectsThatAreNeverDeletedAreNoDataLoss(t *testing.T) {
 			Files: FluxRelease{Template: annotatedClaim(helmKeepPolicy), Spec: Added("releaseName: shop")}.Files(),
 		},
 		{
+			// Argo CD only renders the chart, so it has no release to uninstall.
 			Name: "accepts a new release name in Argo CD",
 			Files: ArgoRelease{Template: dataClaim, Spec: AutomatedPrune}.Files().With(Files{
 				"apps/web.yaml": Application{

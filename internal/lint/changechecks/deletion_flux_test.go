@@ -34,6 +34,7 @@ func TestAChangeThatMakesFluxPruneDataIsDataLoss(t *testing.T) {
 			WantOutput:   fluxPruneDisabled,
 		},
 		{
+			// The Kustomization may read the new files while it still has its old spec.
 			Name: "refuses a removal in the commit that turns pruning off",
 			Files: fluxManifest{
 				Manifest:          Removed(Namespace("shop")),
@@ -41,7 +42,7 @@ func TestAChangeThatMakesFluxPruneDataIsDataLoss(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "spec.prune first",
+			WantOutput:   "commit the change to spec.prune first",
 		},
 		{
 			Name: "accepts a removed Namespace with pruning disabled by a label",
@@ -59,7 +60,7 @@ func TestAChangeThatMakesFluxPruneDataIsDataLoss(t *testing.T) {
 			Files:        renamedKustomization("prune: true"),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "clusters/prod/apps.yaml:4",
+			WantOutput:   "clusters/prod/apps.yaml:4", // The line of the Kustomization's name.
 		},
 		{
 			Name:  "accepts a renamed Kustomization that does not prune",
@@ -70,6 +71,7 @@ func TestAChangeThatMakesFluxPruneDataIsDataLoss(t *testing.T) {
 			Files: renamedKustomization("prune: true, deletionPolicy: Orphan"),
 		},
 		{
+			// Only the new Kustomization gets "prune: false". The old one is deleted with the spec that it had.
 			Name:         "refuses a rename in the commit that turns pruning off",
 			Files:        renamedKustomization("prune: " + Changed("true", "false")),
 			WantExitCode: 1,

@@ -17,9 +17,10 @@ func TestAChangeThatMakesHelmDeleteAClaimIsDataLoss(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   ".portcullis.yaml",
+			WantOutput:   `to accept the loss, add this to "ignores" in .portcullis.yaml`,
 		},
 		{
+			// Flux does not uninstall a suspended HelmRelease.
 			Name: "accepts the removal of a suspended release",
 			Files: FluxRelease{Template: dataClaim}.Files().With(Files{
 				"apps/web.yaml": Removed(HelmRelease{Name: "web", Spec: "suspend: true"}.YAML()),
@@ -33,7 +34,7 @@ func TestAChangeThatMakesHelmDeleteAClaimIsDataLoss(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "apps/web.yaml:3",
+			WantOutput:   "apps/web.yaml:3", // The line of the HelmRelease's name.
 		},
 		{
 			Name: "refuses a release that is commented out of its kustomization",
@@ -43,7 +44,7 @@ func TestAChangeThatMakesHelmDeleteAClaimIsDataLoss(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "apps/kustomization.yaml:3",
+			WantOutput:   "apps/kustomization.yaml:3", // The line of the new comment.
 		},
 		{
 			Name: "accepts a release that is added to its kustomization",
@@ -57,7 +58,7 @@ func TestAChangeThatMakesHelmDeleteAClaimIsDataLoss(t *testing.T) {
 			Files:        FluxRelease{Template: dataClaim, Spec: Added("storageNamespace: other")}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "apps/web.yaml:7",
+			WantOutput:   "apps/web.yaml:7", // The line of storageNamespace.
 		},
 		{
 			Name: "refuses a renamed chart",
@@ -66,9 +67,10 @@ func TestAChangeThatMakesHelmDeleteAClaimIsDataLoss(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "uninstalls",
+			WantOutput:   "Flux uninstalls the release when spec.chart.spec.chart changes",
 		},
 		{
+			// Flux uninstalls the old release, whose claim does not have the policy yet.
 			Name: "refuses a new releaseName that comes with the keep policy",
 			Files: FluxRelease{
 				Template: Claim{Name: "data", Metadata: Added(annotations(helmKeepPolicy))}.YAML(),
@@ -92,9 +94,10 @@ func TestAChangeThatMakesHelmDeleteAClaimIsDataLoss(t *testing.T) {
 				Spec:     "valuesFrom: [{kind: Secret, name: more}]",
 			}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "Secret more",
+			WantOutput:   "unless the values of Secret more prevent it",
 		},
 		{
+			// A volume that was made by hand may outlive its claim.
 			Name:         "warns of a removed claim that names its volume",
 			Files:        FluxRelease{Template: Removed(Claim{Name: "data", Spec: "volumeName: nfs"}.YAML())}.Files(),
 			WantFindings: []string{"warning DataLoss"},

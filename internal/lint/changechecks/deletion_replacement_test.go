@@ -31,14 +31,14 @@ func TestALossSaysWhetherTheObjectIsReplacedOrRemoved(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is removed",
+			WantOutput:   "web/data is deleted with the data on its volume: it is removed",
 		},
 		{
 			Name:         "does not name a claim that already existed",
 			Files:        FluxApps{Spec: "prune: true", Manifests: Removed(claim("data")) + claim("files")}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is removed",
+			WantOutput:   "web/data is deleted with the data on its volume: it is removed",
 		},
 		{
 			Name: "does not name a new claim in another file",
@@ -47,7 +47,7 @@ func TestALossSaysWhetherTheObjectIsReplacedOrRemoved(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is removed",
+			WantOutput:   "web/data is deleted with the data on its volume: it is removed",
 		},
 		{
 			Name: "names a Kustomization of the same path in another file",
@@ -74,6 +74,7 @@ func TestALossSaysWhetherTheObjectIsReplacedOrRemoved(t *testing.T) {
 			WantOutput:   "flux-system/apps is removed",
 		},
 		{
+			// Both clusters apply the folder with the new claim, but a patch drops it in prod.
 			Name: "does not name a claim that only another cluster gets",
 			Files: FluxApps{Spec: "prune: true", Manifests: Removed(claim("data"))}.Files().With(Files{
 				"clusters/test/sync.yaml": FluxBootstrap("test") +
@@ -91,7 +92,7 @@ func TestALossSaysWhetherTheObjectIsReplacedOrRemoved(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is removed",
+			WantOutput:   "web/data is deleted with the data on its volume: it is removed",
 		},
 	})
 }

@@ -9,8 +9,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A ResourceSet of the Flux operator prunes and forces its objects as a Kustomization does,
-// with annotations of its own.
+// A ResourceSet of the Flux operator prunes and forces its objects as a Kustomization does, with annotations of its
+// own.
 func TestAResourceSetThatDeletesAClaimIsDataLoss(t *testing.T) {
 	const inlineConfigMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: web}}, "
 	changedClass := "storageClassName: " + Changed("a", "b")
@@ -55,7 +55,7 @@ func TestAResourceSetThatDeletesAClaimIsDataLoss(t *testing.T) {
 			}.YAML())),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "the force setting",
+			WantOutput:   "the force setting then deletes it with the data on its volume",
 		},
 		{
 			Name:         "reports only a refused update if the claim is not forced",

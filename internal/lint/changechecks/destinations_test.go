@@ -1,7 +1,6 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
@@ -13,11 +12,9 @@ func TestAnOwnerThatMovesToAnotherClusterLeavesItsDataBehind(t *testing.T) {
 	toEdge := Changed("name: in-cluster", "server: 'https://edge.example.com'")
 	applicationWith := func(destination, manifests string) Files {
 		return Files{
-			"root.yaml": strings.Replace(
+			"root.yaml": withDestination(
 				Application{Name: "web", Path: "apps", Spec: AutomatedPrune}.YAML(),
-				"name: in-cluster",
 				destination,
-				1,
 			),
 			"apps/all.yaml": EmptyConfigMap("a") + manifests,
 		}
@@ -40,9 +37,9 @@ func TestAnOwnerThatMovesToAnotherClusterLeavesItsDataBehind(t *testing.T) {
 		Body:       "spec: {instances: 1}",
 	}.YAML()
 	moveSetToEdge := func(set string) Files {
-		return argoRootWithFolders{
+		return argoRootWithClaimInWeb{
 			RootSpec:  AutomatedPrune,
-			Manifests: strings.Replace(set, "name: in-cluster", toEdge, 1),
+			Manifests: withDestination(set, toEdge),
 		}.Files().With(Files{"web/db.yaml": database})
 	}
 	newKubeConfig := Added("kubeConfig: {secretRef: {name: edge}}")
@@ -56,7 +53,7 @@ func TestAnOwnerThatMovesToAnotherClusterLeavesItsDataBehind(t *testing.T) {
 			Name:         "warns of a StatefulSet with claim templates",
 			Files:        applicationWith(toEdge, Database{Name: "db", Namespace: "web", Image: "pg"}.YAML()),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "StatefulSet web/db",
+			WantOutput:   "the data of StatefulSet web/db stays behind",
 		},
 		{
 			Name:         "warns of an operator's database",
@@ -95,13 +92,13 @@ func TestAnOwnerThatMovesToAnotherClusterLeavesItsDataBehind(t *testing.T) {
 			Name:         "warns of a Kustomization with a new kubeConfig",
 			Files:        FluxApps{Spec: "prune: true, " + newKubeConfig, Manifests: mountedClaim}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "to flux-system/edge",
+			WantOutput:   "Kustomization flux-system/apps moves from its own cluster to flux-system/edge",
 		},
 		{
 			Name:         "warns of a HelmRelease with a new kubeConfig",
 			Files:        FluxRelease{Template: mountedClaim, Spec: newKubeConfig}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "HelmRelease web/web moves",
+			WantOutput:   "HelmRelease web/web moves from its own cluster to web/edge",
 		},
 		{
 			Name: "warns of a release whose Kustomization moves",
@@ -120,7 +117,7 @@ func TestAnOwnerThatMovesToAnotherClusterLeavesItsDataBehind(t *testing.T) {
 			Files:        FluxApps{Spec: "prune: true, " + newKubeConfig, Manifests: Removed(dataClaim)}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is removed",
+			WantOutput:   "web/data is deleted with the data on its volume: it is removed",
 		},
 		{
 			Name: "warns only once of a StatefulSet that mounts its claim",

@@ -33,7 +33,7 @@ func TestAJobThatRunsBeforeItsConfigMapIsAppliedGetsAWarning(t *testing.T) {
 			Name:         "warns of a hook that needs a new ConfigMap",
 			Files:        upgradedChart(EmptyConfigMap("first") + Added(settings+preUpgradeJob)),
 			WantFindings: []string{"warning AppliedTooLate"},
-			WantOutput:   "never finishes",
+			WantOutput:   "the update never finishes",
 		},
 		{
 			Name:  "accepts a hook that needs an existing ConfigMap",
@@ -52,7 +52,7 @@ func TestAJobThatRunsBeforeItsConfigMapIsAppliedGetsAWarning(t *testing.T) {
 			Name:         "warns of an early wave that needs a new ConfigMap",
 			Files:        ArgoApps{Manifests: EmptyConfigMap("first") + Added(settings+earlyWaveJob)}.Files(),
 			WantFindings: []string{"warning AppliedTooLate"},
-			WantOutput:   "never finishes",
+			WantOutput:   "the update never finishes",
 		},
 	})
 }

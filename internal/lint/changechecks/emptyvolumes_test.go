@@ -18,7 +18,7 @@ func TestARenamedStatefulSetStartsOnEmptyVolumes(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "apps/web.yaml:7",
+			WantOutput:   "apps/web.yaml:7", // The line of values.name.
 		},
 		{
 			Name: "accepts a replacement with another image",

@@ -7,8 +7,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// With reconcileStrategy: Revision, Flux adds the commit to .Chart.Version.
-// So an unrelated commit changes what uses it.
+// With reconcileStrategy: Revision, Flux adds the commit to .Chart.Version. So an unrelated commit changes what uses
+// it.
 func TestEveryCommitChangesTheChartVersionUnderTheRevisionStrategy(t *testing.T) {
 	const chartVersion = `'{{ .Chart.Version | replace "+" "-" | replace "." "-" }}'`
 	versionInClaimTemplate := strings.Replace(

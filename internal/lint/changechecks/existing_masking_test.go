@@ -7,7 +7,8 @@ import (
 )
 
 // Cluster b has an existing finding about a missing path. The change makes that path a password in cluster a, so the
-// finding is now masked. It must still count as existing.
+// finding is now masked. It must still count as existing. Findings hide every known password, so the text of this one
+// differs between the revisions.
 func TestAFindingStaysExistingWhenAWordOfItBecomesAPassword(t *testing.T) {
 	const password = "x7Kq92LmPz4Rt8"
 	files := Files{
@@ -27,13 +28,13 @@ func TestAFindingStaysExistingWhenAWordOfItBecomesAPassword(t *testing.T) {
 			Name:        "accepts a change that does not reach the finding's cluster",
 			Files:       files,
 			WantOutput:  "1 existing",
-			WantNoMatch: anyFinding + "|" + password,
+			WantNoMatch: anyErrorOrWarning + "|" + password,
 		},
 		{
 			Name:        "accepts a change that reaches the finding's cluster",
 			Files:       files.With(Files{"clusters/b/sync.yaml": FluxBootstrap("b") + Added("# a comment\n")}),
 			WantOutput:  "1 existing",
-			WantNoMatch: anyFinding + "|" + password,
+			WantNoMatch: anyErrorOrWarning + "|" + password,
 		},
 	})
 }

@@ -1,13 +1,14 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // An object that is applied before its CRD, Namespace or ServiceAccount gets a warning only if the change causes that.
+// The Kustomization a has the object, and b has what it needs but waits for a. A finding that the base had too is not
+// printed, and the summary counts it as "1 existing".
 func TestOnlyANewWrongOrderIsReported(t *testing.T) {
 	const appliedTooLate = `\[AppliedTooLate\]`
 	crd := DiskCRD{Group: "example.com"}.YAML()
@@ -22,18 +23,13 @@ func TestOnlyANewWrongOrderIsReported(t *testing.T) {
 	}
 	configMapInShop := Object{Kind: "ConfigMap", Name: "c", Namespace: "shop"}.YAML()
 	hookBeforeItsAccount := func(name, image string) string {
-		return strings.Replace(
-			PodOwner{
-				Kind:        "Job",
-				Name:        name,
-				Annotations: helmHook("pre-install"),
-				PodSpec:     "serviceAccountName: runner",
-			}.YAML(),
-			"a:1",
-			image,
-			1,
-		) +
-			Object{Kind: "ServiceAccount", Name: "runner", Namespace: "web"}.YAML()
+		hook := PodOwner{
+			Kind:        "Job",
+			Name:        name,
+			Annotations: helmHook("pre-install"),
+			PodSpec:     "serviceAccountName: runner",
+		}.YAML()
+		return withImage(hook, image) + Object{Kind: "ServiceAccount", Name: "runner", Namespace: "web"}.YAML()
 	}
 
 	RunCases(t, []Case{
@@ -146,7 +142,6 @@ func TestAWrongOrderIsNotNewJustBecauseTheBaseDoesNotRender(t *testing.T) {
 			Files:        besideRepairedChart(diskManifest),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotCompared"},
-			WantOutput:   "NotCompared",
 			WantNoMatch:  appliedTooLate,
 		},
 		{

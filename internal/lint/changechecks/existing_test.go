@@ -7,14 +7,10 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A finding that the base already had does not fail a change. The valid pull policies are capitalized.
+// A finding that the base already had does not fail a change. The valid pull policies are capitalized. Such a finding
+// is not printed, and the summary counts it as "1 existing".
 func TestAnInvalidValueIsReportedOnlyIfItIsNew(t *testing.T) {
-	deployment := Workload{
-		Kind:     "Deployment",
-		Name:     "web",
-		AppLabel: "a",
-		Image:    "a:{{ .Values.tag }}', imagePullPolicy: '{{ .Values.policy }}",
-	}.YAML()
+	deployment := deploymentWithPolicyFromValues("a:{{ .Values.tag }}")
 
 	RunCases(t, []Case{
 		{
@@ -39,8 +35,7 @@ func TestAnInvalidValueIsReportedOnlyIfItIsNew(t *testing.T) {
 	})
 }
 
-// A new CRD or a new source of values makes a release render again,
-// which must not turn its old findings into new ones.
+// A new CRD or a new source of values makes a release render again, which must not turn its old findings into new ones.
 func TestExistingFindingsStayExistingWhenAReleaseIsCheckedAgain(t *testing.T) {
 	const needsLiveSecret = `{{ if not (lookup "v1" "Secret" "web" "a") }}{{ fail "no" }}{{ end }}`
 	newCRD := Files{"apps/crd.yaml": Added(DiskCRD{Group: "example.com"}.YAML())}
@@ -58,19 +53,14 @@ func TestExistingFindingsStayExistingWhenAReleaseIsCheckedAgain(t *testing.T) {
 			"charts/web/values.yaml": "policy: Always\n",
 		})
 	}
-	deployment := Workload{
-		Kind:     "Deployment",
-		Name:     "web",
-		AppLabel: "a",
-		Image:    "a:1', imagePullPolicy: '{{ .Values.policy }}",
-	}.YAML()
+	deployment := deploymentWithPolicyFromValues("a:1")
 
 	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
 		{
 			Name:        "accepts a new CRD beside a release that could never be rendered",
 			Files:       FluxRelease{Template: needsLiveSecret, WithNamespace: true}.Files().With(newCRD),
 			WantOutput:  "not checked in the base either",
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name: "cannot check an edit of a release that could never be rendered",
@@ -81,7 +71,6 @@ func TestExistingFindingsStayExistingWhenAReleaseIsCheckedAgain(t *testing.T) {
 			}.Files().With(newCRD),
 			WantExitCode: 2,
 			WantFindings: []string{"warning RenderSkipped"},
-			WantOutput:   "RenderSkipped",
 		},
 		{
 			Name: "refuses a new CRD that makes a render fail",
@@ -91,19 +80,18 @@ func TestExistingFindingsStayExistingWhenAReleaseIsCheckedAgain(t *testing.T) {
 			}.Files().With(newCRD),
 			WantExitCode: 1,
 			WantFindings: []string{"error RenderFailed"},
-			WantOutput:   "RenderFailed",
 		},
 		{
 			Name:        "accepts an invalid value that only moves",
 			Files:       moveValuesToConfigMap(deployment, "{policy: always}"),
 			WantOutput:  "1 existing",
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name:        "accepts an unknown value that only moves",
 			Files:       moveValuesToConfigMap(deployment, "{polcy: Never}"),
 			WantOutput:  "1 existing",
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 	})
 }
@@ -120,6 +108,21 @@ func TestAMissingKeyStaysExistingWhenItsConfigMapIsEdited(t *testing.T) {
 	Case{
 		Files:       FluxCluster(Files{"apps/all.yaml": deployment + settings}),
 		WantOutput:  "1 existing",
-		WantNoMatch: anyFinding,
+		WantNoMatch: anyErrorOrWarning,
 	}.Check(t)
+}
+
+// deploymentWithPolicyFromValues returns the template of a Deployment whose imagePullPolicy is the value policy.
+func deploymentWithPolicyFromValues(image string) string {
+	return `---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  selector: {matchLabels: {app: a}}
+  template:
+    metadata: {labels: {app: a}}
+    spec:
+      containers: [{name: app, image: '` + image + `', imagePullPolicy: '{{ .Values.policy }}'}]
+`
 }

@@ -61,7 +61,7 @@ func TestAFailedBuildDeletesNothing(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error ManifestInvalid"},
-			WantOutput:   "not found",
+			WantOutput:   `resource "gone.yaml" not found`,
 		},
 		{
 			Name: "reports no loss if a moved file is still listed",
@@ -71,7 +71,7 @@ func TestAFailedBuildDeletesNothing(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error ManifestInvalid"},
-			WantOutput:   "not found",
+			WantOutput:   `resource "claim.yaml" not found`,
 		},
 		{
 			Name:         "only warns of the loss if the removed variables are required",

@@ -103,7 +103,7 @@ func TestForceWarnsOfAChangedCustomResourceWithData(t *testing.T) {
 			Name: "accepts a resource that Flux never updates",
 			Files: FluxApps{
 				Spec:      "prune: true, force: true",
-				Manifests: database(cluster{metadata: annotations(fluxIfNotPresent), size: smaller}),
+				Manifests: database(cluster{metadata: annotations(fluxNeverUpdates), size: smaller}),
 			}.Files(),
 		},
 		{

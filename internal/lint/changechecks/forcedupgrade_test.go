@@ -8,7 +8,7 @@ import (
 
 // A forced client-side upgrade replaces each object, which would clear the immutable volumeName of a bound claim.
 func TestAForcedUpgradeOfAClaimFailsUnlessItIsServerSide(t *testing.T) {
-	changedValues := "values: {a: " + Changed("1", "2") + "}"
+	changedValues := "values: {a: " + Changed("1", "2") + "}" // Starts an upgrade, though no template needs the value.
 	claim := Claim{Name: "data"}.YAML()
 
 	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
@@ -20,7 +20,7 @@ func TestAForcedUpgradeOfAClaimFailsUnlessItIsServerSide(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "volumeName",
+			WantOutput:   "spec.volumeName: spec.upgrade.force would remove it from the bound claim",
 		},
 		{
 			Name: "accepts a server-side upgrade",
@@ -57,7 +57,7 @@ func TestAForcedUpgradeIsNotRefusedUnlessItSurelyReplacesAClaim(t *testing.T) {
 			Name:         "warns of a claim if the apply method is unknown",
 			Files:        FluxRelease{Template: dataClaim, Spec: "upgrade: {force: true}" + changedValues}.Files(),
 			WantFindings: []string{"warning UpdateRefused"},
-			WantOutput:   "server-side",
+			WantOutput:   "unless Flux upgrades the release server-side",
 		},
 		{
 			Name: "accepts an edit that starts no upgrade",

@@ -23,7 +23,7 @@ func TestAChartInGitIsDeployedOnlyWithANewVersion(t *testing.T) {
 				Version:  "1.0.0",
 			}.Files(),
 			WantFindings: []string{"warning ChartNotDeployed"},
-			WantOutput:   "Chart.yaml:3",
+			WantOutput:   "Chart.yaml:3", // The line of the unchanged version.
 		},
 		{
 			Name: "accepts an edited comment without a new version",
@@ -102,7 +102,7 @@ func TestAChartInGitIsDeployedOnlyWithANewVersion(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "nothing ensures",
+			WantOutput:   "nothing ensures that the new values arrive first",
 		},
 	})
 }

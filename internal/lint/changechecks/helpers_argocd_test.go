@@ -3,6 +3,7 @@ package changechecks_test
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/test/changes"
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
@@ -23,13 +24,13 @@ func pruningRootApplication(path string) string {
 	return Application{Name: "root", Path: path, Spec: AutomatedPrune}.YAML()
 }
 
-// argoRootWithFolders is a root Application with two folders for its children: web has a claim, and other has none.
-type argoRootWithFolders struct {
+// argoRootWithClaimInWeb is a root Application with two folders for its children: web has a claim, and other has none.
+type argoRootWithClaimInWeb struct {
 	RootSpec  string
 	Manifests string // What the root applies.
 }
 
-func (a argoRootWithFolders) Files() Files {
+func (a argoRootWithClaimInWeb) Files() Files {
 	return Files{
 		"root.yaml":      Application{Name: "root", Path: "apps", Spec: a.RootSpec}.YAML(),
 		"apps/all.yaml":  EmptyConfigMap("root") + a.Manifests,
@@ -58,4 +59,9 @@ func (a applicationSet) YAML() string {
 		Namespace:  "argocd",
 		Body:       fmt.Sprintf("spec: {%s, %s, %s}", generators, template, a.Spec),
 	}.YAML()
+}
+
+// withDestination sets the cluster of an Application or an ApplicationSet, such as "name: edge".
+func withDestination(manifest, cluster string) string {
+	return strings.Replace(manifest, "name: in-cluster", cluster, 1)
 }

@@ -35,3 +35,13 @@ func withPruneDisabled(kustomization Kustomization) string {
 func commonMetadata(field, entry string) string {
 	return "commonMetadata: {" + field + ": {" + entry + "}}"
 }
+
+// fluxRootWithSpec returns the bootstrap of the cluster prod, with other entries in place of the root's "prune: true".
+func fluxRootWithSpec(spec string) string {
+	return strings.Replace(FluxBootstrap("prod"), "prune: true", spec, 1)
+}
+
+// withOCISource returns the manifest of a Kustomization that reads the named OCIRepository.
+func withOCISource(kustomization Kustomization, name string) string {
+	return strings.Replace(kustomization.YAML(), "GitRepository, name: flux-system", "OCIRepository, name: "+name, 1)
+}

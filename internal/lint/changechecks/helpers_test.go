@@ -2,6 +2,7 @@ package changechecks_test
 
 import (
 	"cmp"
+	"path"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/test/changes"
@@ -15,13 +16,13 @@ import (
 const (
 	helmKeepPolicy    = "helm.sh/resource-policy: keep"
 	fluxPruneDisabled = "kustomize.toolkit.fluxcd.io/prune: disabled"
-	fluxIfNotPresent  = "kustomize.toolkit.fluxcd.io/ssa: IfNotPresent"
+	fluxNeverUpdates  = "kustomize.toolkit.fluxcd.io/ssa: IfNotPresent"
 	forceAndReplace   = "argocd.argoproj.io/sync-options: 'Force=true,Replace=true'"
 	isDefaultClass    = "storageclass.kubernetes.io/is-default-class: 'true'"
 )
 
-// anyFinding matches the line of any error or warning.
-const anyFinding = `: (error|warning): `
+// anyErrorOrWarning matches the line of any error or warning.
+const anyErrorOrWarning = `: (error|warning): `
 
 // failingPatch is a line of a kustomization.yaml that fails the build, because its target does not exist.
 const failingPatch = "\npatches: [{patch: '{apiVersion: v1, kind: Secret, metadata: {name: gone}}'}]"
@@ -142,4 +143,20 @@ func (s storageClass) YAML() string {
 		Annotations: s.Annotations,
 		Body:        "provisioner: a\nreclaimPolicy: " + s.ReclaimPolicy,
 	}.YAML()
+}
+
+// inRemovedFolder returns the name of a file whose folder the new revision lacks.
+// Removing only the file's text would leave an empty folder.
+func inRemovedFolder(file string) string {
+	return Changed(file, path.Join(path.Dir(file), "../gone", path.Base(file)))
+}
+
+// diskCRDWithScope returns the CRD of the kind Disk with the given spec.scope.
+func diskCRDWithScope(scope string) string {
+	return strings.Replace(DiskCRD{Group: "example.com"}.YAML(), "Namespaced", scope, 1)
+}
+
+// withImage sets the image of a workload from PodOwner.
+func withImage(workload, image string) string {
+	return strings.Replace(workload, "a:1", image, 1)
 }

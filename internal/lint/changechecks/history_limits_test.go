@@ -8,11 +8,13 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Only the part that fails in the base is compared with an earlier commit, and only if that commit can be read.
+// Only the part that fails in the base is compared with an earlier commit, and only if that commit can be read. A
+// cluster keeps running the last commit that worked. Each case lists its commits from the oldest, and validates the
+// last against the one before. Exit code 2 says that the change could not be checked.
 func TestARepairUsesTheHistoryOnlyForTheBrokenPart(t *testing.T) {
-	working := overlayWithPatch(revision{})
-	broken := overlayWithPatch(revision{broken: true})
-	workingRelease := releaseWithTemplate(revision{})
+	working := kustomizationAt(revision{})
+	broken := kustomizationAt(revision{broken: true})
+	workingRelease := helmReleaseAt(revision{})
 
 	otherCluster := Files{
 		"clusters/test/sync.yaml": FluxBootstrap("test") +
@@ -20,6 +22,7 @@ func TestARepairUsesTheHistoryOnlyForTheBrokenPart(t *testing.T) {
 		"test/all.yaml": EmptyConfigMap("a"),
 	}
 	otherClusterWithClaim := otherCluster.With(Files{"test/all.yaml": EmptyConfigMap("a") + dataClaim})
+	// With a filter, the files in the commits differ from those in the work tree.
 	gitCrypt := Files{".gitattributes": "*.env filter=git-crypt\n"}
 	unknownChartSource := Files{
 		"apps/web.yaml": strings.Replace(HelmRelease{Name: "web"}.YAML(), "name: flux-system", "name: other", 1),
@@ -55,9 +58,9 @@ func TestARepairUsesTheHistoryOnlyForTheBrokenPart(t *testing.T) {
 		{
 			name: "accepts findings that the last working commit had",
 			revisions: []Files{
-				overlayWithPatch(revision{manifests: objectsWithFindings}),
-				overlayWithPatch(revision{manifests: objectsWithFindings, broken: true}),
-				overlayWithPatch(revision{manifests: objectsWithFindings}),
+				kustomizationAt(revision{manifests: objectsWithFindings}),
+				kustomizationAt(revision{manifests: objectsWithFindings, broken: true}),
+				kustomizationAt(revision{manifests: objectsWithFindings}),
 			},
 			wantOutput: " 0 warnings",
 		},
@@ -65,7 +68,7 @@ func TestARepairUsesTheHistoryOnlyForTheBrokenPart(t *testing.T) {
 			name: "accepts dropping the claim of a release that was added broken",
 			revisions: []Files{
 				{"clusters/prod/sync.yaml": FluxBootstrap("prod")},
-				releaseWithTemplate(revision{manifests: dataClaim, broken: true}),
+				helmReleaseAt(revision{manifests: dataClaim, broken: true}),
 				workingRelease,
 			},
 			wantOutput: " 0 warnings",
@@ -75,7 +78,7 @@ func TestARepairUsesTheHistoryOnlyForTheBrokenPart(t *testing.T) {
 			revisions: []Files{
 				workingRelease,
 				workingRelease.With(unknownChartSource),
-				releaseWithTemplate(revision{broken: true}),
+				helmReleaseAt(revision{broken: true}),
 				workingRelease,
 			},
 			wantExitCode: 2,
@@ -107,9 +110,9 @@ func TestARepairUsesTheHistoryOnlyForTheBrokenPart(t *testing.T) {
 func TestTheDiffOfARepairStartsAtTheLastCommitThatWorked(t *testing.T) {
 	t.Parallel()
 	revisions := []Files{
-		overlayWithPatch(revision{manifests: EmptyConfigMap("old")}),
-		overlayWithPatch(revision{broken: true}),
-		overlayWithPatch(revision{manifests: EmptyConfigMap("new")}),
+		kustomizationAt(revision{manifests: EmptyConfigMap("old")}),
+		kustomizationAt(revision{broken: true}),
+		kustomizationAt(revision{manifests: EmptyConfigMap("new")}),
 	}
 
 	output, exitCode := runAfterCommits(t, "diff", revisions)

@@ -9,16 +9,18 @@ import (
 )
 
 // The cluster runs the last commit that works, so a repair gets the verdict that it would get right after that commit.
+// Every history is tried with every way to break a commit. Exit code 1 refuses the change, and 2 says that it could not
+// be checked.
 func TestARepairIsComparedWithTheLastCommitThatWorked(t *testing.T) {
 	failures := []struct {
 		name  string
 		files func(revision) Files
 	}{
-		{"failing patch", overlayWithPatch},
-		{"missing file", overlayWithMissingFile},
-		{"failing root", rootWithPatch},
-		{"failing template", releaseWithTemplate},
-		{"unreadable file under Argo CD", argoDirectory},
+		{"failing patch", kustomizationAt},
+		{"missing file", fileListAt},
+		{"failing root", fluxRootAt},
+		{"failing template", helmReleaseAt},
+		{"unreadable file under Argo CD", applicationAt},
 	}
 
 	withClaim := revision{manifests: dataClaim}
@@ -103,38 +105,38 @@ func (r revision) ifBroken(text string) string {
 	return ""
 }
 
-// overlayWithPatch is a Kustomization that a patch can break.
-func overlayWithPatch(r revision) Files {
+// kustomizationAt is a Kustomization that a patch can break.
+func kustomizationAt(r revision) Files {
 	return FluxApps{Spec: "prune: true", Manifests: r.manifests}.Files().With(Files{
 		"apps/kustomization.yaml": "resources: [all.yaml]" + r.ifBroken(failingPatch),
 	})
 }
 
-// overlayWithMissingFile is a Kustomization that a missing file can break.
-func overlayWithMissingFile(r revision) Files {
+// fileListAt is a Kustomization that a missing file can break.
+func fileListAt(r revision) Files {
 	return FluxApps{Spec: "prune: true", Manifests: r.manifests}.Files().With(Files{
 		"apps/kustomization.yaml": "resources: [all.yaml" + r.ifBroken(", gone.yaml") + "]",
 	})
 }
 
-// rootWithPatch is a root Kustomization that a patch can break.
-func rootWithPatch(r revision) Files {
+// fluxRootAt is a root Kustomization that a patch can break.
+func fluxRootAt(r revision) Files {
 	return FluxApps{Spec: "prune: true"}.Files().With(Files{
 		"clusters/prod/data.yaml":          EmptyConfigMap("root") + r.manifests,
 		"clusters/prod/kustomization.yaml": "resources: [sync.yaml, apps.yaml, data.yaml]" + r.ifBroken(failingPatch),
 	})
 }
 
-// releaseWithTemplate is a HelmRelease that its template can break.
-func releaseWithTemplate(r revision) Files {
+// helmReleaseAt is a HelmRelease that its template can break.
+func helmReleaseAt(r revision) Files {
 	return FluxRelease{
 		Template:      EmptyConfigMap("web") + r.manifests + r.ifBroken(`{{ fail "no" }}`),
 		WithNamespace: true,
 	}.Files()
 }
 
-// argoDirectory is an Application that invalid YAML can break.
-func argoDirectory(r revision) Files {
+// applicationAt is an Application that invalid YAML can break.
+func applicationAt(r revision) Files {
 	return ArgoApps{Manifests: EmptyConfigMap("web") + r.manifests}.Files().With(Files{
 		"apps/more.yaml": EmptyConfigMap("more") + r.ifBroken("a: ["),
 	})

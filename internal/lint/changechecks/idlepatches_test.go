@@ -91,7 +91,7 @@ func TestAPatchThatStopsSelectingItsTargetGetsAWarning(t *testing.T) {
 			Name:         "warns of a patch in a Flux Kustomization",
 			Files:        FluxApps{Spec: patchFor("web"), Manifests: renamedTarget}.Files(),
 			WantFindings: []string{"warning ReferenceMissing"},
-			WantOutput:   "clusters/prod/apps.yaml:",
+			WantOutput:   "clusters/prod/apps.yaml:", // The file with the patch.
 		},
 		{
 			Name: "accepts a shared patch that still has a target in another build",

@@ -26,7 +26,7 @@ func TestAnUpgradeThatNeedsANewInstallHookGetsAWarning(t *testing.T) {
 				WithNamespace: true,
 			}.Files(),
 			WantFindings: []string{"warning ReferenceMissing"},
-			WantOutput:   "is an install hook",
+			WantOutput:   "ConfigMap web/settings is an install hook",
 		},
 		{
 			Name: "warns of a new key in an install hook",

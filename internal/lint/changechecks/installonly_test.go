@@ -13,7 +13,7 @@ func TestAnUpgradeWarnsOfANeededObjectThatOnlyTheInstallRenders(t *testing.T) {
 		Name:    "server",
 		PodSpec: "volumes: [{name: s, configMap: {name: settings}}]",
 	}.YAML()
-	changedValues := "values: {a: " + Changed("1", "2") + "}"
+	changedValues := "values: {a: " + Changed("1", "2") + "}" // Starts an upgrade, though no template needs the value.
 	settings := Object{Kind: "ConfigMap", Name: "settings"}.YAML()
 	keptSettings := Object{Kind: "ConfigMap", Name: "settings", Annotations: helmKeepPolicy}.YAML()
 
@@ -25,7 +25,7 @@ func TestAnUpgradeWarnsOfANeededObjectThatOnlyTheInstallRenders(t *testing.T) {
 				Spec:     changedValues,
 			}.Files(),
 			WantFindings: []string{"warning ReferenceMissing"},
-			WantOutput:   "only at install",
+			WantOutput:   "the chart renders ConfigMap web/settings only at install",
 		},
 		{
 			Name: "accepts a mounted ConfigMap with the keep policy",

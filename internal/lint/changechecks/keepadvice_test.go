@@ -7,7 +7,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The advice of a finding keeps its data by itself, whatever is done about the other findings.
+// The advice of a finding keeps its data by itself, whatever is done about the other findings. The advice is a list of
+// steps that end in semicolons, so [^;]+ matches the rest of one step. The hint "to accept" follows the last step.
 func TestAdviceOnALossKeepsEverythingThatTheDataNeeds(t *testing.T) {
 	deploymentThatUnmounts := strings.Replace(
 		PodOwner{

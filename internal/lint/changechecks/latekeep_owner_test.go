@@ -6,17 +6,19 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// An owner can read the commit before it gets the spec that stops its deletions.
+// An owner can read the commit before it gets the spec that stops its deletions. The spec comes from the owner's
+// parent, which applies the same commit at its own pace. Every case removes a claim.
 func TestStoppingDeletionsInTheCommitThatRemovesAClaimIsTooLate(t *testing.T) {
 	removeClaimFromApplication := func(spec string) Files {
 		return ArgoRelease{Template: EmptyConfigMap("web") + Removed(dataClaim), Spec: spec}.Files()
 	}
+	// With ssa: IfNotPresent, the parent never updates this Kustomization, so "prune: false" does not arrive.
 	noLongerUpdated := Object{
 		APIVersion: "kustomize.toolkit.fluxcd.io/v1",
 		Kind:       "Kustomization",
 		Name:       "apps",
 		Namespace:  "flux-system",
-		Metadata:   Added(annotations(fluxIfNotPresent)),
+		Metadata:   Added(annotations(fluxNeverUpdates)),
 		Body: "spec: {interval: 1m, path: ./apps, sourceRef: {kind: GitRepository, name: flux-system}, prune: " +
 			Changed("true", "false") + "}",
 	}.YAML()
@@ -88,7 +90,7 @@ func TestStoppingDeletionsInTheCommitThatRemovesAClaimIsTooLate(t *testing.T) {
 				WithNamespace: true,
 			}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "stays suspended",
+			WantOutput:   "unless HelmRelease web/web stays suspended",
 		},
 	})
 }
@@ -100,7 +102,7 @@ func TestAnObjectThatFluxNeverUpdatesMustBeAnnotatedByHand(t *testing.T) {
 	RunCases(t, []Case{
 		{
 			Name:         "refuses the removal, and gives the kubectl command",
-			Files:        FluxApps{Spec: "prune: true", Manifests: Removed(annotatedClaim(fluxIfNotPresent))}.Files(),
+			Files:        FluxApps{Spec: "prune: true", Manifests: Removed(annotatedClaim(fluxNeverUpdates))}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
 			WantMatch:    "set it by hand too[^;]*" + command,
@@ -109,7 +111,7 @@ func TestAnObjectThatFluxNeverUpdatesMustBeAnnotatedByHand(t *testing.T) {
 			Name: "accepts the removal once pruning is disabled",
 			Files: FluxApps{
 				Spec:      "prune: true",
-				Manifests: Removed(annotatedClaim(fluxIfNotPresent + ", " + fluxPruneDisabled)),
+				Manifests: Removed(annotatedClaim(fluxNeverUpdates + ", " + fluxPruneDisabled)),
 			}.Files(),
 		},
 	})

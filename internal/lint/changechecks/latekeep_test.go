@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Each setting makes an owner annotate its objects so that they stay.
-// It protects only the objects that it has reached.
+// Each setting makes an owner annotate its objects so that they stay. It protects only the objects that it has reached.
+// A claim that the same commit removes is never applied again, and so never gets the annotation.
 func TestAKeepAnnotationMustArriveBeforeTheRemoval(t *testing.T) {
 	tests := []struct {
 		name    string

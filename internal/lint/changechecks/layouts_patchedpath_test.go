@@ -7,8 +7,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A Kustomization without a path would apply the whole repository, even tools/lint.yaml, which is no manifest. Only
-// the path that a patch gives it counts, so the removed claim is the only finding.
+// A Kustomization without a path would apply the whole repository, even tools/lint.yaml, which is no manifest. Only the
+// path that a patch gives it counts, so the removed claim is the only finding.
 func TestAKustomizationAppliesThePathThatAPatchGivesIt(t *testing.T) {
 	const pathPatch = `patches: [{target: {name: apps}, patch: '[{"op": "add", "path": "/spec/path", ` +
 		`"value": "./apps"}]'}]`

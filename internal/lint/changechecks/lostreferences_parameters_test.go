@@ -1,7 +1,6 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
@@ -115,18 +114,18 @@ func TestRemovingTheParameterOfAnAdmissionPolicyIsReported(t *testing.T) {
 				kustomizationSpec: "prune: true",
 			}),
 			WantFindings: []string{"warning ReferenceMissing"},
-			WantOutput:   "denies every request",
+			WantOutput:   "the API server denies every request that the binding covers",
 		},
 		{
 			Name: "warns if the binding allows requests without its parameter",
 			Files: clusterWith(binding{
 				resource:          "deployments",
-				paramRef:          strings.Replace(byName, "Deny", "Allow", 1),
+				paramRef:          "name: limits, namespace: web, parameterNotFoundAction: Allow",
 				manifests:         Removed(EmptyConfigMap("limits")),
 				kustomizationSpec: "prune: true",
 			}),
 			WantFindings: []string{"warning ReferenceMissing"},
-			WantOutput:   "checks nothing",
+			WantOutput:   "the policy checks nothing",
 		},
 		{
 			Name: "accepts a parameter that was never in Git",

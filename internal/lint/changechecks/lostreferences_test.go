@@ -1,13 +1,13 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A new Deployment mounts the ConfigMap till-settings, which no file has. It might come from an OCI artifact.
+// A new Deployment mounts the ConfigMap till-settings, which no file has. It might come from an OCI artifact. The
+// artifact cannot be read, so its Kustomization's name and namespace decide whether the warning is dropped.
 func TestAnUnbuiltKustomizationExcusesOnlyTheObjectsThatItLikelyProvides(t *testing.T) {
 	deploymentMounting := func(name, configMap string) string {
 		return PodOwner{
@@ -21,11 +21,9 @@ func TestAnUnbuiltKustomizationExcusesOnlyTheObjectsThatItLikelyProvides(t *test
 	type kustomization struct{ name, spec, moreApps string }
 	// besideArtifact adds that Deployment to a cluster with a Kustomization that cannot be built.
 	besideArtifact := func(k kustomization) Files {
-		vendor := strings.Replace(
-			Kustomization{Name: k.name, Path: "./deploy", Spec: "prune: true, " + k.spec}.YAML(),
-			"GitRepository, name: flux-system",
-			"OCIRepository, name: artifact",
-			1,
+		vendor := withOCISource(
+			Kustomization{Name: k.name, Path: "./deploy", Spec: "prune: true, " + k.spec},
+			"artifact",
 		) +
 			Object{
 				APIVersion: "source.toolkit.fluxcd.io/v1",
@@ -67,6 +65,7 @@ func TestAnUnbuiltKustomizationExcusesOnlyTheObjectsThatItLikelyProvides(t *test
 			Files: besideArtifact(kustomization{name: "configs"}),
 		},
 		{
+			// The unchanged Deployment worker also mounts a ConfigMap that no file has.
 			Name:  "accepts the change if other ConfigMaps already come from outside",
 			Files: besideArtifact(kustomization{name: "snapshots", moreApps: deploymentMounting("worker", "outside")}),
 		},

@@ -16,9 +16,7 @@ func TestAnOwnerThatOutlivesItsFilesGetsAWarning(t *testing.T) {
 		{
 			Name: "warns of the removal of the only Flux root",
 			Files: Files{
-				Changed("clusters/prod/sync.yaml", "clusters/gone/sync.yaml"): Removed(
-					FluxBootstrap("prod") + dataClaim,
-				),
+				inRemovedFolder("clusters/prod/sync.yaml"): Removed(FluxBootstrap("prod") + dataClaim),
 				"apps/all.yaml": EmptyConfigMap("a"),
 			},
 			WantFindings: []string{"warning SpecNotApplied"},
@@ -27,7 +25,7 @@ func TestAnOwnerThatOutlivesItsFilesGetsAWarning(t *testing.T) {
 		{
 			Name: "warns of the removal of the only Argo CD root",
 			Files: Files{
-				Changed("apps/all.yaml", "gone/all.yaml"): Removed(
+				inRemovedFolder("apps/all.yaml"): Removed(
 					Application{
 						Name:     "root",
 						Metadata: ResourcesFinalizer,
@@ -59,7 +57,8 @@ func TestAnOwnerThatOutlivesItsFilesGetsAWarning(t *testing.T) {
 	})
 }
 
-// The root no longer finds its folder, but the Kustomization apps still applies every commit.
+// The root no longer finds its folder, but the Kustomization apps still applies every commit. The folder is renamed
+// while spec.path stays clusters/prod. Exit code 2 says that the check is incomplete.
 func TestChildrenKeepPruningWhileTheirRootFails(t *testing.T) {
 	renameRootFolder := func(appsSpec, manifests string) Files {
 		return Files{

@@ -1,7 +1,6 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
@@ -14,7 +13,7 @@ func TestAHandoverBetweenApplicationsIsDataLoss(t *testing.T) {
 		otherElement = "{id: other}, "
 	)
 	moveClaimTo := func(newOwner string) Files {
-		return argoRootWithFolders{
+		return argoRootWithClaimInWeb{
 			RootSpec:  AutomatedPrune,
 			Manifests: Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML() + newOwner,
 		}.Files().With(Files{
@@ -34,14 +33,14 @@ func TestAHandoverBetweenApplicationsIsDataLoss(t *testing.T) {
 		},
 		{
 			Name:         "refuses a claim that moves to another cluster",
-			Files:        moveClaimTo(strings.Replace(newOwner, "in-cluster", "edge", 1)),
+			Files:        moveClaimTo(withDestination(newOwner, "name: edge")),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is removed",
+			WantOutput:   "web/data is deleted with the data on its volume: it is removed",
 		},
 		{
 			Name: "refuses an Application that moves to another set",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec: AutomatedPrune,
 				Manifests: applicationSet{Name: "a", Elements: otherElement + Removed(webElement)}.YAML() +
 					applicationSet{Name: "b", Elements: Added(webElement)}.YAML(),
@@ -52,7 +51,7 @@ func TestAHandoverBetweenApplicationsIsDataLoss(t *testing.T) {
 		},
 		{
 			Name: "refuses an Application that moves out of a set",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec: AutomatedPrune,
 				Manifests: applicationSet{Name: "a", Elements: otherElement + Removed(webElement)}.YAML() +
 					Added(Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML()),
@@ -63,7 +62,7 @@ func TestAHandoverBetweenApplicationsIsDataLoss(t *testing.T) {
 		},
 		{
 			Name: "refuses an Application that moves into a set",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec: AutomatedPrune,
 				Manifests: applicationSet{Name: "a", Elements: otherElement + Added(webElement)}.YAML() +
 					Removed(Application{
@@ -92,10 +91,11 @@ func TestAHandoverBetweenApplicationsIsDataLoss(t *testing.T) {
 			WantOutput:   "argocd/a applies this commit before it is removed",
 		},
 		{
+			// No Application applies claim.yaml, so some other tool may prune the claim.
 			Name:         "warns of the removal of a copy with no known owner",
 			Files:        ArgoApps{Manifests: dataClaim}.Files().With(Files{"claim.yaml": Removed(dataClaim)}),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "does not prune",
+			WantOutput:   "unless the tool that applies it does not prune",
 		},
 	})
 }

@@ -6,7 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The old owner prunes a claim that moves, unless the new owner has taken it over by then.
+// The old owner prunes a claim that moves, unless the new owner has taken it over by then. Only dependsOn ensures that
+// order, and only if the old owner's spec had it before the commit.
 func TestAClaimMovesSafelyOnlyToAKustomizationThatAppliesFirst(t *testing.T) {
 	type move struct{ oldOwnerSpec, newOwner string }
 	// moveClaim moves a claim from the Kustomization apps to the folder storage.
@@ -41,7 +42,7 @@ func TestAClaimMovesSafelyOnlyToAKustomizationThatAppliesFirst(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "nothing ensures",
+			WantOutput:   "nothing ensures that Kustomization flux-system/storage takes it over first",
 		},
 		{
 			Name:         "refuses a move to a dependent",
@@ -55,14 +56,14 @@ func TestAClaimMovesSafelyOnlyToAKustomizationThatAppliesFirst(t *testing.T) {
 			Files:        moveClaim(move{newOwner: storageWithSpec("suspend: true")}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "by itself",
+			WantOutput:   "the new owner does not apply the commit by itself",
 		},
 		{
 			Name:         "refuses a move to a new Kustomization",
 			Files:        moveClaim(move{newOwner: Added(storageWithSpec(""))}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "does not exist yet",
+			WantOutput:   "the new owner does not exist yet",
 		},
 		{
 			Name: "refuses a move to a new Kustomization even if the old owner waits for the root",
@@ -72,7 +73,7 @@ func TestAClaimMovesSafelyOnlyToAKustomizationThatAppliesFirst(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "nothing ensures",
+			WantOutput:   "nothing ensures that Kustomization flux-system/storage takes it over first",
 		},
 		{
 			Name: "refuses a move to a Kustomization that first needs a new path",
@@ -85,7 +86,7 @@ func TestAClaimMovesSafelyOnlyToAKustomizationThatAppliesFirst(t *testing.T) {
 			}).With(Files{"empty/all.yaml": EmptyConfigMap("storage")}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "new spec",
+			WantOutput:   "the new owner does not have its new spec yet",
 		},
 	})
 }

@@ -6,8 +6,9 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A claim moves from the Kustomization apps to storage.
-// Each of them may apply the commit with its old or its new spec.
+// A claim moves from the Kustomization apps to storage. Each of them may apply the commit with its old or its new spec.
+// The claim survives only if storage adopts it before apps prunes it. dependsOn makes a Kustomization wait until the
+// other has applied the commit. Both get their specs from flux-system, so waiting for that rules out the old spec.
 func TestAHandoverIsSafeOnlyIfEveryOrderOfSpecsKeepsTheClaim(t *testing.T) {
 	type move struct{ appsSpec, newOwner string }
 	moveClaim := func(m move) Files {
@@ -41,6 +42,7 @@ func TestAHandoverIsSafeOnlyIfEveryOrderOfSpecsKeepsTheClaim(t *testing.T) {
 	storageWithSpec := func(spec string) string {
 		return Kustomization{Name: "storage", Path: "./storage", Spec: "prune: true, " + spec}.YAML()
 	}
+	// With its old path, storage becomes ready without adopting the claim.
 	storageWithNewPath := func(spec string) string {
 		return Kustomization{
 			Name: "storage",
@@ -62,7 +64,7 @@ func TestAHandoverIsSafeOnlyIfEveryOrderOfSpecsKeepsTheClaim(t *testing.T) {
 			Files:        moveClaim(move{appsSpec: "dependsOn: [{name: storage}]", newOwner: storageWithNewPath("")}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "takes it over first",
+			WantOutput:   "nothing ensures that Kustomization flux-system/storage takes it over first",
 		},
 		{
 			Name: "accepts a dependency that never runs with its old path",
@@ -83,14 +85,14 @@ func TestAHandoverIsSafeOnlyIfEveryOrderOfSpecsKeepsTheClaim(t *testing.T) {
 			Files:        moveByNewPath(pathChange{newOwner: Added(storageWithSpec(""))}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "takes it over first",
+			WantOutput:   "nothing ensures that Kustomization flux-system/storage takes it over first",
 		},
 		{
 			Name:         "refuses a new owner that the change suspends",
 			Files:        moveClaim(move{newOwner: storageWithSpec(Added("suspend: true"))}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "takes it over first",
+			WantOutput:   "nothing ensures that Kustomization flux-system/storage takes it over first",
 		},
 		{
 			Name:         "refuses a new owner whose old spec waits for the old owner",
@@ -100,11 +102,12 @@ func TestAHandoverIsSafeOnlyIfEveryOrderOfSpecsKeepsTheClaim(t *testing.T) {
 			WantOutput:   "depends on the old one",
 		},
 		{
+			// The old spec does not wait, so storage may still come first, but nothing ensures it.
 			Name:         "refuses a new owner whose new spec waits for the old owner",
 			Files:        moveClaim(move{newOwner: storageWithSpec(Added("dependsOn: [{name: apps}]"))}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "takes it over first",
+			WantOutput:   "nothing ensures that Kustomization flux-system/storage takes it over first",
 		},
 		{
 			Name:         "refuses an added owner that waits for the old owner",

@@ -64,7 +64,7 @@ func TestAMoveThatTheNewOwnerMayNotTakeOverInTimeIsDataLoss(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is removed",
+			WantOutput:   "web/data is deleted with the data on its volume: it is removed",
 		},
 		{
 			Name:         "refuses a removal from one of two owners",
@@ -81,7 +81,7 @@ func TestAMoveThatTheNewOwnerMayNotTakeOverInTimeIsDataLoss(t *testing.T) {
 			}.Files().With(Files{"apps/claim.yaml": Added(dataClaim)}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "no longer renders it",
+			WantOutput:   "the release no longer renders it",
 		},
 	})
 }

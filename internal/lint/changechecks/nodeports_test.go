@@ -40,9 +40,10 @@ func TestAServiceCannotTakeANodePortThatIsStillInUse(t *testing.T) {
 			Name:         "warns of a rename without pruning",
 			Files:        FluxApps{Spec: "prune: false", Manifests: renamedService}.Files(),
 			WantFindings: []string{"warning UpdateRefused"},
-			WantOutput:   "not pruned",
+			WantOutput:   "nodePort 30080 is taken by Service web/a, which is not pruned",
 		},
 		{
+			// Flux applies nothing unless the dry run of every object passes.
 			Name: "refuses a port that is handed on within one Kustomization",
 			Files: FluxApps{
 				Spec:      "prune: true",
@@ -50,27 +51,29 @@ func TestAServiceCannotTakeANodePortThatIsStillInUse(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "is not updated",
+			WantOutput:   "nodePort 30080 is taken by Service web/a, which is not updated while this one is refused",
 		},
 		{
 			Name:         "refuses a port that another Service keeps",
 			Files:        TwoKustomizations{ManifestsA: serviceA, ManifestsB: newServiceB}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "which keeps it",
+			WantOutput:   "nodePort 30080 is taken by Service web/a, which keeps it",
 		},
 		{
 			Name:         "refuses two new Services with one port",
 			Files:        TwoKustomizations{ManifestsA: Added(serviceA), ManifestsB: newServiceB}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "which keeps it",
+			WantOutput:   "nodePort 30080 is taken by Service web/a, which keeps it",
 		},
 		{
+			// b fails at first, and succeeds on a retry once a has pruned its Service.
 			Name:  "accepts a port that an unrelated Kustomization frees",
 			Files: TwoKustomizations{ManifestsA: Removed(serviceA), ManifestsB: newServiceB}.Files(),
 		},
 		{
+			// a waits for b, which cannot succeed until a has pruned its Service.
 			Name: "refuses a port that a dependent Kustomization frees",
 			Files: TwoKustomizations{
 				SpecA:      "dependsOn: [{name: b}]",

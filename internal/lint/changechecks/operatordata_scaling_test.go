@@ -47,14 +47,14 @@ func TestScalingDownAStatefulSetThatDeletesItsClaimsIsDataLoss(t *testing.T) {
 			Name:         "warns of a return to the default number",
 			Files:        FluxApps{Spec: "prune: true", Manifests: statefulSet(Removed("replicas: 3"))}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "autoscaler",
+			WantOutput:   "unless an autoscaler has taken over spec.replicas",
 		},
 		{
 			Name:         "refuses a new first ordinal",
 			Files:        FluxApps{Spec: "prune: true", Manifests: statefulSet(Added("ordinals: {start: 1}"))}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "spec.ordinals",
+			WantOutput:   "spec.ordinals: StatefulSet web/db is scaled down",
 		},
 		{
 			Name: "accepts a new first ordinal without pods",
@@ -92,7 +92,7 @@ func TestScalingDownAStatefulSetThatDeletesItsClaimsIsDataLoss(t *testing.T) {
 				"apps/all.yaml": scaledDown,
 			},
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "autoscaler",
+			WantOutput:   "unless an autoscaler has taken over spec.replicas",
 		},
 	})
 }

@@ -39,7 +39,8 @@ func TestAdviceSyncsTheSuccessorOfARenamedApplication(t *testing.T) {
 			}.YAML())),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantMatch:    "on PersistentVolumeClaim web/data: [^;]+; to accept",
+			// No further step stands between the annotation and the closing hint "to accept".
+			WantMatch: "on PersistentVolumeClaim web/data: [^;]+; to accept",
 		},
 	})
 }

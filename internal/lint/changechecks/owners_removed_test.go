@@ -17,6 +17,7 @@ func TestAProtectedKustomizationThatLosesItsFilesGetsAWarning(t *testing.T) {
 				Path: "./apps",
 				Spec: "prune: true",
 			})),
+			// The empty text drops the file that FluxApps would write.
 			"apps/all.yaml":                          "",
 			Changed("apps/all.yaml", "new/all.yaml"): EmptyConfigMap("a"),
 			"apps/kustomization.yaml":                "resources: [all.yaml]",
@@ -34,7 +35,7 @@ func TestAnOwnerRemovedWithItsFolderGetsAWarningOnlyIfItKeepsRunning(t *testing.
 	RunCases(t, []Case{
 		{
 			Name: "warns of an Application with Prune=false",
-			Files: argoRootWithFolders{
+			Files: argoRootWithClaimInWeb{
 				RootSpec: AutomatedPrune,
 				Manifests: Removed(Application{
 					Name:        "old",

@@ -10,6 +10,7 @@ import (
 func TestAForcedOrHookClaimIsLostOnlyIfTheLiveClaimIsDeleted(t *testing.T) {
 	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
 		{
+			// Argo CD also obeys the options of the live object. The class is immutable, so Force recreates the claim.
 			Name: "refuses a new class while the live claim still has Force=true",
 			Files: ArgoApps{
 				Manifests: Claim{
@@ -20,7 +21,7 @@ func TestAForcedOrHookClaimIsLostOnlyIfTheLiveClaimIsDeleted(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "force",
+			WantOutput:   "the force setting then deletes it",
 		},
 		{
 			Name: "accepts a claim that becomes a hook that is deleted only on failure",
@@ -38,6 +39,7 @@ func TestAForcedOrHookClaimIsLostOnlyIfTheLiveClaimIsDeleted(t *testing.T) {
 			}.Files(),
 		},
 		{
+			// Helm deletes only an earlier hook of the same name.
 			Name: "accepts a hook claim with a new name in each revision",
 			Files: FluxRelease{
 				Template: Claim{
@@ -50,7 +52,8 @@ func TestAForcedOrHookClaimIsLostOnlyIfTheLiveClaimIsDeleted(t *testing.T) {
 	})
 }
 
-// The HelmRelease web renders a claim, and the HelmRelease next does not.
+// The HelmRelease web renders a claim, and the HelmRelease next does not. If next gets the same releaseName, it
+// upgrades that Helm release with its own values, which deletes the claim.
 func TestASecondHelmReleaseDeletesDataOnlyIfItTakesOverTheRelease(t *testing.T) {
 	uninstallsOnFailure := "upgrade: {remediation: {strategy: uninstall, remediateLastFailure: true}}\n" +
 		"  values: {claim: true, a: " + Changed("1", "2") + "}"
@@ -64,7 +67,7 @@ func TestASecondHelmReleaseDeletesDataOnlyIfItTakesOverTheRelease(t *testing.T) 
 			}.Files().With(Files{"apps/next.yaml": HelmRelease{Name: "next", Spec: Added("releaseName: web")}.YAML()}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "replaces that release",
+			WantOutput:   "has the release name of HelmRelease web/web, and replaces that release",
 		},
 		{
 			Name: "refuses a new HelmRelease that takes the name of a removed one",

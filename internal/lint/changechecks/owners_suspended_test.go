@@ -12,6 +12,7 @@ func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
 
 	type chain struct{ appsSpec, parentSpec, childPath string }
 	// nested returns a cluster in which apps applies parent, and parent applies child.
+	// The folder old has the claim, and the folder new does not.
 	nested := func(c chain) Files {
 		return FluxApps{
 			Spec:      "prune: true, " + c.appsSpec,
@@ -30,7 +31,7 @@ func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
 			Name:         "warns of a new path below a suspended parent",
 			Files:        nested(chain{parentSpec: "suspend: true", childPath: toFolderWithoutClaim}),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "parent stays suspended",
+			WantOutput:   "unless Kustomization flux-system/parent stays suspended",
 		},
 		{
 			Name:         "refuses a new path if the parent is resumed",
@@ -39,6 +40,7 @@ func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
+			// The parent may apply the commit before its suspension arrives.
 			Name:         "refuses a new path if the same commit suspends the parent",
 			Files:        nested(chain{parentSpec: Added("suspend: true"), childPath: toFolderWithoutClaim}),
 			WantExitCode: 1,
@@ -52,9 +54,10 @@ func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
 				childPath:  toFolderWithoutClaim,
 			}),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "apps stays suspended",
+			WantOutput:   "unless Kustomization flux-system/apps stays suspended",
 		},
 		{
+			// The parent still reads Git by itself, and hands the new path on.
 			Name:         "refuses a new path if only the grandparent is suspended",
 			Files:        nested(chain{appsSpec: "suspend: true", childPath: toFolderWithoutClaim}),
 			WantExitCode: 1,
@@ -86,7 +89,7 @@ func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
 				}.YAML(),
 			}),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "apps stays suspended",
+			WantOutput:   "unless Kustomization flux-system/apps stays suspended",
 		},
 	})
 }

@@ -1,6 +1,7 @@
 package changechecks_test
 
 import (
+	"slices"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
@@ -45,28 +46,22 @@ func TestTheDefaultProjectKeepsWhatItsManifestOmits(t *testing.T) {
 		{
 			Name:         "warns only of the repository if sourceRepos is set",
 			Files:        newApplicationIn(project{name: "default", spec: "sourceRepos: [other]"}),
-			WantFindings: []string{"warning ProjectViolated", "warning ProjectViolated"},
-			WantOutput:   "fleet.git is not permitted",
+			WantFindings: projectWarnings(2), // One for each of the Applications root and web.
+			WantOutput:   "https://git.example.com/fleet.git is not permitted by AppProject default",
 			WantNoMatch:  "(in-cluster|k8s.io) is not permitted",
 		},
 		{
-			Name:  "warns only of the destination if destinations is empty",
-			Files: newApplicationIn(project{name: "default", spec: "destinations: []"}),
-			WantFindings: []string{
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-			},
-			WantOutput:  "in-cluster is not permitted",
-			WantNoMatch: "(git|k8s.io) is not permitted",
+			Name:         "warns only of the destination if destinations is empty",
+			Files:        newApplicationIn(project{name: "default", spec: "destinations: []"}),
+			WantFindings: projectWarnings(5), // Two destinations, and the namespaces of the root's three objects.
+			WantOutput:   "in-cluster is not permitted",
+			WantNoMatch:  "(git|k8s.io) is not permitted",
 		},
 		{
 			Name:         "warns only of the kind if the whitelist is null",
 			Files:        newApplicationIn(project{name: "default", spec: "clusterResourceWhitelist: null"}),
 			WantFindings: []string{"warning ProjectViolated"},
-			WantOutput:   "k8s.io is not permitted",
+			WantOutput:   "ClusterRole.rbac.authorization.k8s.io is not permitted by AppProject default",
 			WantNoMatch:  "(git|in-cluster) is not permitted",
 		},
 		{
@@ -76,7 +71,7 @@ func TestTheDefaultProjectKeepsWhatItsManifestOmits(t *testing.T) {
 				spec: "clusterResourceBlacklist: [{group: '*', kind: '*'}]",
 			}),
 			WantFindings: []string{"warning ProjectViolated"},
-			WantOutput:   "k8s.io is not permitted",
+			WantOutput:   "ClusterRole.rbac.authorization.k8s.io is not permitted by AppProject default",
 		},
 		{
 			Name: "warns of an empty spec that replaces the project",
@@ -84,17 +79,8 @@ func TestTheDefaultProjectKeepsWhatItsManifestOmits(t *testing.T) {
 				name:     "default",
 				metadata: annotations(syncOptions("Replace=true")),
 			}),
-			WantFindings: []string{
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-				"warning ProjectViolated",
-			},
-			WantOutput: "fleet.git is not permitted",
+			WantFindings: projectWarnings(8), // Two repositories, two destinations, three namespaces and one kind.
+			WantOutput:   "https://git.example.com/fleet.git is not permitted by AppProject default",
 		},
 		{
 			Name: "warns of an empty spec in another project",
@@ -108,7 +94,7 @@ func TestTheDefaultProjectKeepsWhatItsManifestOmits(t *testing.T) {
 						"source: {repoURL: https://git.example.com/fleet.git, path: web}}",
 				}.YAML()),
 			}),
-			WantFindings: []string{"warning ProjectViolated", "warning ProjectViolated", "warning ProjectViolated"},
+			WantFindings: projectWarnings(3), // The repository, the destination and the ClusterRole.
 			WantOutput:   "fleet.git is not permitted by AppProject shop",
 		},
 		{
@@ -121,7 +107,7 @@ func TestTheDefaultProjectKeepsWhatItsManifestOmits(t *testing.T) {
 			Name:         "warns of a removed list that was empty",
 			Files:        newApplicationIn(project{name: "default", spec: Removed("sourceRepos: []")}),
 			WantFindings: []string{"warning ProjectViolated"},
-			WantOutput:   "loses sourceRepos",
+			WantOutput:   "AppProject argocd/default loses sourceRepos",
 		},
 		{
 			Name: "warns of a list removed with server-side apply",
@@ -131,9 +117,10 @@ func TestTheDefaultProjectKeepsWhatItsManifestOmits(t *testing.T) {
 				spec:     Removed("sourceRepos: ['https://**']"),
 			}),
 			WantFindings: []string{"warning ProjectViolated"},
-			WantOutput:   "loses sourceRepos",
+			WantOutput:   "AppProject argocd/default loses sourceRepos",
 		},
 		{
+			// The manifest had the value that Argo CD set, so both own the field and it stays.
 			Name: "accepts a list removed with server-side apply that Argo CD still owns",
 			Files: newApplicationIn(project{
 				name:     "default",
@@ -148,4 +135,9 @@ func TestTheDefaultProjectKeepsWhatItsManifestOmits(t *testing.T) {
 			WantNoMatch: "ProjectViolated",
 		},
 	})
+}
+
+// projectWarnings returns that many ProjectViolated warnings.
+func projectWarnings(count int) []string {
+	return slices.Repeat([]string{"warning ProjectViolated"}, count)
 }

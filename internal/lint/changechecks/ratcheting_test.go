@@ -7,13 +7,19 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Since Kubernetes 1.30,
-// the API server accepts an invalid value that an update leaves as it is (validation ratcheting).
+// Since Kubernetes 1.30, the API server accepts an invalid value that an update leaves as it is (validation
+// ratcheting).
 func TestAStricterCRDOnlyWarnsOfValuesThatAreAlreadyStored(t *testing.T) {
 	stricterCRD := DiskCRD{
 		Group:      "example.com",
 		Properties: "tier: {type: string, enum: [a, b" + Removed(", c, d") + "]}",
 	}.YAML()
+	crdThatNowRequiresTier := strings.Replace(
+		DiskCRD{Group: "example.com", Properties: "tier: {type: string}"}.YAML(),
+		"spec: {type: object,",
+		"spec: {type: object, "+Added("required: [tier],"),
+		1,
+	)
 
 	RunCases(t, []Case{
 		{
@@ -67,14 +73,8 @@ func TestAStricterCRDOnlyWarnsOfValuesThatAreAlreadyStored(t *testing.T) {
 		{
 			Name: "warns of a missing field that becomes required",
 			Files: FluxApps{
-				Spec: "prune: true",
-				Manifests: strings.Replace(
-					DiskCRD{Group: "example.com", Properties: "tier: {type: string}"}.YAML(),
-					"spec: {type: object,",
-					"spec: {type: object, "+Added("required: [tier],"),
-					1,
-				) +
-					disk{Version: "v1", Spec: "zone: a"}.YAML(),
+				Spec:      "prune: true",
+				Manifests: crdThatNowRequiresTier + disk{Version: "v1", Spec: "zone: a"}.YAML(),
 			}.Files(),
 			WantFindings: []string{"warning FieldInvalid"},
 			WantOutput:   "a new cluster fails",

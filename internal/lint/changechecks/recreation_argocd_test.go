@@ -7,10 +7,11 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Argo CD deletes the live object that has the name of a hook, or that has Force=true and Replace=true.
+// Argo CD deletes the live object that has the name of a hook, or that has Force=true and Replace=true. Any change to
+// an Application's manifests can start a sync, and Argo CD runs Helm's install and upgrade hooks in each.
 func TestASyncLosesDataOnlyIfItRecreatesAnExistingClaim(t *testing.T) {
 	hookClaim := annotatedClaim(helmHook("pre-install,pre-upgrade"))
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 
 	RunCases(t, []Case{
 		{
@@ -21,18 +22,18 @@ func TestASyncLosesDataOnlyIfItRecreatesAnExistingClaim(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is a hook",
+			WantOutput:   "it is a hook that Argo CD deletes in every sync",
 		},
 		{
 			Name: "accepts a hook with a generated name",
 			Files: ArgoRelease{
-				Template: strings.Replace(hookClaim, "{name: data", "{generateName: data-", 1) + editedConfigMap,
+				Template: strings.Replace(hookClaim, "{name: data", "{generateName: data-", 1) + editThatStartsSync,
 				Spec:     AutomatedPrune,
 			}.Files(),
 		},
 		{
 			Name: "refuses a new Application whose hook has the name of a live claim",
-			Files: ArgoRelease{Template: hookClaim + editedConfigMap, Spec: AutomatedPrune}.Files().With(
+			Files: ArgoRelease{Template: hookClaim + editThatStartsSync, Spec: AutomatedPrune}.Files().With(
 				Files{
 					"apps/web.yaml": EmptyConfigMap("root") + Removed(annotatedClaim(syncOptions("Prune=false"))) +
 						Added(Application{Name: "web", Path: "charts/web", Spec: AutomatedPrune}.YAML()),
@@ -52,7 +53,7 @@ func TestASyncLosesDataOnlyIfItRecreatesAnExistingClaim(t *testing.T) {
 					Name:      "data",
 					Namespace: "web",
 					Metadata:  Removed(annotations(forceAndReplace)),
-				}.YAML() + editedConfigMap,
+				}.YAML() + editThatStartsSync,
 			},
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},

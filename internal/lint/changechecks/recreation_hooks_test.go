@@ -6,9 +6,10 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Helm deletes the existing claim whenever an install or an upgrade runs the hook.
+// Helm deletes the existing claim whenever an install or an upgrade runs the hook. FluxRelease has reconcileStrategy:
+// Revision, so every commit upgrades it. A new releaseName installs it anew.
 func TestAHookClaimIsLostOnlyIfHelmRunsTheHookAgain(t *testing.T) {
-	changedValues := "values: {a: " + Changed("1", "2") + "}"
+	changedValues := "values: {a: " + Changed("1", "2") + "}" // Starts an upgrade, though no template needs the value.
 	newReleaseName := Added("releaseName: shop")
 	hookClaim := annotatedClaim("helm.sh/hook: 'pre-install,pre-upgrade'")
 	deployedByVersion := func(spec string) Files {
@@ -49,7 +50,7 @@ func TestAHookClaimIsLostOnlyIfHelmRunsTheHookAgain(t *testing.T) {
 				Spec:     changedValues,
 			}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "first upgrade",
+			WantOutput:   "unless this is the first upgrade of the release",
 		},
 		{
 			Name:         "refuses a claim that becomes a hook",
@@ -73,7 +74,7 @@ func TestAHookClaimIsLostOnlyIfHelmRunsTheHookAgain(t *testing.T) {
 			Files:        FluxRelease{Template: Changed(annotatedClaim(helmKeepPolicy), hookClaim)}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "every upgrade",
+			WantOutput:   "it is a hook that Helm deletes in every upgrade",
 		},
 		{
 			Name: "refuses an install by a renamed HelmRelease",
@@ -82,7 +83,7 @@ func TestAHookClaimIsLostOnlyIfHelmRunsTheHookAgain(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "deletes in an install",
+			WantOutput:   "it is a hook that Helm deletes in an install",
 		},
 		{
 			Name: "accepts a reinstall if the hook has a random name",
@@ -98,7 +99,6 @@ func TestAHookClaimIsLostOnlyIfHelmRunsTheHookAgain(t *testing.T) {
 			}),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotCompared", "warning RecreatedOnSync"},
-			WantOutput:   "NotCompared",
 		},
 		{
 			Name: "refuses a kept claim that becomes a hook that is deleted on success",
@@ -111,7 +111,7 @@ func TestAHookClaimIsLostOnlyIfHelmRunsTheHookAgain(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "deletes in an install",
+			WantOutput:   "it is a hook that Helm deletes in an install",
 		},
 	})
 }

@@ -10,8 +10,14 @@ import (
 // Helm deletes a hook before it runs it again, and deletes an object whose name has changed.
 func TestAClaimThatHelmRecreatesIsDataLoss(t *testing.T) {
 	const installAndUpgradeHook = "helm.sh/hook: 'pre-install,pre-upgrade'"
-	changedValues := "values: {a: " + Changed("1", "2") + "}"
+	changedValues := "values: {a: " + Changed("1", "2") + "}" // Starts an upgrade, though no template needs the value.
 	hookClaim := Claim{Name: "data", Annotations: installAndUpgradeHook}.YAML()
+	hookCRD := strings.Replace(
+		DiskCRD{Group: "example.com"}.YAML(),
+		"disks.example.com",
+		"disks.example.com, annotations: {helm.sh/hook: 'pre-install,pre-upgrade'}",
+		1,
+	)
 
 	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
 		{
@@ -22,7 +28,7 @@ func TestAClaimThatHelmRecreatesIsDataLoss(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "name differs",
+			WantOutput:   "its name differs in every upgrade",
 		},
 		{
 			Name:         "refuses an upgrade of a claim that is a hook",
@@ -39,7 +45,7 @@ func TestAClaimThatHelmRecreatesIsDataLoss(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "deletes in an install",
+			WantOutput:   "it is a hook that Helm deletes in an install",
 		},
 		{
 			Name:         "warns of a new claim that is a hook",
@@ -64,13 +70,8 @@ func TestAClaimThatHelmRecreatesIsDataLoss(t *testing.T) {
 		{
 			Name: "accepts a CRD that is a hook, which Helm never deletes",
 			Files: FluxRelease{
-				Template: strings.Replace(
-					DiskCRD{Group: "example.com"}.YAML(),
-					"disks.example.com",
-					"disks.example.com, annotations: {helm.sh/hook: 'pre-install,pre-upgrade'}",
-					1,
-				),
-				Spec: changedValues,
+				Template: hookCRD,
+				Spec:     changedValues,
 			}.Files(),
 		},
 	})

@@ -48,7 +48,7 @@ func TestAChangeThatBreaksAReferenceToAServiceGetsAWarning(t *testing.T) {
 				"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: " + Changed("1.0.0", "1.0.1") + "\n",
 			}).With(Files{"apps/ingress.yaml": ingressToFront80("a")}),
 			WantFindings: []string{"warning ReferenceMissing"},
-			WantOutput:   "templates/all.yaml:4:",
+			WantOutput:   "templates/all.yaml:4:", // The line of the Service's name.
 		},
 		{
 			Name: "warns of a changed port",

@@ -109,7 +109,7 @@ func TestRemovingAnObjectThatAnotherOwnerUsesIsReported(t *testing.T) {
 			}.Files().With(Files{"c/all.yaml": settings}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DependencyMissing"},
-			WantOutput:   "a/all.yaml:9:",
+			WantOutput:   "a/all.yaml:9:", // The line of the new name.
 		},
 		{
 			Name: "warns of a removed ConfigMap that another Application mounts",
@@ -123,7 +123,7 @@ func TestRemovingAnObjectThatAnotherOwnerUsesIsReported(t *testing.T) {
 			Name:         "warns of a removed ConfigMap that another Application's chart mounts",
 			Files:        twoApplications(Removed(settings), "charts/web").With(WebChart(settingsReader)),
 			WantFindings: []string{"warning ReferenceMissing"},
-			WantOutput:   "of Application argocd/b",
+			WantOutput:   "Deployment web/server (of Application argocd/b) still uses it",
 		},
 	})
 }

@@ -1,25 +1,20 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // Flux remediates an upgrade that Helm began to apply. An earlier failure leaves the release and its claims alone.
+// Every release here has a claim, and is set to be uninstalled after a failed upgrade.
 func TestOnlyAFailureWhileApplyingAnUpgradeUninstallsTheRelease(t *testing.T) {
 	const (
-		uninstallsOnFailure = "upgrade: {remediation: {strategy: uninstall, remediateLastFailure: true}}"
-		invalidPolicy       = "never"
+		uninstallsOnFailure  = "upgrade: {remediation: {strategy: uninstall, remediateLastFailure: true}}"
+		invalidRestartPolicy = "never" // The valid spelling is Never.
 	)
-	crdWithChangedScope := strings.Replace(
-		DiskCRD{Group: "example.com"}.YAML(),
-		"Namespaced",
-		Changed("Namespaced", "Cluster"),
-		1,
-	)
-	newInvalidJob := Added(job{Name: "j", RestartPolicy: invalidPolicy}.YAML())
+	crdWithChangedScope := diskCRDWithScope(Changed("Namespaced", "Cluster"))
+	newInvalidJob := Added(job{Name: "j", RestartPolicy: invalidRestartPolicy}.YAML())
 
 	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
 		{
@@ -43,7 +38,7 @@ func TestOnlyAFailureWhileApplyingAnUpgradeUninstallsTheRelease(t *testing.T) {
 					Added(job{
 						Name:          "j",
 						Annotations:   "helm.sh/hook: pre-install",
-						RestartPolicy: invalidPolicy,
+						RestartPolicy: invalidRestartPolicy,
 					}.YAML()),
 				Spec: uninstallsOnFailure,
 			}.Files(),
@@ -56,7 +51,7 @@ func TestOnlyAFailureWhileApplyingAnUpgradeUninstallsTheRelease(t *testing.T) {
 				Spec:     uninstallsOnFailure,
 			}.Files(),
 			WantFindings: []string{"warning DataLoss", "warning UpdateRefused"},
-			WantOutput:   "upgrade succeeds",
+			WantOutput:   "unless the upgrade succeeds",
 		},
 		{
 			Name: "reports no loss for a refused CRD in the crds folder",

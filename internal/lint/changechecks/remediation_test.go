@@ -1,13 +1,13 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// With strategy: uninstall, Flux uninstalls a release whose upgrade fails, which deletes its claims.
+// With strategy: uninstall, Flux uninstalls a release whose upgrade fails, which deletes its claims. The upgrades here
+// fail because the selector of a Deployment is immutable.
 func TestRemediationByUninstallTurnsARefusedUpdateIntoDataLoss(t *testing.T) {
 	claim := Claim{Name: "data"}.YAML()
 	changedSelector := Workload{Kind: "Deployment", Name: "web", AppLabel: Changed("a", "b"), Image: "a"}.YAML()
@@ -32,7 +32,7 @@ func TestRemediationByUninstallTurnsARefusedUpdateIntoDataLoss(t *testing.T) {
 				Spec:     remediation("strategy: uninstall, retries: 1"),
 			}.Files(),
 			WantFindings: []string{"warning UpdateRefused"},
-			WantOutput:   "installs it again",
+			WantOutput:   "Flux then uninstalls the release and installs it again",
 		},
 		{
 			Name: "reports the loss if the last failure is remediated",
@@ -50,21 +50,16 @@ func TestRemediationByUninstallTurnsARefusedUpdateIntoDataLoss(t *testing.T) {
 				Spec:     remediation("strategy: " + Changed("rollback", "uninstall") + ", retries: 1"),
 			}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "apps/web.yaml:7",
+			WantOutput:   "apps/web.yaml:7", // The line of the strategy.
 		},
 	})
 }
 
 // Remediation excuses a failure only if installing the release again gets past it.
 func TestAnErrorThatRemediationCannotCureStaysAnError(t *testing.T) {
-	const invalidPolicy = "never"
-	crdWithChangedScope := strings.Replace(
-		DiskCRD{Group: "example.com"}.YAML(),
-		"Namespaced",
-		Changed("Namespaced", "Cluster"),
-		1,
-	)
-	newInvalidJob := Added(job{Name: "j", RestartPolicy: invalidPolicy}.YAML())
+	const invalidRestartPolicy = "never" // The valid spelling is Never.
+	crdWithChangedScope := diskCRDWithScope(Changed("Namespaced", "Cluster"))
+	newInvalidJob := Added(job{Name: "j", RestartPolicy: invalidRestartPolicy}.YAML())
 
 	RunCases(t, []Case{
 		{

@@ -38,7 +38,7 @@ func TestARootApplicationThatLeavesItsOwnFilesPrunesItself(t *testing.T) {
 				"apps/all.yaml":  dataClaim,
 			},
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "manual prune",
+			WantOutput:   "unless it is left out of every manual prune",
 		},
 	})
 }
@@ -57,7 +57,7 @@ func TestACopyOfARemovedRootHelpsOnlyIfAnotherApplicationAppliesIt(t *testing.T)
 			},
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "prunes itself",
+			WantOutput:   "is no longer in its own source, so it prunes itself",
 		},
 		{
 			Name: "refuses the change if only a bootstrap copy remains and a child has the claim",
@@ -74,7 +74,7 @@ func TestACopyOfARemovedRootHelpsOnlyIfAnotherApplicationAppliesIt(t *testing.T)
 			},
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "prunes itself",
+			WantOutput:   "is no longer in its own source, so it prunes itself",
 		},
 		{
 			Name: "warns if another root may take it over",
@@ -107,7 +107,7 @@ func TestARootThatAppliesItselfPrunesItsLastChild(t *testing.T) {
 		},
 		WantExitCode: 1,
 		WantFindings: []string{"error DataLoss"},
-		WantOutput:   "argocd/db is removed",
+		WantOutput:   "Application argocd/db is removed",
 	}.Check(t)
 }
 
@@ -153,7 +153,7 @@ func TestARootMustFindItsNewManifestWithItsOldSpec(t *testing.T) {
 			},
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "prunes itself",
+			WantOutput:   "is no longer in its own source, so it prunes itself",
 		},
 	})
 }

@@ -6,7 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The chart root renders its own Application and the child db, which has a claim.
+// The chart root renders its own Application and the child db, which has a claim. If it stops rendering its own, the
+// root prunes itself, and the finalizers then delete db and the claim.
 func TestARootChartThatStopsRenderingItsOwnApplicationPrunesItself(t *testing.T) {
 	rootChart := func(rootTemplate string, bootstrap Files) Files {
 		return bootstrap.With(Files{
@@ -66,7 +67,7 @@ func TestARootChartThatStopsRenderingItsOwnApplicationPrunesItself(t *testing.T)
 				Path:     "root",
 			}.YAML()),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "manual prune",
+			WantOutput:   "unless it is left out of every manual prune",
 		},
 		{
 			Name:  "accepts an edit that keeps the root",
@@ -90,7 +91,6 @@ func TestARootChartThatStopsRenderingItsOwnApplicationPrunesItself(t *testing.T)
 			Files:        rootChart(cascadingRoot+Added(`{{ fail "no" }}`), rootInConfiguration),
 			WantExitCode: 1,
 			WantFindings: []string{"error RenderFailed"},
-			WantOutput:   "RenderFailed",
 		},
 	})
 }

@@ -10,6 +10,7 @@ import (
 // The Kustomization flux-system applies itself. If its build no longer has it, it deletes itself and all below it.
 func TestAFluxRootThatLeavesItsOwnFilesPrunesTheCluster(t *testing.T) {
 	unlistsRoot := "resources: [" + Removed("flux-system, ") + "apps.yaml]"
+	// The listing is the root's kustomization.yaml. Its entry flux-system is the folder with the root's own manifest.
 	cluster := func(bootstrap, listing string) Files {
 		return Files{
 			"clusters/prod/flux-system/gotk-sync.yaml":     bootstrap,
@@ -37,9 +38,17 @@ func TestAFluxRootThatLeavesItsOwnFilesPrunesTheCluster(t *testing.T) {
 			}.YAML(),
 		})
 	}
-	rootWithSpec := func(spec string) string {
-		return strings.Replace(FluxBootstrap("prod"), "prune: true", spec, 1)
-	}
+	rootWithPruneDisabled := strings.ReplaceAll(
+		FluxBootstrap("prod"),
+		"namespace: flux-system",
+		"namespace: flux-system, labels: {kustomize.toolkit.fluxcd.io/prune: disabled}",
+	)
+	renamedRoot := strings.Replace(
+		FluxBootstrap("prod"),
+		"Kustomization\nmetadata: {name: flux-system",
+		"Kustomization\nmetadata: {name: "+Changed("flux-system", "root"),
+		1,
+	)
 
 	RunCases(t, []Case{
 		{
@@ -55,32 +64,25 @@ func TestAFluxRootThatLeavesItsOwnFilesPrunesTheCluster(t *testing.T) {
 		},
 		{
 			Name:  "accepts an unlisted root that does not prune",
-			Files: cluster(rootWithSpec("prune: false"), unlistsRoot),
+			Files: cluster(fluxRootWithSpec("prune: false"), unlistsRoot),
 		},
 		{
 			Name:         "refuses an unlisted root whose pruning is turned off in the same commit",
-			Files:        cluster(rootWithSpec("prune: "+Changed("true", "false")), unlistsRoot),
+			Files:        cluster(fluxRootWithSpec("prune: "+Changed("true", "false")), unlistsRoot),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name:  "accepts an unlisted root that orphans its objects",
-			Files: cluster(rootWithSpec("prune: true, deletionPolicy: Orphan"), unlistsRoot),
+			Files: cluster(fluxRootWithSpec("prune: true, deletionPolicy: Orphan"), unlistsRoot),
 		},
 		{
 			Name:  "accepts an unlisted root that is suspended",
-			Files: cluster(rootWithSpec("prune: true, suspend: true"), unlistsRoot),
+			Files: cluster(fluxRootWithSpec("prune: true, suspend: true"), unlistsRoot),
 		},
 		{
-			Name: "accepts an unlisted root with pruning disabled by a label",
-			Files: cluster(
-				strings.ReplaceAll(
-					FluxBootstrap("prod"),
-					"namespace: flux-system",
-					"namespace: flux-system, labels: {kustomize.toolkit.fluxcd.io/prune: disabled}",
-				),
-				unlistsRoot,
-			),
+			Name:  "accepts an unlisted root with pruning disabled by a label",
+			Files: cluster(rootWithPruneDisabled, unlistsRoot),
 		},
 		{
 			Name: "reports no loss if the root's build fails",
@@ -90,12 +92,11 @@ func TestAFluxRootThatLeavesItsOwnFilesPrunesTheCluster(t *testing.T) {
 			),
 			WantExitCode: 1,
 			WantFindings: []string{"error ManifestInvalid"},
-			WantOutput:   "ManifestInvalid",
 		},
 		{
 			Name: "accepts a listed root with a new spec",
 			Files: cluster(
-				rootWithSpec("prune: true, timeout: "+Changed("1m", "2m")),
+				fluxRootWithSpec("prune: true, timeout: "+Changed("1m", "2m")),
 				"resources: [flux-system, apps.yaml]",
 			),
 		},
@@ -113,12 +114,7 @@ func TestAFluxRootThatLeavesItsOwnFilesPrunesTheCluster(t *testing.T) {
 		{
 			Name: "refuses a renamed root",
 			Files: cluster(
-				strings.Replace(
-					FluxBootstrap("prod"),
-					"Kustomization\nmetadata: {name: flux-system",
-					"Kustomization\nmetadata: {name: "+Changed("flux-system", "root"),
-					1,
-				),
+				renamedRoot,
 				"resources: [flux-system, apps.yaml]",
 			),
 			WantExitCode: 1,
@@ -138,7 +134,7 @@ func TestAFluxRootThatLeavesItsOwnFilesPrunesTheCluster(t *testing.T) {
 			Files:        unlistRootBesideFluxInstance(""),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss", "error DataLoss"},
-			WantOutput:   "web/data is deleted",
+			WantOutput:   "PersistentVolumeClaim web/data is deleted with the data on its volume",
 		},
 		{
 			Name: "refuses a root that moves out of its old path",
@@ -149,15 +145,13 @@ func TestAFluxRootThatLeavesItsOwnFilesPrunesTheCluster(t *testing.T) {
 			},
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "prunes itself",
+			WantOutput:   "is no longer in its own source, so it prunes itself",
 		},
 		{
 			Name: "accepts the removal of a whole cluster",
 			Files: Files{
-				Changed("clusters/prod/sync.yaml", "clusters/gone/sync.yaml"): Removed(
-					FluxBootstrap("prod") + dataClaim,
-				),
-				"clusters/test/sync.yaml": FluxBootstrap("test"),
+				inRemovedFolder("clusters/prod/sync.yaml"): Removed(FluxBootstrap("prod") + dataClaim),
+				"clusters/test/sync.yaml":                  FluxBootstrap("test"),
 			},
 		},
 	})

@@ -9,6 +9,7 @@ import (
 
 // A root that is dropped from its own files deletes the cluster's data, unless its build fails or an operator owns it.
 func TestAnUnlistedRootPrunesItselfOnlyIfItBuilds(t *testing.T) {
+	// The listing is the root's kustomization.yaml. Its entry flux-system is the folder with the root's own manifest.
 	cluster := func(listing string) Files {
 		return Files{
 			"clusters/prod/flux-system/gotk-sync.yaml":     FluxBootstrap("prod"),
@@ -36,14 +37,13 @@ func TestAnUnlistedRootPrunesItselfOnlyIfItBuilds(t *testing.T) {
 			Files:        cluster(unlistsRoot + Added(failingPatch)),
 			WantExitCode: 1,
 			WantFindings: []string{"error ManifestInvalid"},
-			WantOutput:   "patch",
+			WantOutput:   "no resource matches strategic merge patch",
 		},
 		{
 			Name:         "reports no loss if a file is unreadable",
 			Files:        cluster(unlistsRootAndListsMore).With(Files{"clusters/prod/more.yaml": Added("a: [")}),
 			WantExitCode: 1,
 			WantFindings: []string{"error ManifestInvalid"},
-			WantOutput:   "ManifestInvalid",
 		},
 		{
 			Name: "refuses the change if only another cluster has a FluxInstance",
@@ -64,11 +64,12 @@ func TestAnUnlistedRootPrunesItselfOnlyIfItBuilds(t *testing.T) {
 		{
 			Name: "accepts a manually synced Argo CD root whose whole folder is removed",
 			Files: Files{
-				"apps/all.yaml": Removed(
+				inRemovedFolder("apps/all.yaml"): Removed(
 					Application{Name: "root", Metadata: ResourcesFinalizer, Path: "apps"}.YAML() + dataClaim,
 				),
-				"README.md": "Fleet",
+				"rest/all.yaml": Added(EmptyConfigMap("a")),
 			},
+			WantOutput: "1 passed",
 		},
 	})
 }

@@ -11,14 +11,14 @@ import (
 func TestDeselectingAClusterOfAnApplicationSetIsDataLoss(t *testing.T) {
 	const (
 		selectsProd     = "{clusters: {selector: {matchLabels: {env: prod}}}}"
-		placeholderMark = "⟦"
+		placeholderMark = "⟦" // Starts a stand-in for a value of an unknown cluster.
 	)
 	claim := Claim{Name: "data"}.YAML()
 
 	type fleet struct{ generator, clusters string }
 	shopOn := func(f fleet) Files {
 		return Files{
-			"argocd/set.yaml":      fleetSet{Generator: f.generator, Path: "apps/shop"}.YAML(),
+			"argocd/set.yaml":      shopApplicationSet{Generator: f.generator, Path: "apps/shop"}.YAML(),
 			"argocd/clusters.yaml": f.clusters,
 			"apps/shop/data.yaml":  claim,
 		}
@@ -57,7 +57,7 @@ func TestDeselectingAClusterOfAnApplicationSetIsDataLoss(t *testing.T) {
 		{
 			Name: "refuses to deselect a cluster that gets a chart",
 			Files: WebChart(claim).With(Files{
-				"argocd/set.yaml":      fleetSet{Generator: selectsProd, Path: "charts/web"}.YAML(),
+				"argocd/set.yaml":      shopApplicationSet{Generator: selectsProd, Path: "charts/web"}.YAML(),
 				"argocd/clusters.yaml": euLeavesProd,
 			}),
 			WantExitCode: 1,
@@ -109,14 +109,15 @@ func TestDeselectingAClusterOfAnApplicationSetIsDataLoss(t *testing.T) {
 				generator: selectsProd,
 				clusters:  clusterSecret("eu", "env: "+Changed("dev", "prod")),
 			}),
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name:        "accepts the first cluster that is registered",
 			Files:       shopOn(fleet{generator: selectsProd, clusters: Added(clusterSecret("eu", "env: prod"))}),
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
+			// Without the Secret, Argo CD cannot reach the cluster to delete anything.
 			Name: "accepts a cluster that is unregistered",
 			Files: shopOn(fleet{
 				generator: selectsProd,
@@ -138,14 +139,14 @@ func clusterSecret(name, labels string) string {
 	}.YAML()
 }
 
-// fleetSet is an ApplicationSet that applies a folder to the clusters of a generator, as shop-CLUSTER.
-type fleetSet struct {
+// shopApplicationSet is an ApplicationSet that applies a folder to the clusters of a generator, as shop-CLUSTER.
+type shopApplicationSet struct {
 	Generator string
 	Path      string
 	Spec      string
 }
 
-func (f fleetSet) YAML() string {
+func (f shopApplicationSet) YAML() string {
 	return fmt.Sprintf(`---
 apiVersion: argoproj.io/v1alpha1
 kind: ApplicationSet

@@ -6,7 +6,9 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// If the files do not tell which clusters exist, a loss is possible but not certain.
+// If the files do not tell which clusters exist, a loss is possible but not certain. The ApplicationSet fleet deploys a
+// claim to each selected cluster, and deletes it where a cluster drops out. Clusters are known from their Secrets, and
+// most cases have none.
 func TestANarrowerSelectionOfUnknownClustersGetsAWarning(t *testing.T) {
 	const selectsProd = "{clusters: {selector: {matchLabels: {env: prod}}}}"
 	claim := Claim{Name: "data"}.YAML()
@@ -14,7 +16,7 @@ func TestANarrowerSelectionOfUnknownClustersGetsAWarning(t *testing.T) {
 	type fleet struct{ generator, clusters string }
 	shopOn := func(f fleet) Files {
 		return Files{
-			"argocd/set.yaml":      fleetSet{Generator: f.generator, Path: "apps/shop"}.YAML(),
+			"argocd/set.yaml":      shopApplicationSet{Generator: f.generator, Path: "apps/shop"}.YAML(),
 			"argocd/clusters.yaml": f.clusters,
 			"apps/shop/data.yaml":  claim,
 		}
@@ -35,7 +37,7 @@ func TestANarrowerSelectionOfUnknownClustersGetsAWarning(t *testing.T) {
 		{
 			Name:        "accepts a wider selector",
 			Files:       shopOn(fleet{generator: selectsEnvIn("prod" + Added(", dev"))}),
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name: "warns of a new selector",
@@ -48,13 +50,13 @@ func TestANarrowerSelectionOfUnknownClustersGetsAWarning(t *testing.T) {
 		{
 			Name: "accepts a narrower selector in a set that deletes no Application",
 			Files: shopOn(fleet{}).With(Files{
-				"argocd/set.yaml": fleetSet{
+				"argocd/set.yaml": shopApplicationSet{
 					Generator: selectsEnvIn("prod" + Removed(", dev")),
 					Path:      "apps/shop",
 					Spec:      "syncPolicy: {applicationsSync: create-update}",
 				}.YAML(),
 			}),
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name: "does not refuse if two Secrets disagree about a cluster",
@@ -62,7 +64,7 @@ func TestANarrowerSelectionOfUnknownClustersGetsAWarning(t *testing.T) {
 				"a/secret.yaml": clusterSecret("eu", "env: prod, tier: a"),
 				"b/secret.yaml": clusterSecret("eu", "env: "+Changed("prod", "dev")),
 			}),
-			WantOutput:  "placeholders",
+			WantOutput:  "ApplicationSets with placeholders",
 			WantNoMatch: ": error: ",
 		},
 		{

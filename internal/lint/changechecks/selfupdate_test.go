@@ -6,7 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The root no longer finds its old folder, so it fails and does not prune the release with its claim.
+// The root no longer finds its old folder, so it fails and does not prune the release with its claim. The root is the
+// Flux Kustomization that applies its own manifest. It runs with the path clusters/a.
 func TestRenamingAClusterFolderLosesNoData(t *testing.T) {
 	t.Parallel()
 
@@ -26,6 +27,6 @@ func TestARootThatMovesItsOwnFolderNeverGetsItsNewPath(t *testing.T) {
 	Case{
 		Files:        Files{Changed("clusters/a/sync.yaml", "clusters/b/sync.yaml"): FluxBootstrap(Changed("a", "b"))},
 		WantFindings: []string{"warning SpecNotApplied"},
-		WantOutput:   "spec.path",
+		WantOutput:   "spec.path: Kustomization flux-system/flux-system applies",
 	}.Check(t)
 }

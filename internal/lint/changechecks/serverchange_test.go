@@ -30,7 +30,7 @@ func TestServerSideApplyRefusesANewAPIVersionTogetherWithItsNewField(t *testing.
 			Files:        FluxApps{Spec: "prune: true", Manifests: crdWithSizeInV2("") + diskMovedToV2WithSize}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "has no field spec.size",
+			WantOutput:   "that version has no field spec.size",
 		},
 		{
 			Name: "accepts the new version alone",

@@ -8,6 +8,7 @@ import (
 
 // A Kustomization may apply the new files before it gets its new spec. That loses no data if the apply fails.
 func TestAnOldSpecThatFailsOnTheNewFilesPrunesNothing(t *testing.T) {
+	// The namespace web moves from kustomization.yaml to spec.targetNamespace. In between, neither sets it.
 	moveNamespaceToSpec := func(claim string) Files {
 		return FluxApps{Spec: "prune: true" + Added(", targetNamespace: web"), Manifests: claim}.Files().With(Files{
 			"apps/kustomization.yaml": "resources: [all.yaml]\n" + Removed("namespace: web"),
@@ -16,6 +17,7 @@ func TestAnOldSpecThatFailsOnTheNewFilesPrunesNothing(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
+			// Without postBuild nothing is substituted, and the API server refuses the literal name.
 			Name: "accepts the change if the old spec leaves a variable in the claim's name",
 			Files: FluxApps{
 				Spec:      "prune: true" + Added(", postBuild: {substitute: {ENV: prod}}"),

@@ -6,7 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// An automated Application may sync a commit before the root updates or deletes it.
+// An automated Application may sync a commit before the root updates or deletes it. The root applies the child
+// Applications. The child web applies the folder web, which has the claim.
 func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
 	type children struct{ applications, webManifests string }
 	rootWith := func(c children) Files {
@@ -17,6 +18,8 @@ func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
 		}
 	}
 
+	pruningWeb := Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML()
+	pruningDB := Application{Name: "db", Path: "db", Spec: AutomatedPrune}.YAML()
 	webStopsPruning := Application{
 		Name: "web",
 		Path: "web",
@@ -24,13 +27,13 @@ func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
 	}.YAML()
 	moveClaimTo := func(newOwner string) Files {
 		return rootWith(children{
-			applications: Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML() + newOwner,
+			applications: pruningWeb + newOwner,
 			webManifests: Removed(dataClaim),
 		}).With(Files{"db/all.yaml": EmptyConfigMap("db") + Added(dataClaim)})
 	}
 
 	type set struct{ spec, webManifests string }
-	generatedBy := func(s set) Files {
+	webAndDBGeneratedBy := func(s set) Files {
 		return rootWith(children{
 			applications: applicationSet{Name: "all", Elements: "{id: web}, {id: db}", Spec: s.spec}.YAML(),
 		}).With(Files{
@@ -39,32 +42,35 @@ func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
 			"db/all.yaml":   EmptyConfigMap("db"),
 		})
 	}
+	claimMovesAndEmptiesWeb := Files{
+		"web/all.yaml":  Removed(dataClaim),
+		"web/README.md": "moved",
+		"db/all.yaml":   Added(dataClaim),
+	}
 
 	RunCases(t, []Case{
 		{
+			// The root prunes team, which has no finalizer, so nothing deletes its child db.
 			Name: "warns of a grandchild that is left running without its folder",
 			Files: rootWith(children{
 				applications: Removed(Application{Name: "team", Path: "team", Spec: AutomatedPrune}.YAML()),
 			}).With(Files{
-				Changed("team/all.yaml", "a/all.yaml"): Removed(Application{
-					Name: "db",
-					Path: "db",
-					Spec: AutomatedPrune,
-				}.YAML()),
-				Changed("db/all.yaml", "b/all.yaml"): Removed(EmptyConfigMap("db")),
+				inRemovedFolder("team/all.yaml"): Removed(pruningDB),
+				inRemovedFolder("db/all.yaml"):   Removed(EmptyConfigMap("db")),
 			}),
 			WantFindings: []string{"warning SpecNotApplied"},
 			WantOutput:   "argocd/db is removed from the repository",
 		},
 		{
 			Name:         "warns of a generated Application that becomes empty",
-			Files:        generatedBy(set{webManifests: Removed(dataClaim)}),
+			Files:        webAndDBGeneratedBy(set{webManifests: Removed(dataClaim)}),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "allowEmpty",
+			WantOutput:   "automated sync needs allowEmpty to remove the last object",
 		},
 		{
+			// create-only restricts the set. Its Applications still sync and prune.
 			Name: "refuses a removed claim below a create-only set",
-			Files: generatedBy(set{
+			Files: webAndDBGeneratedBy(set{
 				spec:         "syncPolicy: {applicationsSync: create-only}",
 				webManifests: EmptyConfigMap("web") + Removed(dataClaim),
 			}),
@@ -90,6 +96,7 @@ func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
 			}),
 		},
 		{
+			// The files do not tell when somebody applies the new spec.
 			Name: "warns if pruning is turned off in an Application that is applied by hand",
 			Files: Files{
 				"app.yaml":     webStopsPruning,
@@ -98,14 +105,11 @@ func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
 			WantFindings: []string{"warning DataLoss"},
 		},
 		{
+			// Without allowEmpty, an automated sync of the old path does not prune the last object.
 			Name: "accepts a new path if the old folder becomes empty",
 			Files: rootWith(children{
 				applications: Application{Name: "web", Path: Changed("web", "db"), Spec: AutomatedPrune}.YAML(),
-			}).With(Files{
-				"web/all.yaml":  Removed(dataClaim),
-				"web/README.md": "moved",
-				"db/all.yaml":   Added(dataClaim),
-			}),
+			}).With(claimMovesAndEmptiesWeb),
 		},
 		{
 			Name: "refuses a new path if the old folder becomes empty under allowEmpty",
@@ -115,36 +119,32 @@ func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
 					Path: Changed("web", "db"),
 					Spec: "syncPolicy: {automated: {prune: true, allowEmpty: true}}",
 				}.YAML(),
-			}).With(Files{
-				"web/all.yaml":  Removed(dataClaim),
-				"web/README.md": "moved",
-				"db/all.yaml":   Added(dataClaim),
-			}),
+			}).With(claimMovesAndEmptiesWeb),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name: "accepts an Application that is removed with its folder",
+			Name: "accepts an Application that is removed with all its files",
 			Files: rootWith(children{
-				applications: Removed(Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML()),
+				applications: Removed(pruningWeb),
 			}).With(Files{
-				"web/all.yaml": "",
-				Changed("web/claim.yaml", "other/claim.yaml"): Removed(EmptyConfigMap("web") + dataClaim),
+				"web/all.yaml":   "",
+				"web/claim.yaml": Removed(EmptyConfigMap("web") + dataClaim),
 			}),
 		},
 		{
 			Name:         "refuses a claim that moves to a sibling",
-			Files:        moveClaimTo(Application{Name: "db", Path: "db", Spec: AutomatedPrune}.YAML()),
+			Files:        moveClaimTo(pruningDB),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "takes it over first",
+			WantOutput:   "nothing ensures that Application argocd/db takes it over first",
 		},
 		{
 			Name:         "refuses a claim that moves to a new Application",
-			Files:        moveClaimTo(Added(Application{Name: "db", Path: "db", Spec: AutomatedPrune}.YAML())),
+			Files:        moveClaimTo(Added(pruningDB)),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "does not exist yet",
+			WantOutput:   "the new owner does not exist yet",
 		},
 	})
 }

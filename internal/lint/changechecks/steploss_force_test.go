@@ -6,13 +6,14 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The storage class fast moves into a variable.
-// The old spec lacks the variable, and so applies the default class slow.
+// The storage class fast moves into a variable. The old spec lacks the variable, and so applies the default class slow.
+// Flux may apply the new files before the Kustomization gets its new spec. A claim's class is immutable, so with force
+// Flux then deletes and recreates the claim.
 func TestAnOldSpecWithForceReplacesAClaimWhoseVariableIsNew(t *testing.T) {
 	type settings struct{ force, claimMetadata, newClass string }
 	moveClassToVariable := func(s settings) Files {
 		return FluxApps{
-			Spec: "prune: true, force: " + s.force + ", postBuild: {substitute: {A: b" +
+			Spec: "prune: true, force: " + s.force + ", postBuild: {substitute: {UNUSED: x" +
 				Added(", CLASS: "+s.newClass) + "}}",
 			Manifests: Claim{
 				Name:      "data",
@@ -33,13 +34,13 @@ func TestAnOldSpecWithForceReplacesAClaimWhoseVariableIsNew(t *testing.T) {
 			Files:        moveClassToVariable(settings{force: Changed("true", "false"), newClass: "fast"}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "replaces it by force",
+			WantOutput:   "replaces it by force, because spec cannot be changed",
 		},
 		{
 			Name: "accepts the move if Flux never updates the claim",
 			Files: moveClassToVariable(settings{
 				force:         "true",
-				claimMetadata: annotations(fluxIfNotPresent),
+				claimMetadata: annotations(fluxNeverUpdates),
 				newClass:      "fast",
 			}),
 		},
@@ -55,15 +56,12 @@ func TestAnOldSpecWithForceReplacesAClaimWhoseVariableIsNew(t *testing.T) {
 
 // The finding says what the old spec deletes, or which part of the new spec comes too late.
 func TestALossUnderTheOldSpecNamesItsCause(t *testing.T) {
+	const valuesPatch = "{target: {kind: HelmRelease}, patch: '- {op: add, path: /spec/values, value: {data: true}}'}"
 	pruningTurnedOff := "prune: " + Changed("true", "false")
 	appsWithValuesPatch := Kustomization{
 		Name: "apps",
 		Path: "./apps",
-		Spec: "prune: true" +
-			Added(
-				", patches: [{target: {kind: HelmRelease}, patch: '- {op: add, path: /spec/values, "+
-					"value: {data: true}}'}]",
-			),
+		Spec: "prune: true" + Added(", patches: ["+valuesPatch+"]"),
 	}.YAML()
 
 	RunCases(t, []Case{
@@ -72,7 +70,7 @@ func TestALossUnderTheOldSpecNamesItsCause(t *testing.T) {
 			Files:        FluxApps{Spec: pruningTurnedOff, Manifests: Removed(dataClaim)}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   ", and deletes it;",
+			WantOutput:   "applies this commit before it gets the change to spec.prune, and deletes it;",
 		},
 		{
 			Name: "names the pruned release of a claim",
@@ -85,6 +83,7 @@ func TestALossUnderTheOldSpecNamesItsCause(t *testing.T) {
 			WantOutput:   ", and deletes HelmRelease web/web;",
 		},
 		{
+			// Until the patch arrives, the release has no values, and so does not render the claim.
 			Name: "names the patch that the values move to",
 			Files: FluxRelease{
 				Template: EmptyConfigMap("web") + renderedIf(".Values.data", dataClaim),
@@ -92,7 +91,7 @@ func TestALossUnderTheOldSpecNamesItsCause(t *testing.T) {
 			}.Files().With(Files{"clusters/prod/apps.yaml": appsWithValuesPatch}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "spec.patches",
+			WantOutput:   "spec.patches: PersistentVolumeClaim web/data is deleted",
 		},
 		{
 			Name: "accepts a claim that a dependency takes over first",

@@ -1,18 +1,21 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A Kustomization may apply a commit before its parent gives it the new spec, unless it depends on that parent.
+// A Kustomization may apply a commit before its parent gives it the new spec, unless it depends on that parent. Every
+// case removes a claim from the files. The Kustomization is apps, and its parent is the root flux-system.
 func TestAKustomizationMayPruneARemovedClaimWithItsOldSpec(t *testing.T) {
+	pruningTurnedOff := "prune: " + Changed("true", "false")
+	pruningTurnedOn := "prune: " + Changed("false", "true")
+
 	RunCases(t, []Case{
 		{
 			Name:         "refuses a removal that also turns pruning off",
-			Files:        FluxApps{Spec: "prune: " + Changed("true", "false"), Manifests: Removed(dataClaim)}.Files(),
+			Files:        FluxApps{Spec: pruningTurnedOff, Manifests: Removed(dataClaim)}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
 			WantMatch:    "apps.yaml:5:(?s:.*)commit the change to spec.prune first",
@@ -20,7 +23,7 @@ func TestAKustomizationMayPruneARemovedClaimWithItsOldSpec(t *testing.T) {
 		{
 			Name: "accepts turning pruning off if the Kustomization waits for its parent",
 			Files: FluxApps{
-				Spec:      "prune: " + Changed("true", "false") + ", dependsOn: [{name: flux-system}]",
+				Spec:      pruningTurnedOff + ", dependsOn: [{name: flux-system}]",
 				Manifests: Removed(dataClaim),
 			}.Files(),
 		},
@@ -34,6 +37,7 @@ func TestAKustomizationMayPruneARemovedClaimWithItsOldSpec(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
+			// A suspended spec applies nothing, so only the new one sees the removal.
 			Name: "accepts turning pruning off if the old spec is suspended",
 			Files: FluxApps{
 				Spec:      "prune: " + Changed("true, suspend: true", "false"),
@@ -48,22 +52,23 @@ func TestAKustomizationMayPruneARemovedClaimWithItsOldSpec(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "spec.suspend",
+			WantOutput:   "spec.suspend: PersistentVolumeClaim web/data is deleted",
 		},
 		{
 			Name:  "accepts a removal if pruning was already off",
 			Files: FluxApps{Spec: "prune: false", Manifests: Removed(dataClaim)}.Files(),
 		},
 		{
+			// If the old spec runs first, Flux forgets the claim without deleting it. So the loss is not certain.
 			Name:         "warns of a removal that also turns pruning on",
-			Files:        FluxApps{Spec: "prune: " + Changed("false", "true"), Manifests: Removed(dataClaim)}.Files(),
+			Files:        FluxApps{Spec: pruningTurnedOn, Manifests: Removed(dataClaim)}.Files(),
 			WantFindings: []string{"warning DataLoss"},
 			WantOutput:   "old spec, which does not prune",
 		},
 		{
 			Name: "refuses turning pruning on if the Kustomization waits for its parent",
 			Files: FluxApps{
-				Spec:      "prune: " + Changed("false", "true") + ", dependsOn: [{name: flux-system}]",
+				Spec:      pruningTurnedOn + ", dependsOn: [{name: flux-system}]",
 				Manifests: Removed(dataClaim),
 			}.Files(),
 			WantExitCode: 1,
@@ -72,7 +77,7 @@ func TestAKustomizationMayPruneARemovedClaimWithItsOldSpec(t *testing.T) {
 		{
 			Name: "refuses turning pruning off if the Kustomization waits only for a sibling",
 			Files: FluxApps{
-				Spec:      "prune: " + Changed("true", "false") + ", dependsOn: [{name: base}]",
+				Spec:      pruningTurnedOff + ", dependsOn: [{name: base}]",
 				Manifests: Removed(dataClaim),
 			}.Files().With(Files{
 				"clusters/prod/base.yaml": Kustomization{Name: "base", Path: "./base", Spec: "prune: true"}.YAML(),
@@ -80,22 +85,17 @@ func TestAKustomizationMayPruneARemovedClaimWithItsOldSpec(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "waits for its dependencies",
+			WantOutput:   "flux-system/apps is updated while it waits for its dependencies",
 		},
 		{
 			Name: "refuses turning pruning off in a root that applies itself",
 			Files: Files{
-				"clusters/prod/sync.yaml": strings.Replace(
-					FluxBootstrap("prod"),
-					"prune: true",
-					"prune: "+Changed("true", "false"),
-					1,
-				),
+				"clusters/prod/sync.yaml": fluxRootWithSpec(pruningTurnedOff),
 				"clusters/prod/data.yaml": Removed(dataClaim),
 			},
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "flux-system/flux-system",
+			WantOutput:   "flux-system/flux-system applies this commit before it gets the change",
 		},
 	})
 }

@@ -24,6 +24,7 @@ func TestAnApplicationRenderedByAChartPrunesLikeAWrittenOne(t *testing.T) {
 			"web/all.yaml":                   EmptyConfigMap("web") + c.webManifests,
 		}
 	}
+	pruningWeb := Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML()
 
 	RunCases(t, []Case{
 		{
@@ -31,17 +32,17 @@ func TestAnApplicationRenderedByAChartPrunesLikeAWrittenOne(t *testing.T) {
 			Files:        rootChartWith(children{applications: webStopsPruning, webManifests: Removed(dataClaim)}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "templates/all.yaml",
+			WantOutput:   "templates/all.yaml", // The file with the Application's spec.
 		},
 		{
 			Name: "refuses a removed claim",
 			Files: rootChartWith(children{
-				applications: Application{Name: "web", Path: "web", Spec: AutomatedPrune}.YAML(),
+				applications: pruningWeb,
 				webManifests: Removed(dataClaim),
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "web/all.yaml",
+			WantOutput:   "web/all.yaml", // The file with the claim.
 		},
 		{
 			Name: "refuses a removed Application with the finalizer",
@@ -59,16 +60,17 @@ func TestAnApplicationRenderedByAChartPrunesLikeAWrittenOne(t *testing.T) {
 			WantOutput:   "no longer renders Application",
 		},
 		{
+			// The old spec fails without its folder, and so prunes nothing.
 			Name: "accepts a folder that moves along with the path",
 			Files: rootChartWith(children{
 				applications: Application{Name: "web", Path: Changed("a", "b"), Spec: AutomatedPrune}.YAML(),
 			}).With(Files{Changed("a/all.yaml", "b/all.yaml"): EmptyConfigMap("a") + dataClaim}),
 		},
 		{
+			// The new chart with the old values does not render the claim.
 			Name: "refuses a key renamed in both the chart and the Application's values",
 			Files: WebChart(
-				EmptyConfigMap("web") + "{{ if " + Changed(".Values.old", ".Values.new") + " }}\n" + dataClaim +
-					"{{ end }}",
+				EmptyConfigMap("web") + renderedIf(Changed(".Values.old", ".Values.new"), dataClaim),
 			).With(Files{
 				"root.yaml":              pruningRootApplication("charts/root"),
 				"charts/root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n",
@@ -81,7 +83,7 @@ func TestAnApplicationRenderedByAChartPrunesLikeAWrittenOne(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "templates/web.yaml",
+			WantOutput:   "templates/web.yaml", // The file with the Application's values.
 		},
 	})
 }

@@ -7,9 +7,11 @@ import (
 )
 
 // The chart renders its claim only with data: true. That value must be set whichever owners have applied the commit.
+// The Kustomizations a and b apply the ConfigMaps, in any order unless one depends on the other. Their parent applies
+// the HelmRelease. An edit of a watched ConfigMap upgrades the release at once; any other waits for its next reconcile.
 func TestAValueThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 	const (
-		watched            = "labels: {reconcile.fluxcd.io/watch: Enabled}"
+		watchedByFlux      = "labels: {reconcile.fluxcd.io/watch: Enabled}"
 		readsBoth          = "valuesFrom: [{kind: ConfigMap, name: one}, {kind: ConfigMap, name: two}]"
 		readsTwoOptionally = "valuesFrom: [{kind: ConfigMap, name: one}, {kind: ConfigMap, name: two, optional: true}]"
 	)
@@ -24,11 +26,11 @@ func TestAValueThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 		}.YAML()
 	}
 
-	oneLosesValue := valuesIn(configMap{name: "one", metadata: watched, values: Removed("data: true")})
-	twoGainsValue := valuesIn(configMap{name: "two", metadata: watched, values: Added("data: true")})
+	oneLosesValue := valuesIn(configMap{name: "one", metadata: watchedByFlux, values: Removed("data: true")})
+	twoGainsValue := valuesIn(configMap{name: "two", metadata: watchedByFlux, values: Added("data: true")})
 
 	type cluster struct{ specA, specB, manifestsA, manifestsB, releaseSpec string }
-	releaseIn := func(c cluster) Files {
+	releaseWithValuesFrom := func(c cluster) Files {
 		return TwoKustomizations{
 			SpecA:      c.specA,
 			ManifestsA: c.manifestsA,
@@ -42,7 +44,7 @@ func TestAValueThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
 		{
 			Name: "refuses a move between unrelated Kustomizations",
-			Files: releaseIn(cluster{
+			Files: releaseWithValuesFrom(cluster{
 				manifestsA:  oneLosesValue,
 				manifestsB:  twoGainsValue,
 				releaseSpec: readsBoth,
@@ -53,7 +55,7 @@ func TestAValueThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 		},
 		{
 			Name: "accepts a move if the new place is applied first",
-			Files: releaseIn(cluster{
+			Files: releaseWithValuesFrom(cluster{
 				specA:       "dependsOn: [{name: b}]",
 				manifestsA:  oneLosesValue,
 				manifestsB:  twoGainsValue,
@@ -62,7 +64,7 @@ func TestAValueThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 		},
 		{
 			Name: "refuses a move if the old place is applied first",
-			Files: releaseIn(cluster{
+			Files: releaseWithValuesFrom(cluster{
 				specB:       "dependsOn: [{name: a}]",
 				manifestsA:  oneLosesValue,
 				manifestsB:  twoGainsValue,
@@ -73,14 +75,14 @@ func TestAValueThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 		},
 		{
 			Name:  "accepts a move within one Kustomization",
-			Files: releaseIn(cluster{manifestsA: oneLosesValue + twoGainsValue, releaseSpec: readsBoth}),
+			Files: releaseWithValuesFrom(cluster{manifestsA: oneLosesValue + twoGainsValue, releaseSpec: readsBoth}),
 		},
 		{
 			Name: "accepts a copy",
-			Files: releaseIn(cluster{
+			Files: releaseWithValuesFrom(cluster{
 				manifestsA: valuesIn(configMap{
 					name:     "one",
-					metadata: watched,
+					metadata: watchedByFlux,
 					values:   "data: true" + Added(", a: 1"),
 				}),
 				manifestsB:  twoGainsValue,
@@ -89,27 +91,27 @@ func TestAValueThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 		},
 		{
 			Name: "warns of a move out of a ConfigMap that is not watched",
-			Files: releaseIn(cluster{
+			Files: releaseWithValuesFrom(cluster{
 				manifestsA:  valuesIn(configMap{name: "one", values: Removed("data: true")}),
 				manifestsB:  twoGainsValue,
 				releaseSpec: readsBoth,
 			}),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "next reconciled",
+			WantOutput:   "unless ConfigMap web/two is updated before the release is next reconciled",
 		},
 		{
 			Name: "warns of a move to a new optional ConfigMap",
-			Files: releaseIn(cluster{
+			Files: releaseWithValuesFrom(cluster{
 				manifestsA:  oneLosesValue,
 				manifestsB:  Added(valuesIn(configMap{name: "two", values: "data: true"})),
 				releaseSpec: readsTwoOptionally,
 			}),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "values of ConfigMap two",
+			WantOutput:   "unless the values of ConfigMap two prevent it",
 		},
 		{
 			Name: "refuses a move into the release's spec",
-			Files: releaseIn(cluster{
+			Files: releaseWithValuesFrom(cluster{
 				manifestsA:  oneLosesValue,
 				releaseSpec: "valuesFrom: [{kind: ConfigMap, name: one}]\n  " + Added("values: {data: true}"),
 			}),
@@ -119,17 +121,18 @@ func TestAValueThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 		},
 		{
 			Name: "refuses a move out of the release's spec",
-			Files: releaseIn(cluster{
+			Files: releaseWithValuesFrom(cluster{
 				manifestsB:  twoGainsValue,
 				releaseSpec: "valuesFrom: [{kind: ConfigMap, name: two}]\n  " + Removed("values: {data: true}"),
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "ConfigMap web/two first",
+			WantOutput:   "commit the change to ConfigMap web/two first",
 		},
 		{
+			// Flux does not upgrade a release while a required ConfigMap is missing.
 			Name: "accepts a move to a new ConfigMap that the release waits for",
-			Files: releaseIn(cluster{
+			Files: releaseWithValuesFrom(cluster{
 				manifestsB:  Added(valuesIn(configMap{name: "two", values: "data: true"})),
 				releaseSpec: Changed("values: {data: true}", "valuesFrom: [{kind: ConfigMap, name: two}]"),
 			}),

@@ -6,12 +6,14 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// While the variable ENV is in neither ConfigMap, the claim gets its default name, and Flux prunes the real one.
+// While the variable ENV is in neither ConfigMap, the claim gets its default name, and Flux prunes the real one. The
+// Kustomizations a and b each apply one ConfigMap, in any order. A third one, apps, reads both and applies the claim.
 func TestAVariableThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
+	const readsBoth = "postBuild: {substituteFrom: [{kind: ConfigMap, name: one}, {kind: ConfigMap, name: two}]}"
 	variablesIn := func(name, entry string) string {
-		return ConfigMap{Name: name, Namespace: "flux-system", Data: "A: b, " + entry}.YAML()
+		return ConfigMap{Name: name, Namespace: "flux-system", Data: "UNUSED: x, " + entry}.YAML()
 	}
-	moveVariableFromAToB := func(spec string) Files {
+	moveVariableFromAToB := func(readerSpec string) Files {
 		return TwoKustomizations{
 			ManifestsA: variablesIn("one", Removed("ENV: prod")),
 			ManifestsB: variablesIn("two", Added("ENV: prod")),
@@ -20,8 +22,7 @@ func TestAVariableThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 			"clusters/prod/web.yaml": Kustomization{
 				Name: "apps",
 				Path: "./apps",
-				Spec: "prune: true, postBuild: {substituteFrom: [{kind: ConfigMap, name: one}, {kind: ConfigMap, " +
-					"name: two}]}, " + spec,
+				Spec: "prune: true, " + readsBoth + ", " + readerSpec,
 			}.YAML(),
 		})
 	}

@@ -7,13 +7,14 @@ import (
 )
 
 // The old spec lacks the variable, and may create the claim with the default class. The class is immutable, so the
-// update under the new spec is then refused.
+// update under the new spec is then refused. This can happen because a Kustomization may read the new files before its
+// parent gives it the new spec.
 func TestANewClaimWhoseClassIsANewVariableGetsAWarning(t *testing.T) {
 	t.Parallel()
 
 	Case{
 		Files: FluxApps{
-			Spec:      "prune: true, postBuild: {substitute: {A: b" + Added(", CLASS: fast") + "}}",
+			Spec:      "prune: true, postBuild: {substitute: {UNUSED: x" + Added(", CLASS: fast") + "}}",
 			Manifests: Added(Claim{Name: "data", Namespace: "web", Spec: "storageClassName: '${CLASS:=slow}'"}.YAML()),
 		}.Files(),
 		WantFindings: []string{"warning UpdateRefused"},

@@ -7,7 +7,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// An annotation that was committed while its owner was suspended is not on the live object, and protects nothing.
+// An annotation that was committed while its owner was suspended is not on the live object, and protects nothing. The
+// files do not tell whether it came before the suspension, so removing the object is a warning and not an error.
 func TestASuspendedOwnerMayNotHaveAppliedAKeepAnnotation(t *testing.T) {
 	const (
 		adviceToResumeApps    = "first deploy spec.suspend: false on Kustomization flux-system/apps"
@@ -86,6 +87,7 @@ func TestASuspendedOwnerMayNotHaveAppliedAKeepAnnotation(t *testing.T) {
 			WantOutput:   adviceToResumeApps,
 		},
 		{
+			// Flux does not uninstall a suspended HelmRelease when it is deleted.
 			Name: "accepts a removed release that is itself suspended",
 			Files: resumeAndRemove(
 				HelmRelease{Name: "web", Spec: "suspend: true"}.YAML(),

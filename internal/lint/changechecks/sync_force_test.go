@@ -8,7 +8,7 @@ import (
 
 // With both options, Argo CD recreates an object whenever its Application syncs, even for an unrelated edit.
 func TestForceWithReplaceDeletesAClaimInEverySync(t *testing.T) {
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 
 	RunCases(t, []Case{
 		{
@@ -24,14 +24,14 @@ func TestForceWithReplaceDeletesAClaimInEverySync(t *testing.T) {
 		{
 			Name: "warns of an edit under manual sync",
 			Files: ArgoRelease{
-				Template: Claim{Name: "data", Annotations: forceAndReplace}.YAML() + editedConfigMap,
+				Template: Claim{Name: "data", Annotations: forceAndReplace}.YAML() + editThatStartsSync,
 			}.Files(),
 			WantFindings: []string{"warning DataLoss"},
 		},
 		{
 			Name: "refuses Force on the claim with Replace on the Application",
 			Files: ArgoRelease{
-				Template: Claim{Name: "data", Annotations: syncOptions("Force=true")}.YAML() + editedConfigMap,
+				Template: Claim{Name: "data", Annotations: syncOptions("Force=true")}.YAML() + editThatStartsSync,
 				Spec:     automatedSyncWith("Replace=true"),
 			}.Files(),
 			WantExitCode: 1,
@@ -40,7 +40,7 @@ func TestForceWithReplaceDeletesAClaimInEverySync(t *testing.T) {
 		{
 			Name: "accepts an edit if only objects that are out of sync are applied",
 			Files: ArgoRelease{
-				Template: Claim{Name: "data", Annotations: forceAndReplace}.YAML() + editedConfigMap,
+				Template: Claim{Name: "data", Annotations: forceAndReplace}.YAML() + editThatStartsSync,
 				Spec:     automatedSyncWith("ApplyOutOfSyncOnly=true"),
 			}.Files(),
 		},
@@ -52,12 +52,12 @@ func TestForceWithReplaceDeletesAClaimInEverySync(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "kubectl annotate",
+			WantOutput:   "remove the options from the live object before the merge: kubectl annotate",
 		},
 		{
 			Name: "warns of a new claim with the options",
 			Files: ArgoRelease{
-				Template: Added(Claim{Name: "data", Annotations: forceAndReplace}.YAML()) + editedConfigMap,
+				Template: Added(Claim{Name: "data", Annotations: forceAndReplace}.YAML()) + editThatStartsSync,
 				Spec:     AutomatedPrune,
 			}.Files(),
 			WantFindings: []string{"warning RecreatedOnSync"},
@@ -66,7 +66,7 @@ func TestForceWithReplaceDeletesAClaimInEverySync(t *testing.T) {
 			Name: "accepts the options on a Namespace, which is only updated",
 			Files: ArgoRelease{
 				Template: Object{Kind: "Namespace", Name: "shop", Annotations: forceAndReplace}.YAML() +
-					editedConfigMap,
+					editThatStartsSync,
 				Spec: AutomatedPrune,
 			}.Files(),
 		},
@@ -77,10 +77,10 @@ func TestForceWithReplaceDeletesAClaimInEverySync(t *testing.T) {
 				Annotations: forceAndReplace,
 				Metadata:    ResourcesFinalizer,
 				Spec:        AutomatedPrune,
-			}.Files().With(Files{"apps/other.yaml": editedConfigMap}),
+			}.Files().With(Files{"apps/other.yaml": editThatStartsSync}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it goes with Application",
+			WantOutput:   "it goes with Application argocd/web",
 		},
 		{
 			Name: "accepts the options on an Application without the finalizer",
@@ -88,7 +88,7 @@ func TestForceWithReplaceDeletesAClaimInEverySync(t *testing.T) {
 				Template:    Claim{Name: "data"}.YAML(),
 				Annotations: forceAndReplace,
 				Spec:        AutomatedPrune,
-			}.Files().With(Files{"apps/other.yaml": editedConfigMap}),
+			}.Files().With(Files{"apps/other.yaml": editThatStartsSync}),
 		},
 	})
 }

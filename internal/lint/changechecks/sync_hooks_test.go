@@ -9,13 +9,19 @@ import (
 
 // By default Argo CD deletes a hook before it runs it again, and it runs Helm's install hooks in every sync.
 func TestASyncDeletesAClaimThatIsAHook(t *testing.T) {
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	hookWithGeneratedName := strings.Replace(
+		job{Name: "j-", Annotations: "argocd.argoproj.io/hook: Sync"}.YAML(),
+		"{name: j-",
+		"{generateName: j-",
+		1,
+	)
 
 	RunCases(t, []Case{
 		{
 			Name: "refuses a claim that is a Helm install hook",
 			Files: ArgoRelease{
-				Template: Claim{Name: "data", Annotations: "helm.sh/hook: post-install"}.YAML() + editedConfigMap,
+				Template: Claim{Name: "data", Annotations: "helm.sh/hook: post-install"}.YAML() + editThatStartsSync,
 				Spec:     AutomatedPrune,
 			}.Files(),
 			WantExitCode: 1,
@@ -27,7 +33,7 @@ func TestASyncDeletesAClaimThatIsAHook(t *testing.T) {
 				Template: Claim{
 					Name:        "data",
 					Annotations: "argocd.argoproj.io/hook: Sync, argocd.argoproj.io/hook-delete-policy: HookFailed",
-				}.YAML() + editedConfigMap,
+				}.YAML() + editThatStartsSync,
 				Spec: AutomatedPrune,
 			}.Files(),
 		},
@@ -37,29 +43,22 @@ func TestASyncDeletesAClaimThatIsAHook(t *testing.T) {
 				Template: Claim{
 					Name:        "data",
 					Annotations: "argocd.argoproj.io/hook: Sync, argocd.argoproj.io/hook-delete-policy: HookSucceeded",
-				}.YAML() + editedConfigMap,
+				}.YAML() + editThatStartsSync,
 				Spec: AutomatedPrune,
 			}.Files(),
 		},
 		{
 			Name: "accepts a claim that Argo CD skips",
 			Files: ArgoRelease{
-				Template: Claim{Name: "data", Annotations: "argocd.argoproj.io/hook: Skip"}.YAML() + editedConfigMap,
+				Template: Claim{Name: "data", Annotations: "argocd.argoproj.io/hook: Skip"}.YAML() + editThatStartsSync,
 				Spec:     AutomatedPrune,
 			}.Files(),
 		},
 		{
 			Name: "accepts a new hook with a generated name",
 			Files: ArgoRelease{
-				Template: Added(
-					strings.Replace(
-						job{Name: "j-", Annotations: "argocd.argoproj.io/hook: Sync"}.YAML(),
-						"{name: j-",
-						"{generateName: j-",
-						1,
-					),
-				),
-				Spec: AutomatedPrune,
+				Template: Added(hookWithGeneratedName),
+				Spec:     AutomatedPrune,
 			}.Files(),
 		},
 		{
@@ -69,14 +68,14 @@ func TestASyncDeletesAClaimThatIsAHook(t *testing.T) {
 				Annotations: forceAndReplace,
 				Metadata:    ResourcesFinalizer,
 				Spec:        AutomatedPrune,
-			}.Files().With(Files{"apps/other.yaml": editedConfigMap}),
+			}.Files().With(Files{"apps/other.yaml": editThatStartsSync}),
 		},
 	})
 }
 
 // The commit edits the old folder, which the Application may sync before it gets its new path.
 func TestAnApplicationMaySyncItsOldFolderOnceMore(t *testing.T) {
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 	leaveFolderWith := func(objects string) Files {
 		return Files{
 			"root.yaml": pruningRootApplication("apps"),
@@ -85,7 +84,7 @@ func TestAnApplicationMaySyncItsOldFolderOnceMore(t *testing.T) {
 				Path: Changed("a", "b"),
 				Spec: "syncPolicy: {automated: {} }",
 			}.YAML(),
-			"a/all.yaml": objects + editedConfigMap,
+			"a/all.yaml": objects + editThatStartsSync,
 			"b/all.yaml": EmptyConfigMap("b"),
 		}
 	}

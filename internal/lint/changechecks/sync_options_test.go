@@ -6,9 +6,10 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Argo CD recreates a hook, and an object with Force=true and Replace=true, in each sync that applies it.
+// Argo CD recreates a hook, and an object with Force=true and Replace=true, in each sync that applies it. With
+// ApplyOutOfSyncOnly, a sync skips the objects that are unchanged. Otherwise any edit applies them all.
 func TestASyncDeletesAForcedOrHookClaimThatItApplies(t *testing.T) {
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 	appliesOutOfSyncOnly := automatedSyncWith("ApplyOutOfSyncOnly=true")
 	getsReplace := automatedSyncWith(Added("Replace=true"))
 
@@ -55,14 +56,14 @@ func TestASyncDeletesAForcedOrHookClaimThatItApplies(t *testing.T) {
 								"argocd.argoproj.io/sync-options: 'Force=true,Replace=true'",
 						),
 					),
-				}.YAML() + editedConfigMap,
+				}.YAML() + editThatStartsSync,
 				Spec: AutomatedPrune,
 			}.Files(),
 		},
 		{
 			Name: "refuses a forced claim whose Application gets Replace",
 			Files: ArgoRelease{
-				Template: annotatedClaim(syncOptions("Force=true")) + editedConfigMap,
+				Template: annotatedClaim(syncOptions("Force=true")) + editThatStartsSync,
 				Spec:     getsReplace,
 			}.Files(),
 			WantExitCode: 1,
@@ -71,17 +72,17 @@ func TestASyncDeletesAForcedOrHookClaimThatItApplies(t *testing.T) {
 		{
 			Name: "blames the hook, and not the Application's new Replace",
 			Files: ArgoRelease{
-				Template: annotatedClaim("argocd.argoproj.io/hook: Sync") + editedConfigMap,
+				Template: annotatedClaim("argocd.argoproj.io/hook: Sync") + editThatStartsSync,
 				Spec:     getsReplace,
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is a hook",
+			WantOutput:   "it is a hook that Argo CD deletes in every sync",
 		},
 		{
 			Name: "refuses a forced claim whose Application is renamed",
 			Files: ArgoRelease{
-				Template: annotatedClaim(forceAndReplace) + editedConfigMap,
+				Template: annotatedClaim(forceAndReplace) + editThatStartsSync,
 				Name:     Changed("web", "shop"),
 				Spec:     AutomatedPrune,
 			}.Files(),
@@ -94,24 +95,24 @@ func TestASyncDeletesAForcedOrHookClaimThatItApplies(t *testing.T) {
 
 // Each render gives the claim another name, so the live claim is no longer among the manifests.
 func TestASyncPrunesAClaimWithARandomName(t *testing.T) {
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 
 	RunCases(t, []Case{
 		{
 			Name: "refuses a random name",
 			Files: ArgoRelease{
-				Template: Claim{Name: "'data-{{ randNumeric 9 }}'"}.YAML() + editedConfigMap,
+				Template: Claim{Name: "'data-{{ randNumeric 9 }}'"}.YAML() + editThatStartsSync,
 				Spec:     AutomatedPrune,
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "differs in every render",
+			WantOutput:   "its name differs in every render",
 		},
 		{
 			Name: "accepts a random name with Prune=false",
 			Files: ArgoRelease{
 				Template: Claim{Name: "'data-{{ randNumeric 9 }}'", Annotations: syncOptions("Prune=false")}.YAML() +
-					editedConfigMap,
+					editThatStartsSync,
 				Spec: AutomatedPrune,
 			}.Files(),
 		},
@@ -121,7 +122,7 @@ func TestASyncPrunesAClaimWithARandomName(t *testing.T) {
 				Template: Claim{
 					Name:        "'data-{{ randNumeric 9 }}'",
 					Annotations: "argocd.argoproj.io/hook: Sync",
-				}.YAML() + editedConfigMap,
+				}.YAML() + editThatStartsSync,
 				Spec: AutomatedPrune,
 			}.Files(),
 		},

@@ -6,13 +6,14 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// With both Force=true and Replace=true, Argo CD deletes and recreates a resource in every sync.
+// With both Force=true and Replace=true, Argo CD deletes and recreates a resource in every sync. HarborConnection is
+// one of Portcullis's own kinds, which must not be deleted by a mere sync.
 func TestASyncMustNotRecreateAResourceOfThisOperator(t *testing.T) {
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 	syncedFolder := func(manifests, spec string) Files {
 		return Files{
 			"root.yaml":     Application{Name: "root", Path: "apps", Spec: spec}.YAML(),
-			"apps/all.yaml": manifests + editedConfigMap,
+			"apps/all.yaml": manifests + editThatStartsSync,
 		}
 	}
 	harborConnection := func(metadata string) string {
@@ -39,7 +40,7 @@ func TestASyncMustNotRecreateAResourceOfThisOperator(t *testing.T) {
 			Files:        syncedFolder(harborConnection(Added(annotations(forceAndReplace))), AutomatedPrune),
 			WantExitCode: 1,
 			WantFindings: []string{"error RecreatedOnSync"},
-			WantOutput:   "apps/all.yaml:9",
+			WantOutput:   "apps/all.yaml:9", // The line of the annotation.
 		},
 		{
 			Name: "refuses a forced HarborConnection in an Application with Replace",
@@ -49,7 +50,7 @@ func TestASyncMustNotRecreateAResourceOfThisOperator(t *testing.T) {
 			),
 			WantExitCode: 1,
 			WantFindings: []string{"error RecreatedOnSync"},
-			WantOutput:   "apps/all.yaml:9",
+			WantOutput:   "apps/all.yaml:9", // The line of the annotation.
 		},
 		{
 			Name:  "accepts a HarborConnection with Force alone",

@@ -8,32 +8,32 @@ import (
 
 // Replace would clear the immutable volumeName of a bound claim, and Force cannot be combined with server-side apply.
 func TestReplaceOrForceAloneCanFailASync(t *testing.T) {
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 
 	RunCases(t, []Case{
 		{
 			Name: "accepts Replace of a claim that names its volume",
 			Files: ArgoRelease{
-				Template: Claim{Name: "data", Spec: "volumeName: nfs"}.YAML() + editedConfigMap,
+				Template: Claim{Name: "data", Spec: "volumeName: nfs"}.YAML() + editThatStartsSync,
 				Spec:     automatedSyncWith("Replace=true"),
 			}.Files(),
 		},
 		{
 			Name: "accepts Replace if only objects that are out of sync are applied",
 			Files: ArgoRelease{
-				Template: Claim{Name: "data"}.YAML() + editedConfigMap,
+				Template: Claim{Name: "data"}.YAML() + editThatStartsSync,
 				Spec:     automatedSyncWith("Replace=true, ApplyOutOfSyncOnly=true"),
 			}.Files(),
 		},
 		{
 			Name: "refuses Replace on a bound claim",
 			Files: ArgoRelease{
-				Template: Claim{Name: "data", Annotations: syncOptions("Replace=true")}.YAML() + editedConfigMap,
+				Template: Claim{Name: "data", Annotations: syncOptions("Replace=true")}.YAML() + editThatStartsSync,
 				Spec:     AutomatedPrune,
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "volumeName",
+			WantOutput:   "spec.volumeName: Replace=true would remove it from the bound claim",
 		},
 		{
 			Name: "warns of Replace that is turned on for the Application",
@@ -46,7 +46,7 @@ func TestReplaceOrForceAloneCanFailASync(t *testing.T) {
 		{
 			Name: "accepts Replace with Force on a Job",
 			Files: ArgoRelease{
-				Template: job{Name: "j", Annotations: syncOptions("Force=true")}.YAML() + editedConfigMap,
+				Template: job{Name: "j", Annotations: syncOptions("Force=true")}.YAML() + editThatStartsSync,
 				Spec:     automatedSyncWith("Replace=true"),
 			}.Files(),
 		},

@@ -6,11 +6,12 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Every sync recreates a forced claim or a hook.
-// The Application may still sync the commit that turns automated sync off.
+// Every sync recreates a forced claim or a hook. The Application may still sync the commit that turns automated sync
+// off. The reason is that its new spec arrives only when the root syncs. A forced claim has Force=true and
+// Replace=true.
 func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 	syncTurnedOff := "syncPolicy: {" + Removed("automated: {prune: true}") + "}"
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 	removedExtraneousObject := Removed(
 		Object{
 			Kind:        "ConfigMap",
@@ -35,12 +36,12 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 					Name:      "data",
 					Namespace: "web",
 					Metadata:  Added(annotations("argocd.argoproj.io/hook: Sync")),
-				}.YAML() + editedConfigMap,
+				}.YAML() + editThatStartsSync,
 				Spec: syncTurnedOff,
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is a hook",
+			WantOutput:   "it is a hook that Argo CD deletes in every sync",
 		},
 		{
 			Name:         "refuses the change if an extraneous object is also removed",
@@ -57,7 +58,7 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 		{
 			Name: "refuses the change if the Application also loses Replace",
 			Files: ArgoRelease{
-				Template: annotatedClaim(syncOptions("Force=true")) + editedConfigMap,
+				Template: annotatedClaim(syncOptions("Force=true")) + editThatStartsSync,
 				Spec:     "syncPolicy: {" + Removed("automated: {prune: true}, syncOptions: [Replace=true]") + "}",
 			}.Files(),
 			WantExitCode: 1,
@@ -79,7 +80,7 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 					Name:      "data",
 					Namespace: "web",
 					Metadata:  Removed(annotations(forceAndReplace)),
-				}.YAML() + editedConfigMap,
+				}.YAML() + editThatStartsSync,
 				Spec: syncTurnedOff,
 			}.Files(),
 			WantExitCode: 1,
@@ -108,13 +109,13 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 		{
 			Name: "accepts the change if the claim has no options",
 			Files: ArgoRelease{
-				Template: dataClaim + editedConfigMap + Removed(EmptyConfigMap("a")),
+				Template: dataClaim + editThatStartsSync + Removed(EmptyConfigMap("a")),
 				Spec:     syncTurnedOff,
 			}.Files(),
 		},
 		{
 			Name:         "refuses the change if another object is also edited",
-			Files:        ArgoRelease{Template: forcedClaim + editedConfigMap, Spec: syncTurnedOff}.Files(),
+			Files:        ArgoRelease{Template: forcedClaim + editThatStartsSync, Spec: syncTurnedOff}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "Force=true with Replace=true",
@@ -122,12 +123,12 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 		{
 			Name: "refuses an edit beside a hook claim",
 			Files: ArgoRelease{
-				Template: annotatedClaim("argocd.argoproj.io/hook: Sync") + editedConfigMap,
+				Template: annotatedClaim("argocd.argoproj.io/hook: Sync") + editThatStartsSync,
 				Spec:     syncTurnedOff,
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is a hook",
+			WantOutput:   "it is a hook that Argo CD deletes in every sync",
 		},
 		{
 			Name:         "explains how to accept a commit that only turns the sync off",
@@ -142,7 +143,7 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 				Template: Claim{Name: "data", Namespace: "web", Metadata: Removed(annotations(forceAndReplace))}.YAML(),
 			}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "every manual sync",
+			WantOutput:   "unless it is left out of every manual sync",
 		},
 		{
 			Name: "refuses the change if the same spec also gets new values",
@@ -162,7 +163,7 @@ func TestTurningOffAutomatedSyncProtectsOnlyLaterCommits(t *testing.T) {
 		},
 		{
 			Name: "refuses the change if the Application is applied by hand",
-			Files: WebChart(forcedClaim + editedConfigMap).With(Files{
+			Files: WebChart(forcedClaim + editThatStartsSync).With(Files{
 				"web.yaml": Application{Name: "web", Path: "charts/web", Spec: syncTurnedOff}.YAML(),
 			}),
 			WantExitCode: 1,

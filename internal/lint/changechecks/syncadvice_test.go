@@ -7,17 +7,17 @@ import (
 )
 
 // With Force=true and Replace=true, every Argo CD sync recreates a claim. So the steps that remove these options must
-// not start a sync.
+// not start a sync. Each case is named after what the advice proposes, and quotes some of its numbered steps.
 func TestAdviceOnForceWithReplaceStartsNoSync(t *testing.T) {
 	const removeOptions = "remove Force=true and Replace=true from its annotation argocd.argoproj.io/sync-options"
-	editedConfigMap := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
+	editThatStartsSync := ConfigMap{Data: "a: " + Changed("b", "c")}.YAML()
 
 	RunCases(t, []Case{
 		{
 			Name: "stops a self-managed Application in the cluster first",
 			Files: Files{
 				"apps/root.yaml": pruningRootApplication("apps"),
-				"apps/all.yaml":  annotatedClaim(forceAndReplace) + editedConfigMap,
+				"apps/all.yaml":  annotatedClaim(forceAndReplace) + editThatStartsSync,
 			},
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
@@ -26,7 +26,7 @@ func TestAdviceOnForceWithReplaceStartsNoSync(t *testing.T) {
 		{
 			Name: "keeps the claim's other sync options",
 			Files: ArgoRelease{
-				Template: annotatedClaim(syncOptions("Force=true,Prune=false,Replace=true")) + editedConfigMap,
+				Template: annotatedClaim(syncOptions("Force=true,Prune=false,Replace=true")) + editThatStartsSync,
 				Spec:     AutomatedPrune,
 			}.Files(),
 			WantExitCode: 1,
@@ -47,7 +47,7 @@ func TestAdviceOnForceWithReplaceStartsNoSync(t *testing.T) {
 		{
 			Name: "removes the options from the live object before the merge",
 			Files: ArgoRelease{
-				Template: annotatedClaim(forceAndReplace) + editedConfigMap,
+				Template: annotatedClaim(forceAndReplace) + editThatStartsSync,
 				Spec:     AutomatedPrune,
 			}.Files(),
 			WantExitCode: 1,
@@ -59,7 +59,7 @@ func TestAdviceOnForceWithReplaceStartsNoSync(t *testing.T) {
 			Name: "only removes options that the change adds",
 			Files: ArgoRelease{
 				Template: Claim{Name: "data", Namespace: "web", Metadata: Added(annotations(forceAndReplace))}.YAML() +
-					editedConfigMap,
+					editThatStartsSync,
 				Spec: AutomatedPrune,
 			}.Files(),
 			WantExitCode: 1,

@@ -17,6 +17,7 @@ func TestAChangeThatCanStartASyncLosesAClaimThatEverySyncDeletes(t *testing.T) {
 	hookClaim := annotatedClaim("argocd.argoproj.io/hook: Sync")
 
 	type web struct{ sourceOptions, spec string }
+	// The change edits only the Application blog. The Application web has the forced claim.
 	besideEditedBlog := func(w web) Files {
 		return ArgoRelease{Template: forcedClaim, Spec: w.spec}.Files().With(Files{
 			"apps/web.yaml": Application{
@@ -73,7 +74,7 @@ func TestAChangeThatCanStartASyncLosesAClaimThatEverySyncDeletes(t *testing.T) {
 			Name:         "warns of an edit of another Application",
 			Files:        besideEditedBlog(web{spec: AutomatedPrune}),
 			WantFindings: []string{"warning RecreatedOnSync"},
-			WantOutput:   "stays in sync",
+			WantOutput:   "unless its Application stays in sync",
 		},
 		{
 			Name:  "accepts an edit of another Application under manual sync",
@@ -84,28 +85,29 @@ func TestAChangeThatCanStartASyncLosesAClaimThatEverySyncDeletes(t *testing.T) {
 			Files:        besideEditedBlog(web{sourceOptions: usesRevision, spec: AutomatedPrune}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "uses $ARGOCD_APP_REVISION",
+			WantOutput:   "the Application uses $ARGOCD_APP_REVISION",
 		},
 		{
+			// The Application may sync the chart once more before it gets its new path.
 			Name:         "refuses a new path without pruning",
 			Files:        switchFromChartToFolder(forcedClaim, neverPrunes),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "in every sync",
+			WantOutput:   "Force=true with Replace=true deletes it in every sync",
 		},
 		{
 			Name:         "refuses a new path with pruning",
 			Files:        switchFromChartToFolder(forcedClaim, AutomatedPrune),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "to keep it",
+			WantOutput:   "the release no longer renders it; to keep it",
 		},
 		{
 			Name:         "refuses a new path that leaves a hook claim behind",
 			Files:        switchFromChartToFolder(hookClaim, neverPrunes),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "it is a hook",
+			WantOutput:   "it is a hook that Argo CD deletes in every sync",
 		},
 	})
 }

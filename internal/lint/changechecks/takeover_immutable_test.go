@@ -6,7 +6,9 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A refused update fails for good if it holds back the removal of the release that owns the live object.
+// A refused update fails for good if it holds back the removal of the release that owns the live object. A plain
+// Deployment replaces that of a chart, and its selector is immutable. A Kustomization prunes the HelmRelease only after
+// it has applied everything else.
 func TestAManifestThatReplacesAChartsObjectMustKeepItsImmutableFields(t *testing.T) {
 	deploymentSelecting := func(label string) string {
 		return Workload{Kind: "Deployment", Name: "web", Namespace: "web", AppLabel: label, Image: "a:1"}.YAML()
@@ -51,7 +53,7 @@ func TestAManifestThatReplacesAChartsObjectMustKeepItsImmutableFields(t *testing
 						Kind:        "Deployment",
 						Name:        "web",
 						Namespace:   "web",
-						Annotations: fluxIfNotPresent,
+						Annotations: fluxNeverUpdates,
 						AppLabel:    "plain",
 						Image:       "a:1",
 					}.YAML()),
@@ -65,6 +67,7 @@ func TestAManifestThatReplacesAChartsObjectMustKeepItsImmutableFields(t *testing
 			}.Files().With(chart),
 		},
 		{
+			// a removes the release whatever happens to b, whose retry then creates the Deployment.
 			Name: "accepts another selector in an unrelated Kustomization",
 			Files: TwoKustomizations{
 				ManifestsA: Removed(release),

@@ -6,7 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The new HelmRelease next upgrades the Helm release web without the value that renders its claim.
+// The new HelmRelease next upgrades the Helm release web without the value that renders its claim. Both HelmReleases
+// have the same release name, so Helm treats them as one release and deletes the claim.
 func TestATakeoverThatDoesNotRenderTheClaimIsDataLoss(t *testing.T) {
 	t.Parallel()
 
@@ -19,7 +20,7 @@ func TestATakeoverThatDoesNotRenderTheClaimIsDataLoss(t *testing.T) {
 		}.Files().With(Files{"apps/next.yaml": Added(HelmRelease{Name: "next", Spec: "releaseName: web"}.YAML())}),
 		WantExitCode: 1,
 		WantFindings: []string{"error DataLoss"},
-		WantOutput:   "apps/next.yaml:7",
+		WantOutput:   "apps/next.yaml:7", // The line of releaseName.
 	}.Check(t)
 }
 
@@ -53,7 +54,7 @@ func TestATakeoverLosesAClaimOnlyIfItsUpgradeDeletesIt(t *testing.T) {
 			Name:         "warns if the new values are unknown",
 			Files:        takeOver(change{nextSpec: "valuesFrom: [{kind: Secret, name: more}]"}),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "Secret more",
+			WantOutput:   "unless the values of Secret more prevent it",
 		},
 		{
 			Name: "refuses the change if the claim becomes a hook",
@@ -68,7 +69,7 @@ func TestATakeoverLosesAClaimOnlyIfItsUpgradeDeletesIt(t *testing.T) {
 			),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "replaces that release",
+			WantOutput:   "has the release name of HelmRelease web/web, and replaces that release",
 		},
 		{
 			Name: "reports no loss in files that nothing applies",
@@ -106,7 +107,6 @@ func TestATakeoverLosesAClaimOnlyIfItsUpgradeDeletesIt(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error RenderFailed"},
-			WantOutput:   "RenderFailed",
 		},
 		{
 			Name: "accepts a release that was already shared",
@@ -129,7 +129,7 @@ func TestATakeoverLosesAClaimOnlyIfItsUpgradeDeletesIt(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "apps/next.yaml:3",
+			WantOutput:   "apps/next.yaml:3", // The line of the HelmRelease's name.
 		},
 	})
 }

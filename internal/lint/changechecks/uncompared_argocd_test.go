@@ -98,7 +98,7 @@ func TestRemovingAnApplicationWithUnknownObjectsIsNotCompared(t *testing.T) {
 			Files: rootWith(inOtherRepository(cascadingApplication)).With(Files{
 				"web/all.yaml": EmptyConfigMap(Changed("a", "b")),
 			}),
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 	})
 }
@@ -113,6 +113,6 @@ func TestANewURLOfTheWholeRepositoryIsAccepted(t *testing.T) {
 			"argo/all.yaml": strings.ReplaceAll(applications, "fleet.git", Changed("fleet.git", "other.git")),
 			"db/all.yaml":   EmptyConfigMap("db"),
 		},
-		WantNoMatch: anyFinding,
+		WantNoMatch: anyErrorOrWarning,
 	}.Check(t)
 }

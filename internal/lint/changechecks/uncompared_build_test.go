@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Without the objects of the base, nobody can tell what a change deletes.
-// Exit code 2 says that the check is incomplete.
+// Without the objects of the base, nobody can tell what a change deletes. Exit code 2 says that the check is
+// incomplete.
 func TestAnEditOfAKustomizationThatDidNotBuildIsNotCompared(t *testing.T) {
 	const notCompared = `base revision does not build.*\[NotCompared\]`
 	overlay := func(kustomization string) Files {
@@ -37,21 +37,21 @@ func TestAnEditOfAKustomizationThatDidNotBuildIsNotCompared(t *testing.T) {
 			Files:        overlay("resources: [all.yaml" + Removed(", claim.yaml") + "]" + failingPatch),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotCompared"},
-			WantOutput:   "neither revision builds",
+			WantOutput:   "the change is not compared, because neither revision builds",
 		},
 		{
 			Name: "accepts an edit beside a failing build",
 			Files: overlay("resources: [all.yaml]" + failingPatch).With(Files{
 				"clusters/prod/more.yaml": Added(EmptyConfigMap("more")),
 			}),
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name: "accepts an edit of a file that is listed beside a missing one",
 			Files: overlay("resources: [all.yaml, gone.yaml]").With(Files{
 				"apps/all.yaml": EmptyConfigMap(Changed("a", "b")),
 			}),
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name: "cannot check the removal of a failing Kustomization",
@@ -71,7 +71,7 @@ func TestAnEditOfAKustomizationThatDidNotBuildIsNotCompared(t *testing.T) {
 			Files: FluxApps{Spec: "prune: true"}.Files().With(Files{
 				"attic/kustomization.yaml": Removed("resources: [gone.yaml]"),
 			}),
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 	})
 }

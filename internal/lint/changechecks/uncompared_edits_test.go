@@ -1,7 +1,6 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
@@ -23,7 +22,7 @@ func TestAnEditThatReachesAFailingBuildIsNotCompared(t *testing.T) {
 			Files:        failingOverlayWith(Files{"db/claim.yaml": Removed(dataClaim) + EmptyConfigMap("db")}),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotCompared", "warning DataLoss"},
-			WantOutput:   "neither revision builds",
+			WantOutput:   "the change is not compared, because neither revision builds",
 		},
 		{
 			Name: "accepts an edit of an equally named Kustomization in another cluster",
@@ -33,7 +32,7 @@ func TestAnEditThatReachesAFailingBuildIsNotCompared(t *testing.T) {
 				"test/all.yaml": Namespace("web") + EmptyConfigMap(Changed("a", "b")),
 			}),
 			WantOutput:  "fails in the base too: Kustomization flux-system/apps",
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name: "cannot check an edited variable of a failing overlay",
@@ -47,7 +46,7 @@ func TestAnEditThatReachesAFailingBuildIsNotCompared(t *testing.T) {
 			}),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotCompared"},
-			WantOutput:   "neither revision builds",
+			WantOutput:   "the change is not compared, because neither revision builds",
 		},
 		{
 			Name: "cannot check an edit of an unreadable file",
@@ -57,7 +56,7 @@ func TestAnEditThatReachesAFailingBuildIsNotCompared(t *testing.T) {
 			}),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotCompared"},
-			WantOutput:   "neither revision builds",
+			WantOutput:   "the change is not compared, because neither revision builds",
 		},
 	})
 }
@@ -87,12 +86,7 @@ func TestAnEditThatReachesAPluginOrAnArtifactIsNotChecked(t *testing.T) {
 				Namespace:  "flux-system",
 				Body:       "spec: {interval: 1h, url: 'oci://registry.example.com/vendor', ref: {tag: " + a.tag + "}}",
 			}.YAML() +
-				strings.Replace(
-					Kustomization{Name: "vendor", Path: "./x", Spec: a.spec}.YAML(),
-					"GitRepository, name: flux-system",
-					"OCIRepository, name: vendor",
-					1,
-				),
+				withOCISource(Kustomization{Name: "vendor", Path: "./x", Spec: a.spec}, "vendor"),
 		})
 	}
 
@@ -106,27 +100,24 @@ func TestAnEditThatReachesAPluginOrAnArtifactIsNotChecked(t *testing.T) {
 			}),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotBuilt"},
-			WantOutput:   "NotBuilt",
 		},
 		{
 			Name:         "cannot check an edit in a plugin's folder",
 			Files:        editBesidePlugin("web/settings.txt"),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotBuilt"},
-			WantOutput:   "NotBuilt",
 		},
 		{
 			Name:        "accepts an edit outside a plugin's folder",
 			Files:       editBesidePlugin("other/settings.txt"),
 			WantOutput:  "not checked in the base either",
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name:         "cannot check a new tag of an artifact",
 			Files:        editBesideArtifact(artifact{tag: Changed("v1", "v2"), spec: "prune: true"}),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotBuilt"},
-			WantOutput:   "NotBuilt",
 		},
 		{
 			Name: "cannot check a new spec for an artifact",
@@ -136,13 +127,12 @@ func TestAnEditThatReachesAPluginOrAnArtifactIsNotChecked(t *testing.T) {
 			}),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotBuilt"},
-			WantOutput:   "NotBuilt",
 		},
 		{
 			Name:        "accepts an edit beside an unchanged artifact",
 			Files:       editBesideArtifact(artifact{tag: "v1", spec: "prune: true"}),
 			WantOutput:  "not checked in the base either",
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 	})
 }

@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// Without the objects of the base, nobody can tell what a change deletes.
-// Exit code 2 says that the check is incomplete.
+// Without the objects of the base, nobody can tell what a change deletes. Exit code 2 says that the check is
+// incomplete.
 func TestAnEditOfAReleaseThatDidNotRenderIsNotCompared(t *testing.T) {
 	const failingTemplate = `{{ fail "no" }}`
 
@@ -17,7 +17,6 @@ func TestAnEditOfAReleaseThatDidNotRenderIsNotCompared(t *testing.T) {
 			Files:        FluxRelease{Template: dataClaim + Added(failingTemplate), WithNamespace: true}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error RenderFailed"},
-			WantOutput:   "RenderFailed",
 			WantNoMatch:  "NotCompared",
 		},
 		{
@@ -32,7 +31,7 @@ func TestAnEditOfAReleaseThatDidNotRenderIsNotCompared(t *testing.T) {
 			Files:        FluxRelease{Template: Removed(dataClaim) + failingTemplate, WithNamespace: true}.Files(),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotCompared"},
-			WantOutput:   "neither revision renders",
+			WantOutput:   "the change is not compared, because neither revision renders",
 		},
 		{
 			Name: "accepts an edit beside a failing release",
@@ -40,7 +39,7 @@ func TestAnEditOfAReleaseThatDidNotRenderIsNotCompared(t *testing.T) {
 				"apps/more.yaml": Added(EmptyConfigMap("more")),
 			}),
 			WantOutput:  "1 existing",
-			WantNoMatch: anyFinding,
+			WantNoMatch: anyErrorOrWarning,
 		},
 		{
 			Name: "cannot check the removal of a failing release",
@@ -49,7 +48,7 @@ func TestAnEditOfAReleaseThatDidNotRenderIsNotCompared(t *testing.T) {
 			}),
 			WantExitCode: 2,
 			WantFindings: []string{"warning NotCompared"},
-			WantOutput:   "which objects the removal",
+			WantOutput:   "cannot tell which objects the removal of this release deletes",
 		},
 		{
 			Name: "refuses a change that breaks the build, and reports no loss",
@@ -58,7 +57,6 @@ func TestAnEditOfAReleaseThatDidNotRenderIsNotCompared(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error ManifestInvalid"},
-			WantOutput:   "ManifestInvalid",
 			WantNoMatch:  "DataLoss",
 		},
 	})

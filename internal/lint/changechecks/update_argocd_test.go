@@ -6,8 +6,7 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The API server refuses a change of an immutable field,
-// unless Argo CD recreates the object or leaves the field alone.
+// The API server refuses a change of an immutable field, unless Argo CD recreates the object or leaves the field alone.
 func TestArgoCDCannotUpdateAnImmutableField(t *testing.T) {
 	RunCases(t, []Case{
 		{
@@ -18,7 +17,7 @@ func TestArgoCDCannotUpdateAnImmutableField(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "Force=true",
+			WantOutput:   "annotation on Job web/j: argocd.argoproj.io/sync-options: Force=true,Replace=true",
 		},
 		{
 			Name: "accepts a changed Job with Force and Replace",
@@ -60,7 +59,7 @@ func TestArgoCDCannotUpdateAnImmutableField(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "in every sync",
+			WantOutput:   "Force=true with Replace=true deletes it in every sync",
 		},
 		{
 			Name: "accepts a change of a field that the sync ignores",

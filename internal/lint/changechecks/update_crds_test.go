@@ -9,10 +9,11 @@ import (
 
 // The API server refuses both updates. Recreating the CRD by force deletes all its resources.
 func TestACRDCannotChangeItsScopeOrDropItsStoredVersion(t *testing.T) {
-	crdWithChangedScope := strings.Replace(
+	crdWithChangedScope := diskCRDWithScope(Changed("Namespaced", "Cluster"))
+	crdWithRenamedVersion := strings.Replace(
 		DiskCRD{Group: "example.com"}.YAML(),
-		"Namespaced",
-		Changed("Namespaced", "Cluster"),
+		"name: v1,",
+		"name: "+Changed("v1", "v2")+",",
 		1,
 	)
 
@@ -37,7 +38,7 @@ func TestACRDCannotChangeItsScopeOrDropItsStoredVersion(t *testing.T) {
 			Files:        FluxRelease{Template: crdWithChangedScope}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "spec.scope",
+			WantOutput:   "spec.scope: field is immutable",
 		},
 		{
 			Name: "reports a loss for a new scope under force",
@@ -52,17 +53,12 @@ func TestACRDCannotChangeItsScopeOrDropItsStoredVersion(t *testing.T) {
 		{
 			Name: "refuses a renamed storage version",
 			Files: ArgoRelease{
-				Template: strings.Replace(
-					DiskCRD{Group: "example.com"}.YAML(),
-					"name: v1,",
-					"name: "+Changed("v1", "v2")+",",
-					1,
-				),
-				Spec: AutomatedPrune,
+				Template: crdWithRenamedVersion,
+				Spec:     AutomatedPrune,
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "v1",
+			WantOutput:   "v1 is the version that its resources are stored in",
 		},
 	})
 }

@@ -6,8 +6,7 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// The API server refuses a change of an immutable field, such as the image of a Job,
-// unless the object is created anew.
+// The API server refuses a change of an immutable field, such as the image of a Job, unless the object is created anew.
 func TestFluxCannotUpdateAnImmutableField(t *testing.T) {
 	RunCases(t, []Case{
 		{
@@ -18,7 +17,7 @@ func TestFluxCannotUpdateAnImmutableField(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "apps/plain.yaml:5",
+			WantOutput:   "apps/plain.yaml:5", // The line of the image.
 		},
 		{
 			Name: "accepts a new image of a Job under force",
@@ -39,7 +38,7 @@ func TestFluxCannotUpdateAnImmutableField(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "storageClassName",
+			WantOutput:   "spec.storageClassName",
 		},
 		{
 			Name: "accepts the repair of a Job that could never be created",
@@ -48,6 +47,7 @@ func TestFluxCannotUpdateAnImmutableField(t *testing.T) {
 			}.Files(),
 		},
 		{
+			// ${HOME} is literal text here, and not a Flux variable whose value is unknown.
 			Name: "refuses a changed argument that has a shell variable",
 			Files: FluxRelease{
 				Template: Object{

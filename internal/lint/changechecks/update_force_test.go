@@ -63,7 +63,7 @@ func TestCommonMetadataCanForceAnUpdate(t *testing.T) {
 		}.Files(),
 		WantExitCode: 1,
 		WantFindings: []string{"error DataLoss"},
-		WantOutput:   "the force setting",
+		WantOutput:   "the force setting then deletes it with the data on its volume",
 	}.Check(t)
 }
 

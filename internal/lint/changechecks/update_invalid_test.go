@@ -10,13 +10,11 @@ import (
 func TestAnInvalidReleaseUnderForceRisksAClaimThatItAlsoResizes(t *testing.T) {
 	t.Parallel()
 
-	growingClaim := func(spec string) string {
-		return Claim{Name: "data", Namespace: "web", Size: Changed("1Gi", "2Gi"), Spec: spec}.YAML()
-	}
+	growingClaim := Claim{Name: "data", Namespace: "web", Size: Changed("1Gi", "2Gi")}.YAML()
 
 	Case{
 		Files: FluxRelease{
-			Template: growingClaim(""),
+			Template: growingClaim,
 			Spec:     Added("driftDetection: {mode: sometimes}"),
 		}.Files().With(Files{
 			"clusters/prod/apps.yaml": Kustomization{
@@ -59,7 +57,6 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 			Files:        releaseWithClaim(settings{force: "false", releaseSpec: invalidField}),
 			WantExitCode: 1,
 			WantFindings: []string{"error FieldInvalid"},
-			WantOutput:   "FieldInvalid",
 		},
 		{
 			Name: "warns of the loss for a violated rule of a HelmRelease",
@@ -69,7 +66,6 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error RuleViolated", "warning DataLoss"},
-			WantOutput:   "RuleViolated",
 		},
 		{
 			Name: "warns of the loss for an invalid label of a claim",
@@ -79,7 +75,6 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error FieldInvalid", "warning DataLoss"},
-			WantOutput:   "FieldInvalid",
 		},
 		{
 			Name: "warns of the loss for an invalid label under Argo CD",
@@ -94,7 +89,6 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error ObjectInvalid", "warning DataLoss"},
-			WantOutput:   "ObjectInvalid",
 		},
 		{
 			Name: "reports a certain loss if an immutable field changes too",
@@ -109,7 +103,6 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error FieldInvalid", "error DataLoss"},
-			WantOutput:   "FieldInvalid",
 		},
 		{
 			Name: "reports no loss for an invalid object that the release renders",
@@ -125,7 +118,6 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error ObjectInvalid"},
-			WantOutput:   "ObjectInvalid",
 		},
 		{
 			Name: "reports no loss for a failed render",
@@ -136,7 +128,6 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 			}),
 			WantExitCode: 1,
 			WantFindings: []string{"error RenderFailed"},
-			WantOutput:   "RenderFailed",
 		},
 	})
 }

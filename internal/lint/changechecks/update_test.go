@@ -8,6 +8,14 @@ import (
 
 // The API server refuses to resize a claim unless its StorageClass has allowVolumeExpansion.
 func TestAClaimGrowsOnlyIfItsClassAllowsExpansion(t *testing.T) {
+	diskClassWith := func(setting string) string {
+		return Object{
+			APIVersion: "storage.k8s.io/v1",
+			Kind:       "StorageClass",
+			Name:       "disk",
+			Body:       "provisioner: example.com/disk\n" + setting,
+		}.YAML()
+	}
 	growingClaim := func(spec string) string {
 		return Claim{Name: "data", Namespace: "web", Size: Changed("1Gi", "2Gi"), Spec: spec}.YAML()
 	}
@@ -16,29 +24,19 @@ func TestAClaimGrowsOnlyIfItsClassAllowsExpansion(t *testing.T) {
 		{
 			Name: "accepts a class that allows expansion",
 			Files: fluxManifest{
-				Manifest: Object{
-					APIVersion: "storage.k8s.io/v1",
-					Kind:       "StorageClass",
-					Name:       "disk",
-					Body:       "provisioner: example.com/disk\nallowVolumeExpansion: true",
-				}.YAML() + growingClaim("storageClassName: disk"),
+				Manifest:          diskClassWith("allowVolumeExpansion: true") + growingClaim("storageClassName: disk"),
 				KustomizationSpec: "prune: true",
 			}.Files(),
 		},
 		{
 			Name: "refuses a class without expansion, and reports no loss under force",
 			Files: fluxManifest{
-				Manifest: Object{
-					APIVersion: "storage.k8s.io/v1",
-					Kind:       "StorageClass",
-					Name:       "disk",
-					Body:       "provisioner: example.com/disk\n",
-				}.YAML() + growingClaim("storageClassName: disk"),
+				Manifest:          diskClassWith("") + growingClaim("storageClassName: disk"),
 				KustomizationSpec: "prune: true, force: true",
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error UpdateRefused"},
-			WantOutput:   "allowVolumeExpansion",
+			WantOutput:   "first deploy allowVolumeExpansion: true on StorageClass disk",
 		},
 		{
 			Name: "warns of a default class without expansion",

@@ -8,7 +8,7 @@ import (
 
 // A chart can render other objects in an upgrade than in an install. Helm deletes those that the upgrade lacks.
 func TestAnUpgradeDeletesAClaimThatItNoLongerRenders(t *testing.T) {
-	changedValues := "values: {a: " + Changed("1", "2") + "}"
+	changedValues := "values: {a: " + Changed("1", "2") + "}" // Starts an upgrade, though no template needs the value.
 	claim := Claim{Name: "data"}.YAML()
 
 	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
@@ -17,7 +17,7 @@ func TestAnUpgradeDeletesAClaimThatItNoLongerRenders(t *testing.T) {
 			Files:        FluxRelease{Template: renderedIf(".Release.IsInstall", claim), Spec: changedValues}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "apps/web.yaml:7",
+			WantOutput:   "apps/web.yaml:7", // The line of the changed value.
 		},
 		{
 			Name: "refuses an upgrade if only revision 1 renders the claim",
@@ -29,6 +29,7 @@ func TestAnUpgradeDeletesAClaimThatItNoLongerRenders(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
+			// In an upgrade the lookup finds the claim, so the chart leaves it out.
 			Name: "warns of a claim that is rendered unless it exists",
 			Files: FluxRelease{
 				Template: renderedIf(`not (lookup "v1" "PersistentVolumeClaim" "web" "data")`, claim),
@@ -58,7 +59,7 @@ func TestAnUpgradeDeletesAClaimThatItNoLongerRenders(t *testing.T) {
 			Name:         "warns of a removed claim that only upgrades rendered",
 			Files:        FluxRelease{Template: renderedIf(".Release.IsUpgrade", Removed(claim))}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "first upgrade",
+			WantOutput:   "unless this is the first upgrade of the release",
 		},
 		{
 			Name: "accepts an install-only claim under Argo CD, which always renders an install",

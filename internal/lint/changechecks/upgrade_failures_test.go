@@ -9,10 +9,10 @@ import (
 // A failure that only an install has would hit a new cluster but not the running one, so it is a warning.
 func TestARunningReleaseIsRefusedOnlyIfItsUpgradeFails(t *testing.T) {
 	const (
-		lookUpSecret  = `{{ $old := lookup "v1" "Secret" .Release.Namespace "auth" }}`
-		invalidPolicy = "never"
+		lookUpSecret         = `{{ $old := lookup "v1" "Secret" .Release.Namespace "auth" }}`
+		invalidRestartPolicy = "never" // The valid spelling is Never.
 	)
-	changedValues := "values: {a: " + Changed("1", "2") + "}"
+	changedValues := "values: {a: " + Changed("1", "2") + "}" // Starts an upgrade.
 	claim := Claim{Name: "data"}.YAML()
 	integerSchema := Files{"charts/web/values.schema.json": `{"properties": {"a": {"type": "integer"}}}`}
 
@@ -20,12 +20,12 @@ func TestARunningReleaseIsRefusedOnlyIfItsUpgradeFails(t *testing.T) {
 		{
 			Name: "refuses an invalid object that only upgrades render",
 			Files: FluxRelease{
-				Template: renderedIf(".Release.IsUpgrade", job{Name: "j", RestartPolicy: invalidPolicy}.YAML()),
+				Template: renderedIf(".Release.IsUpgrade", job{Name: "j", RestartPolicy: invalidRestartPolicy}.YAML()),
 				Spec:     changedValues,
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error ObjectInvalid"},
-			WantOutput:   "apps/web.yaml:7",
+			WantOutput:   "apps/web.yaml:7", // The line of the changed value.
 		},
 		{
 			Name: "warns of an invalid install hook",
@@ -33,11 +33,11 @@ func TestARunningReleaseIsRefusedOnlyIfItsUpgradeFails(t *testing.T) {
 				Template: Added(job{
 					Name:          "j",
 					Annotations:   "helm.sh/hook: pre-install",
-					RestartPolicy: invalidPolicy,
+					RestartPolicy: invalidRestartPolicy,
 				}.YAML()),
 			}.Files(),
 			WantFindings: []string{"warning ObjectInvalid"},
-			WantOutput:   "new cluster",
+			WantOutput:   "an install on a new cluster fails",
 		},
 		{
 			Name: "warns of a template that fails only at install",
@@ -46,7 +46,7 @@ func TestARunningReleaseIsRefusedOnlyIfItsUpgradeFails(t *testing.T) {
 				Spec:     changedValues,
 			}.Files(),
 			WantFindings: []string{"warning RenderFailed"},
-			WantOutput:   "new cluster",
+			WantOutput:   "an install on a new cluster fails",
 		},
 		{
 			Name: "accepts an upgrade that looks up the release's own Secret",

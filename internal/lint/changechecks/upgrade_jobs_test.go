@@ -8,7 +8,7 @@ import (
 
 // The pod of a Job is immutable. The revision and the date count as new in every upgrade, in a name as in a pod.
 func TestAnUpgradeCannotChangeAJobThatKeepsItsName(t *testing.T) {
-	changedValues := "values: {a: " + Changed("1", "2") + "}"
+	changedValues := "values: {a: " + Changed("1", "2") + "}" // Starts an upgrade, though no template needs the value.
 
 	RunCasesIgnoring(t, []string{"UnknownValue"}, []Case{
 		{
@@ -68,7 +68,7 @@ func TestAnUpgradeCannotChangeAJobThatKeepsItsName(t *testing.T) {
 				Template: renderedIf(".Release.IsUpgrade", JobWithChangedImage{Name: "j"}.YAML()),
 			}.Files(),
 			WantFindings: []string{"warning UpdateRefused"},
-			WantOutput:   "first upgrade",
+			WantOutput:   "unless this is the first upgrade of the release",
 		},
 		{
 			Name: "refuses a changed hook that is deleted only on failure",

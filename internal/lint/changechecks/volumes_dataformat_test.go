@@ -6,7 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A database reads the files of only some of its other versions.
+// A database reads the files of only some of its other versions. Each case changes the image of a Deployment that
+// mounts a claim at the given path.
 func TestADatabaseImageThatCannotReadItsFilesGetsAWarning(t *testing.T) {
 	database := func(image, mountPath string) Files {
 		return serverWithVolumes{Image: image, Mounts: "{name: data, mountPath: " + mountPath + "}"}.Files()
@@ -69,7 +70,7 @@ func TestADatabaseImageThatCannotReadItsFilesGetsAWarning(t *testing.T) {
 			Name:         "warns of a downgrade of MariaDB",
 			Files:        database(Changed("mariadb:11.4", "mariadb:10.6"), "/var/lib/mysql"),
 			WantFindings: []string{"warning DataFormatChanged"},
-			WantOutput:   "cannot be downgraded",
+			WantOutput:   "the files cannot be downgraded",
 		},
 		{
 			Name:  "accepts the next major version of MongoDB",

@@ -46,7 +46,7 @@ func TestAMountThatHidesExistingDataGetsAWarning(t *testing.T) {
 				"{name: data, mountPath: /data}" + Added(", {name: scratch, mountPath: /data/db}"),
 			),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "at /data/db",
+			WantOutput:   "Deployment web/db mounts an emptyDir or ephemeral volume at /data/db",
 		},
 		{
 			Name:  "accepts an emptyDir over a cache folder",

@@ -1,14 +1,13 @@
 package changechecks_test
 
 import (
-	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A workload that gets a new claim with its new name, namespace, cluster or kind starts without its data,
-// even if the old claim is kept.
+// A workload that gets a new claim with its new name, namespace, cluster or kind starts without its data, even if the
+// old claim is kept.
 func TestAWorkloadThatIsRenamedOrMovedMustKeepItsClaim(t *testing.T) {
 	const (
 		dataMount     = "{name: v, mountPath: /data}"
@@ -17,6 +16,12 @@ func TestAWorkloadThatIsRenamedOrMovedMustKeepItsClaim(t *testing.T) {
 	)
 	statefulSetMounting := func(mounts string) string {
 		return withMounts(Database{Name: "db", Namespace: "web", Image: "pg"}.YAML(), mounts)
+	}
+	databaseDeploymentOn := func(claim string) string {
+		return withImage(
+			deploymentWithClaim{Name: "db", Namespace: "web", Claim: claim, Mounts: dataMount}.YAML(),
+			"pg",
+		)
 	}
 	deploymentOfRelease := deploymentWithClaim{Name: releaseName, Claim: releaseName, Mounts: dataMount}.YAML()
 	nextClaim := Claim{Name: "next", Namespace: "web"}.YAML()
@@ -53,7 +58,7 @@ func TestAWorkloadThatIsRenamedOrMovedMustKeepItsClaim(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "default/data is new",
+			WantOutput:   "PersistentVolumeClaim default/data is new and empty",
 		},
 		{
 			Name: "refuses a new release name that renames the claim",
@@ -86,11 +91,9 @@ func TestAWorkloadThatIsRenamedOrMovedMustKeepItsClaim(t *testing.T) {
 		{
 			Name: "warns of a move to another cluster",
 			Files: Files{
-				"root.yaml": strings.Replace(
+				"root.yaml": withDestination(
 					Application{Name: "web", Path: "apps", Spec: AutomatedPrune}.YAML(),
-					"in-cluster",
-					Changed("in-cluster", "edge"),
-					1,
+					"name: "+Changed("in-cluster", "edge"),
 				),
 				"apps/all.yaml": dataClaim +
 					deploymentWithClaim{Name: "a", Namespace: "web", Claim: "data", Mounts: dataMount}.YAML(),
@@ -99,16 +102,13 @@ func TestAWorkloadThatIsRenamedOrMovedMustKeepItsClaim(t *testing.T) {
 			WantOutput:   "web/data is new and empty",
 		},
 		{
+			// data-db-0 is the claim that the StatefulSet db made from its template data.
 			Name: "accepts a StatefulSet that becomes a Deployment with the same claim",
 			Files: FluxApps{
 				Spec: "prune: true",
 				Manifests: Changed(
 					statefulSetMounting(templateMount),
-					strings.ReplaceAll(
-						deploymentWithClaim{Name: "db", Namespace: "web", Claim: "data-db-0", Mounts: dataMount}.YAML(),
-						"a:1",
-						"pg",
-					),
+					databaseDeploymentOn("data-db-0"),
 				),
 			}.Files(),
 		},
@@ -118,17 +118,12 @@ func TestAWorkloadThatIsRenamedOrMovedMustKeepItsClaim(t *testing.T) {
 				Spec: "prune: true",
 				Manifests: Changed(
 					statefulSetMounting(templateMount),
-					nextClaim+
-						strings.ReplaceAll(
-							deploymentWithClaim{Name: "db", Namespace: "web", Claim: "next", Mounts: dataMount}.YAML(),
-							"a:1",
-							"pg",
-						),
+					nextClaim+databaseDeploymentOn("next"),
 				),
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
-			WantOutput:   "claim data-db-",
+			WantOutput:   "it no longer mounts claim data-db-*",
 		},
 	})
 }

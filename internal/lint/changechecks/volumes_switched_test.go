@@ -7,8 +7,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// A workload that mounts another claim starts without its data.
-// That is certain if the claim is new and nothing fills it.
+// A workload that mounts another claim starts without its data. That is certain if the claim is new and nothing fills
+// it. Each Deployment has its claim as the volume v. The existing data is in the claim web/data.
 func TestAWorkloadThatSwitchesToAnEmptyClaimIsDataLoss(t *testing.T) {
 	const dataMount = "{name: v, mountPath: /data}"
 	switchesToNextClaim := deploymentWithClaim{
@@ -18,6 +18,25 @@ func TestAWorkloadThatSwitchesToAnEmptyClaimIsDataLoss(t *testing.T) {
 		Mounts:    dataMount,
 	}.YAML()
 	nextClaim := Claim{Name: "next", Namespace: "web"}.YAML()
+	swapsItsTwoClaims := strings.Replace(
+		deploymentWithClaim{
+			Name:      "a",
+			Namespace: "web",
+			Claim:     Changed("data", "next"),
+			Mounts:    dataMount + ", {name: w, mountPath: /media}",
+		}.YAML(),
+		"volumes: [",
+		"volumes: [{name: w, persistentVolumeClaim: {claimName: "+Changed("next", "data")+"} }, ",
+		1,
+	)
+	switchesAndCopiesTheData := strings.Replace(
+		switchesToNextClaim,
+		"volumes: [",
+		Added(
+			"initContainers: [{name: cp, image: cp, volumeMounts: [{name: old, mountPath: /old}]}], ",
+		)+"volumes: ["+Added("{name: old, persistentVolumeClaim: {claimName: data} }, "),
+		1,
+	)
 
 	RunCases(t, []Case{
 		{
@@ -38,24 +57,13 @@ func TestAWorkloadThatSwitchesToAnEmptyClaimIsDataLoss(t *testing.T) {
 					deploymentWithClaim{Name: "b", Namespace: "web", Claim: "data", Mounts: dataMount}.YAML(),
 			}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "is new and empty",
+			WantOutput:   "PersistentVolumeClaim web/next is new and empty",
 		},
 		{
 			Name: "warns of two claims that swap their paths",
 			Files: FluxApps{
-				Spec: "prune: true",
-				Manifests: dataClaim + nextClaim +
-					strings.Replace(
-						deploymentWithClaim{
-							Name:      "a",
-							Namespace: "web",
-							Claim:     Changed("data", "next"),
-							Mounts:    dataMount + ", {name: w, mountPath: /media}",
-						}.YAML(),
-						"volumes: [",
-						"volumes: [{name: w, persistentVolumeClaim: {claimName: "+Changed("next", "data")+"} }, ",
-						1,
-					),
+				Spec:      "prune: true",
+				Manifests: dataClaim + nextClaim + swapsItsTwoClaims,
 			}.Files(),
 			WantFindings: []string{"warning DataLoss", "warning DataLoss"},
 			WantOutput:   "it mounts claim next there",
@@ -103,16 +111,8 @@ func TestAWorkloadThatSwitchesToAnEmptyClaimIsDataLoss(t *testing.T) {
 		{
 			Name: "accepts a switch if an init container can copy the data",
 			Files: FluxApps{
-				Spec: "prune: true",
-				Manifests: dataClaim + Added(nextClaim) +
-					strings.Replace(
-						switchesToNextClaim,
-						"volumes: [",
-						Added(
-							"initContainers: [{name: cp, image: cp, volumeMounts: [{name: old, mountPath: /old}]}], ",
-						)+"volumes: ["+Added("{name: old, persistentVolumeClaim: {claimName: data} }, "),
-						1,
-					),
+				Spec:      "prune: true",
+				Manifests: dataClaim + Added(nextClaim) + switchesAndCopiesTheData,
 			}.Files(),
 		},
 		{

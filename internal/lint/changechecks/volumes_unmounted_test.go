@@ -6,7 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// If a workload goes on and no workload writes to a claim that it wrote to, a finding names that claim.
+// If a workload goes on and no workload writes to a claim that it wrote to, a finding names that claim. Each Deployment
+// has its claim as the volume v. The existing data is in the claim web/data.
 func TestAClaimThatNoWorkloadWritesAnyMoreGetsAWarning(t *testing.T) {
 	const (
 		dataMount     = "{name: v, mountPath: /data}"
@@ -90,7 +91,7 @@ func TestAClaimThatNoWorkloadWritesAnyMoreGetsAWarning(t *testing.T) {
 			Name:         "warns of a claim template that is unmounted",
 			Files:        FluxApps{Spec: "prune: true", Manifests: statefulSetMounting(Removed(templateMount))}.Files(),
 			WantFindings: []string{"warning DataLoss"},
-			WantOutput:   "claim data-db-",
+			WantOutput:   "it no longer mounts claim data-db-*",
 		},
 	})
 }

@@ -51,8 +51,8 @@ func TestAValuesFileOfSeveralApplicationsIsDecodedOnce(t *testing.T) {
 	}
 }
 
-// The chart of the release is missing, which is a finding in both revisions. It is printed, and so must be masked,
-// only if the release is edited.
+// The chart of the release is missing, which is a finding in both revisions. It is printed, and so must be masked, only
+// if the release is edited.
 func TestOnlyTheValuesOfAnEditedReleaseAreSearchedForCredentials(t *testing.T) {
 	tests := []struct {
 		name         string
@@ -101,9 +101,10 @@ func TestMemoryGrowsLinearlyWithChangedOwners(t *testing.T) {
 	few := bytesAllocatedFor(t, 30)
 	many := bytesAllocatedFor(t, 150)
 
-	const limit = 5.5
+	const limit = 5.5 // Five times the owners, with a margin of 10%.
 	if growth := many / few; growth > limit {
-		t.Errorf("five times as many owners allocate %.1f times as much, want at most %.1f", growth, limit)
+		t.Errorf("30 owners allocate %.0f bytes and 150 allocate %.0f: %.1f times as much, want at most %.1f",
+			few, many, growth, limit)
 	}
 }
 
