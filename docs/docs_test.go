@@ -50,6 +50,11 @@ func TestAnEntryHasItsExampleAndItsPage(t *testing.T) {
 		rest = rest[len(match):]
 	}
 
+	// The entry has every paragraph of the short explanation, and adds the example, its output and the page.
+	if got, want := strings.Count(got, "\n\n"), strings.Count(docs.Code("UnknownValue"), "\n\n")+3; got != want {
+		t.Errorf("the entry has %d paragraph breaks, want %d", got, want)
+	}
+
 	linkFromRoot := regexp.MustCompile(`\w \(docs/command/[\w-]+\.md#[\w-]+\)`)
 	if !linkFromRoot.MatchString(got) {
 		t.Errorf("want a relative link as its text and a path from the root, got:\n%s", got)

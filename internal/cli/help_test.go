@@ -11,11 +11,11 @@ import (
 func TestExplainDescribesListsAndSuggestsCodes(t *testing.T) {
 	// A code is found in any letter case.
 	repoFiles{}.expectRun(t, "explain schemaviolation", cli.ExitOK,
-		matches("values.schema.json"),
+		matches("^Manual: .*#schemaviolation$"),
 		matches("^Fix:$"),
 	)
 	// Without a code, each is listed with its summary.
-	repoFiles{}.expectRun(t, "explain", cli.ExitOK, matches("^NotBuilt +A part"))
+	repoFiles{}.expectRun(t, "explain", cli.ExitOK, matches(`^NotBuilt +\S`))
 	repoFiles{}.expectRun(t, "explain NotBuild", cli.ExitFailure, matches(`did you mean "NotBuilt"`))
 }
 

@@ -25,7 +25,7 @@ func TestARunningReleaseIsRefusedOnlyIfItsUpgradeFails(t *testing.T) {
 			}.Files(),
 			WantExitCode: 1,
 			WantFindings: []string{"error ObjectInvalid"},
-			WantOutput:   "apps/web.yaml:7", // The line of the changed value.
+			WantMatch:    `apps/web.yaml:7:\d+: error: `, // The line of the changed value.
 		},
 		{
 			Name: "warns of an invalid install hook",

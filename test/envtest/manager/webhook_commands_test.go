@@ -61,7 +61,7 @@ var _ = Describe("Following the webhook's answer", func() {
 
 	It("gives the refusal that the installation guide quotes", func(ctx SpecContext) {
 		const page = moduleRoot + "/docs/operator/install.md"
-		quotation := firstSubmatch(testfile.Text(GinkgoTB(), page), "is \\*\\*refused\\*\\* with `(.*?)`")
+		quotation := firstSubmatch(testfile.Text(GinkgoTB(), page), "`([^`\n]*\"NGINX\"[^`\n]*)`")
 
 		refusal := shell.fail(ctx, manual.Command(GinkgoTB(), page, "sed s/nginx/NGINX/"))
 
