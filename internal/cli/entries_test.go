@@ -56,10 +56,8 @@ func TestCodeEntries(t *testing.T) {
 			if !textBlock.MatchString(text) {
 				t.Fatal("the entry needs a text block for the output")
 			}
-			if _, fix := splitAtOutput(
-				text,
-			); !fencedBlock.MatchString(fix) &&
-				!strings.Contains(fix, fixIsNoEditMarker) {
+			_, fix := splitAtOutput(text)
+			if !fencedBlock.MatchString(fix) && !strings.Contains(fix, fixIsNoEditMarker) {
 				t.Fatalf(
 					"below its output, the entry needs a diff or sh block, or a sentence that starts with %q",
 					fixIsNoEditMarker,

@@ -54,8 +54,8 @@ func TestRemovingAHarborResourceThatIsStillReferenced(t *testing.T) {
 }
 
 // Pruning the resource in the former namespace deletes the object that the moved resource is meant to manage.
-// That is an error if both connections are known to lead to one Harbor. Only a deletionPolicy that is already deployed
-// can keep the object.
+// That is an error if both connections are known to lead to one Harbor. A deletionPolicy keeps the object only if it
+// is already deployed.
 func TestMovingHarborResourcesToAnotherNamespace(t *testing.T) {
 	shop := projectYAML("shop")
 	connectionToA := connectionYAML("harbor", "https://a.example.com")

@@ -149,9 +149,8 @@ func userTextRepository() repoFiles {
 			strconv.QuoteToASCII(escapesAndCICommands),
 			1,
 		),
-		"new/apps/object.yaml": configMapWithoutNamespace(
-			"a",
-		) + "  labels: {" + text + ": " + text + "}\n",
+		"new/apps/object.yaml": configMapWithoutNamespace("a") +
+			"  labels: {" + text + ": " + text + "}\n",
 		"new/" + escapesAndCICommands + ".yml": application("file", "chart", "{mode: c}"),
 	}
 

@@ -7,8 +7,8 @@ import (
 )
 
 // An object that is applied before its CRD, Namespace or ServiceAccount gets a warning only if the change causes that.
-// The Kustomization a has the object, and b has what it needs but waits for a. A finding that the base had too is not
-// printed, and the summary counts it as "1 existing".
+// In most cases the Kustomization a has the object, and b has what it needs but waits for a. A finding that the base
+// had too is not printed, and the summary counts it as "1 existing".
 func TestOnlyANewWrongOrderIsReported(t *testing.T) {
 	const appliedTooLate = `\[AppliedTooLate\]`
 	crd := DiskCRD{Group: "example.com"}.YAML()

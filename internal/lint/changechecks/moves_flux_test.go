@@ -7,7 +7,7 @@ import (
 )
 
 // The old owner prunes a claim that moves, unless the new owner has taken it over by then. Only dependsOn ensures that
-// order, and only if the old owner's spec had it before the commit.
+// order, and not while the old owner may still run a spec without it.
 func TestAClaimMovesSafelyOnlyToAKustomizationThatAppliesFirst(t *testing.T) {
 	type move struct{ oldOwnerSpec, newOwner string }
 	// moveClaim moves a claim from the Kustomization apps to the folder storage.

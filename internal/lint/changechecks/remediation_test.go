@@ -6,8 +6,8 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
-// With strategy: uninstall, Flux uninstalls a release whose upgrade fails, which deletes its claims. The upgrades here
-// fail because the selector of a Deployment is immutable.
+// With strategy: uninstall, Flux uninstalls a release whose upgrade fails, which deletes its claims. Where an upgrade
+// fails here, it is because the selector of a Deployment is immutable.
 func TestRemediationByUninstallTurnsARefusedUpdateIntoDataLoss(t *testing.T) {
 	claim := Claim{Name: "data"}.YAML()
 	changedSelector := Workload{Kind: "Deployment", Name: "web", AppLabel: Changed("a", "b"), Image: "a"}.YAML()

@@ -7,8 +7,8 @@ import (
 )
 
 // A resource is checked against the CRD that the cluster runs. It fails for good if its failure holds the new CRD back.
-// A Kustomization applies nothing if the dry run of one object fails, so not the operator's HelmRelease either. Only
-// plain CRDs are applied before that dry run.
+// A Kustomization applies nothing if the dry run of one object fails, so not the operator's HelmRelease either. A CRD
+// among its own manifests is applied before that dry run.
 func TestAResourceThatBlocksTheUpdateOfItsOwnCRDIsRefused(t *testing.T) {
 	// operatorChart has a CRD that gets the field size if the value next is set.
 	operatorChart := WebChart(DiskCRD{
