@@ -45,7 +45,7 @@ registry: {enabled: true}
 
 func TestEveryRuleIsCompleteAndHasAnExample(t *testing.T) {
 	for _, rule := range rules() {
-		t.Run(fmt.Sprint(rule.path), func(t *testing.T) {
+		t.Run(rule.path, func(t *testing.T) {
 			breaksRule := func(m mistake) bool { return len(releaseWith(t, m.wrongValues()).checkRule(rule)) > 0 }
 			if !slices.ContainsFunc(mistakes, breaksRule) {
 				t.Errorf("rule %q has no case in mistakes_test.go", rule.problem)

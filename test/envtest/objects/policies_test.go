@@ -176,15 +176,15 @@ func TestAdmissionPoliciesAgreeWithTheServer(t *testing.T) {
 	policies := testfile.Text(t, "testdata/admission/policies.yaml")
 	server := startWithPolicies(t, policies)
 
-	before, after := policies, policies
+	var before, after strings.Builder
 	for _, tt := range admissionCases() {
-		after += yamlDocument(tt.object)
+		after.WriteString(yamlDocument(tt.object))
 		if tt.old != "" {
-			before += yamlDocument(tt.old)
+			before.WriteString(yamlDocument(tt.old))
 			noError(t, serverSideApply(t.Context(), server, parse(tt.old)))
 		}
 	}
-	findings := admissionFindings(t, before, after)
+	findings := admissionFindings(t, policies+before.String(), policies+after.String())
 
 	for _, tt := range admissionCases() {
 		t.Run(tt.name, func(t *testing.T) {
