@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/test/changes"
+	"github.com/portcullis-operator/portcullis/test/changes/fixture"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -31,7 +32,7 @@ const (
 	crdNotUpgraded = "CRDNotUpgraded"
 )
 
-// upgradeCase is a chart before and after a change. In its texts, <<old|new>> marks what differs.
+// upgradeCase is a chart before and after a change.
 type upgradeCase struct {
 	name       string
 	template   string
@@ -45,151 +46,199 @@ type upgradeMode struct{ spec, helmFlags string }
 
 func upgradeCases() []upgradeCase {
 	const (
-		keepPolicy = ", annotations: {helm.sh/resource-policy: keep}"
-		hook       = ", annotations: {helm.sh/hook: 'pre-install,pre-upgrade'}"
-		keptHook   = ", annotations: {helm.sh/hook: 'pre-install,pre-upgrade', helm.sh/hook-delete-policy: hook-failed}"
+		keepPolicy = "helm.sh/resource-policy: keep"
+		hook       = "helm.sh/hook: 'pre-install,pre-upgrade'"
+		keptHook   = "helm.sh/hook: 'pre-install,pre-upgrade', helm.sh/hook-delete-policy: hook-failed"
 
-		changedImmutableData = "immutable: true\ndata: {a: <<b|c>>}"
-		ifClaimIsMissing     = `{{ if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "data") }}` + "\n"
+		ifClaimIsMissing = `{{ if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "data") }}` + "\n"
 	)
+	changedImmutableData := "immutable: true\ndata: {a: " + fixture.Changed("b", "c") + "}"
 	clientSide := upgradeMode{spec: "upgrade: {serverSideApply: disabled}", helmFlags: "--server-side=false"}
 	forced := upgradeMode{
 		spec:      "upgrade: {force: true, serverSideApply: disabled}",
 		helmFlags: "--server-side=false --force-replace",
 	}
-	claim := changes.Claim("data", "1Gi", "")
-	unrelatedEdit := changes.Object("v1", "ConfigMap", "edited", "data: {a: <<b|c>>}")
+	claim := fixture.Claim{Name: "data"}.YAML()
+	unrelatedEdit := fixture.Object{
+		Kind: "ConfigMap",
+		Name: "edited",
+		Body: "data: {a: " + fixture.Changed("b", "c") + "}",
+	}.YAML()
 
 	return []upgradeCase{
 		{
 			name:     "a Deployment's selector changes",
-			template: deploymentTemplate{selector: "<<a|b>>"}.yaml(),
+			template: deploymentTemplate{selector: fixture.Changed("a", "b")}.yaml(),
 			wantCode: updateRefused,
 		},
 		{
 			name:     "a Deployment's image changes",
-			template: deploymentTemplate{image: "a:<<1|2>>"}.yaml(),
+			template: deploymentTemplate{image: fixture.Changed("a:1", "a:2")}.yaml(),
 		},
 		{
 			name:     "a selector changes with force",
-			template: deploymentTemplate{selector: "<<a|b>>"}.yaml(),
+			template: deploymentTemplate{selector: fixture.Changed("a", "b")}.yaml(),
 			mode:     forced,
 			wantCode: updateRefused,
 		},
 		{
 			name:     "the strategy becomes Recreate",
-			template: deploymentTemplate{spec: "<<|strategy: {type: Recreate}>>"}.yaml(),
+			template: deploymentTemplate{spec: fixture.Added("strategy: {type: Recreate}")}.yaml(),
 			wantCode: updateRefused,
 		},
 		{
 			name:     "the strategy becomes Recreate client-side",
-			template: deploymentTemplate{spec: "<<|strategy: {type: Recreate}>>"}.yaml(),
+			template: deploymentTemplate{spec: fixture.Added("strategy: {type: Recreate}")}.yaml(),
 			mode:     clientSide,
 		},
 		{
 			name:     "a StatefulSet's claim template grows",
-			template: changes.Database("db", "pg", "<<1|2>>Gi", ""),
+			template: fixture.Database{Name: "db", Image: "pg", Size: fixture.Changed("1Gi", "2Gi")}.YAML(),
 			wantCode: updateRefused,
 		},
 		{
-			name:     "a StatefulSet spells out its defaults",
-			template: changes.Database("db", "pg", "<<1Gi|1024Mi>>", "<<|podManagementPolicy: OrderedReady>>"),
+			name: "a StatefulSet spells out its defaults",
+			template: fixture.Database{
+				Name:  "db",
+				Image: "pg",
+				Size:  fixture.Changed("1Gi", "1024Mi"),
+				Spec:  fixture.Added("podManagementPolicy: OrderedReady"),
+			}.YAML(),
 		},
 		{
 			name:     "a Job's image changes",
-			template: jobWithImageTag("<<1|2>>"),
+			template: jobWithImageTag(fixture.Changed("1", "2")),
 			wantCode: updateRefused,
 		},
 		{
-			name:     "an immutable hook changes",
-			template: changes.Object("v1", "ConfigMap", "h"+hook, changedImmutableData),
+			name: "an immutable hook changes",
+			template: fixture.Object{
+				Kind:        "ConfigMap",
+				Name:        "h",
+				Annotations: hook,
+				Body:        changedImmutableData,
+			}.YAML(),
 		},
 		{
 			name:     "an immutable ConfigMap changes",
-			template: changes.Object("v1", "ConfigMap", "h", changedImmutableData),
+			template: fixture.Object{Kind: "ConfigMap", Name: "h", Body: changedImmutableData}.YAML(),
 			wantCode: updateRefused,
 		},
 		{
-			name:     "a claim's storage class changes",
-			template: changes.Claim("data", "1Gi", "storageClassName: <<fast|slow>>"),
+			name: "a claim's storage class changes",
+			template: fixture.Claim{
+				Name: "data",
+				Spec: "storageClassName: " + fixture.Changed("fast", "slow"),
+			}.YAML(),
 			wantCode: updateRefused,
 		},
 		{
-			name:     "a claim shrinks",
-			template: changes.Claim("data", "<<2|1>>Gi", "storageClassName: fast"),
+			name: "a claim shrinks",
+			template: fixture.Claim{
+				Name: "data",
+				Size: fixture.Changed("2Gi", "1Gi"),
+				Spec: "storageClassName: fast",
+			}.YAML(),
 			wantCode: updateRefused,
 		},
 		{
-			name:     "a claim grows",
-			template: changes.Claim("data", "<<1|2>>Gi", "storageClassName: fast"),
+			name: "a claim grows",
+			template: fixture.Claim{
+				Name: "data",
+				Size: fixture.Changed("1Gi", "2Gi"),
+				Spec: "storageClassName: fast",
+			}.YAML(),
 		},
 		{
-			name:     "a Service becomes headless",
-			template: changes.Object("v1", "Service", "web", "spec: {ports: [{port: 80}], <<|clusterIP: None>>}"),
+			name: "a Service becomes headless",
+			template: fixture.Object{
+				Kind: "Service",
+				Name: "web",
+				Body: "spec: {ports: [{port: 80}], " + fixture.Added("clusterIP: None") + "}",
+			}.YAML(),
 			wantCode: updateRefused,
 		},
 		{
 			name: "a Service's type changes",
-			template: changes.Object(
-				"v1",
-				"Service",
-				"web",
-				"spec: {ports: [{port: 80}], type: <<NodePort|ClusterIP>>}",
-			),
+			template: fixture.Object{
+				Kind: "Service",
+				Name: "web",
+				Body: "spec: {ports: [{port: 80}], type: " + fixture.Changed("NodePort", "ClusterIP") + "}",
+			}.YAML(),
 		},
 		{
-			name:       "a field with a transition rule changes",
-			template:   changes.Object("a.test/v1", "Disk", "d", "spec: {zone: <<a|b>>}"),
-			crdsFolder: changes.CRD("a.test", ""),
+			name: "a field with a transition rule changes",
+			template: fixture.Object{
+				APIVersion: "a.test/v1",
+				Kind:       "Disk",
+				Name:       "d",
+				Body:       "spec: {zone: " + fixture.Changed("a", "b") + "}",
+			}.YAML(),
+			crdsFolder: fixture.DiskCRD{Group: "a.test"}.YAML(),
 			wantCode:   updateRefused,
 		},
 		{
-			name:       "a field with a transition rule is first set",
-			template:   changes.Object("b.test/v1", "Disk", "d", "spec: {<<|zone: b>>}"),
-			crdsFolder: changes.CRD("b.test", ""),
+			name: "a field with a transition rule is first set",
+			template: fixture.Object{
+				APIVersion: "b.test/v1",
+				Kind:       "Disk",
+				Name:       "d",
+				Body:       "spec: {" + fixture.Added("zone: b") + "}",
+			}.YAML(),
+			crdsFolder: fixture.DiskCRD{Group: "b.test"}.YAML(),
 		},
 		{
 			name:     "a claim is removed",
-			template: onlyBefore(claim),
+			template: fixture.Removed(claim),
 			wantCode: dataLoss,
 		},
 		{
 			name:     "a claim with the keep policy is removed",
-			template: onlyBefore(changes.Claim("data"+keepPolicy, "1Gi", "")),
+			template: fixture.Removed(fixture.Claim{Name: "data", Annotations: keepPolicy}.YAML()),
 		},
 		{
 			name:     "a Namespace is removed",
-			template: onlyBefore(changes.Object("v1", "Namespace", "shop", "")),
+			template: fixture.Removed(fixture.Object{Kind: "Namespace", Name: "shop"}.YAML()),
 			wantCode: dataLoss,
 		},
 		{
 			name:     "a CRD is removed from the templates",
-			template: onlyBefore(changes.CRD("c.test", "")),
+			template: fixture.Removed(fixture.DiskCRD{Group: "c.test"}.YAML()),
 			wantCode: dataLoss,
 		},
 		{
 			name:       "a CRD moves to the crds folder",
-			template:   onlyBefore(changes.CRD("d.test", "")),
-			crdsFolder: onlyAfter(changes.CRD("d.test", "")),
+			template:   fixture.Removed(fixture.DiskCRD{Group: "d.test"}.YAML()),
+			crdsFolder: fixture.Added(fixture.DiskCRD{Group: "d.test"}.YAML()),
 			wantCode:   dataLoss,
 		},
 		{
 			name:       "a CRD is removed from the crds folder",
-			crdsFolder: onlyBefore(changes.CRD("e.test", "")),
+			crdsFolder: fixture.Removed(fixture.DiskCRD{Group: "e.test"}.YAML()),
 		},
 		{
 			name:       "a CRD in the crds folder gets a field",
-			crdsFolder: changes.CRD("f.test", "<<|added: {type: string}>>"),
+			crdsFolder: fixture.DiskCRD{Group: "f.test", Properties: fixture.Added("added: {type: string}")}.YAML(),
 			wantCode:   crdNotUpgraded,
 		},
 		{
-			name:     "a CRD's scope changes",
-			template: strings.Replace(changes.CRD("g.test", ""), "Namespaced", "<<Namespaced|Cluster>>", 1),
+			name: "a CRD's scope changes",
+			template: strings.Replace(
+				fixture.DiskCRD{Group: "g.test"}.YAML(),
+				"Namespaced",
+				fixture.Changed("Namespaced", "Cluster"),
+				1,
+			),
 			wantCode: updateRefused,
 		},
 		{
-			name:     "a CRD's storage version is replaced",
-			template: strings.Replace(changes.CRD("h.test", ""), "name: v1,", "name: <<v1|v2>>,", 1),
+			name: "a CRD's storage version is replaced",
+			template: strings.Replace(
+				fixture.DiskCRD{Group: "h.test"}.YAML(),
+				"name: v1,",
+				"name: "+fixture.Changed("v1", "v2")+",",
+				1,
+			),
 			wantCode: updateRefused,
 		},
 		{
@@ -204,12 +253,12 @@ func upgradeCases() []upgradeCase {
 		},
 		{
 			name:     "a claim is named by the revision",
-			template: unrelatedEdit + changes.Claim("'data-{{ .Release.Revision }}'", "1Gi", ""),
+			template: unrelatedEdit + fixture.Claim{Name: "'data-{{ .Release.Revision }}'"}.YAML(),
 			wantCode: dataLoss,
 		},
 		{
 			name:     "a Job is named by the revision",
-			template: changes.Job("'j-{{ .Release.Revision }}'", ""),
+			template: fixture.JobWithChangedImage{Name: "'j-{{ .Release.Revision }}'"}.YAML(),
 		},
 		{
 			name:     "a Job's image has the revision",
@@ -217,8 +266,13 @@ func upgradeCases() []upgradeCase {
 			wantCode: updateRefused,
 		},
 		{
-			name:     "an immutable hook that Helm does not delete changes",
-			template: changes.Object("v1", "ConfigMap", "h"+keptHook, changedImmutableData),
+			name: "an immutable hook that Helm does not delete changes",
+			template: fixture.Object{
+				Kind:        "ConfigMap",
+				Name:        "h",
+				Annotations: keptHook,
+				Body:        changedImmutableData,
+			}.YAML(),
 			wantCode: updateRefused,
 		},
 		{
@@ -229,12 +283,12 @@ func upgradeCases() []upgradeCase {
 		},
 		{
 			name:     "a StatefulSet is renamed",
-			template: changes.Database("<<a|b>>", "pg", "1Gi", ""),
+			template: fixture.Database{Name: fixture.Changed("a", "b"), Image: "pg"}.YAML(),
 			wantCode: dataLoss,
 		},
 		{
 			name:     "a Deployment is renamed beside its claim",
-			template: claim + deploymentTemplate{name: "<<a|b>>"}.yaml(),
+			template: claim + deploymentTemplate{name: fixture.Changed("a", "b")}.yaml(),
 		},
 	}
 }
@@ -249,9 +303,9 @@ func TestFindingsAgreeWithHelm(t *testing.T) {
 
 	for _, tt := range upgradeCases() {
 		t.Run(tt.name, func(t *testing.T) {
-			template := changes.Object("v1", "ConfigMap", "always", "") + tt.template
+			template := fixture.Object{Kind: "ConfigMap", Name: "always"}.YAML() + tt.template
 			crds := changes.Files{"charts/web/crds/all.yaml": tt.crdsFolder}
-			dir := changes.Flux(template, tt.mode.spec).With(crds).Write(t)
+			dir := fixture.FluxRelease{Template: template, Spec: tt.mode.spec}.Files().With(crds).Write(t)
 
 			if got, output := s.upgrade(t, dir, tt); got != tt.wantCode {
 				t.Errorf("outcome of helm upgrade = %q, want %q\n%s", got, tt.wantCode, output)
@@ -268,11 +322,8 @@ func TestFindingsAgreeWithHelm(t *testing.T) {
 	}
 }
 
-func onlyBefore(manifest string) string { return "<<" + manifest + "|>>" }
-func onlyAfter(manifest string) string  { return "<<|" + manifest + ">>" }
-
 func jobWithImageTag(tag string) string {
-	return strings.Replace(changes.Job("j", ""), "<<1|2>>", tag, 1)
+	return strings.Replace(fixture.JobWithChangedImage{Name: "j"}.YAML(), fixture.Changed("1", "2"), tag, 1)
 }
 
 // deploymentTemplate is a Deployment whose empty fields have defaults.
