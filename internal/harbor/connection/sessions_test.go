@@ -46,6 +46,38 @@ func TestReconcilesShareTheRequestLimitOfTheirConnection(t *testing.T) {
 	})
 }
 
+func TestAReconcileThatWaitsForTheRequestLimitEndsWhenItIsCancelled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const requestLimit = 8
+		var pool sessions
+		slowHarbor := func(r *http.Request) int {
+			if strings.HasSuffix(r.URL.Path, "/labels") {
+				time.Sleep(30 * time.Second)
+			}
+			return http.StatusOK
+		}
+
+		var others sync.WaitGroup
+		defer others.Wait()
+		for range requestLimit {
+			others.Go(func() {
+				if err := readLabels(t.Context(), &pool, "0", "right", slowHarbor); err != nil {
+					t.Errorf("a reconcile within the limit: error = %v", err)
+				}
+			})
+		}
+		synctest.Wait()
+
+		ctx, cancel := context.WithCancel(t.Context())
+		time.AfterFunc(time.Second, cancel)
+		err := readLabels(ctx, &pool, "0", "right", slowHarbor)
+
+		if !harborclient.Is(err, harborclient.Unavailable) {
+			t.Errorf("the cancelled reconcile: error = %v, want Unavailable", err)
+		}
+	})
+}
+
 // Harbor locks an account after a failed login, so repeating a stale password would lock out its other users.
 func TestARefusedPasswordIsRarelyRepeatedAndANewOneIsTriedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
