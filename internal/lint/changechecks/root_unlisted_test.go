@@ -71,6 +71,16 @@ func TestAnUnlistedRootPrunesItselfOnlyIfItBuilds(t *testing.T) {
 			},
 			WantOutput: "1 passed",
 		},
+		{
+			Name: "says that nothing was checked if that root held the last manifests",
+			Files: Files{
+				"apps/all.yaml": Removed(
+					Application{Name: "root", Metadata: ResourcesFinalizer, Path: "apps"}.YAML() + dataClaim,
+				),
+				"README.md": "Fleet",
+			},
+			WantOutput: "nothing was checked",
+		},
 	})
 }
 
