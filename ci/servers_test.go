@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/internal/testing/fixture"
 	"github.com/portcullis-operator/portcullis/test/changes"
+	"github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
 // In the manifests, SERVER stands for the URL of the publisher, and VERSION for the installed version.
