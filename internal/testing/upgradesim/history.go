@@ -43,7 +43,7 @@ const (
 	LoseRecord     Kind = "LoseRecord"     // deletes the version record
 	DeleteWorkload Kind = "DeleteWorkload" // deletes the workload Text
 	Restore        Kind = "Restore"        // drops the status, and with N 0 all but Secrets and records
-	Reject         Kind = "Reject"         // lets the cluster refuse later charts, until it is mended
+	Reject         Kind = "Reject"         // lets the cluster refuse later charts, until it is fixed
 	SetValuesFrom  Kind = "SetValuesFrom"  // writes the values number N into valuesFrom; the generation stays
 	NewDefault     Kind = "NewDefault"     // replaces the operator with one that has another default value
 	ChangePassword Kind = "ChangePassword" // changes a Secret of every pod but Gitaly's

@@ -73,7 +73,7 @@ type workload struct {
 	wanted revision // Its specification.
 	runs   revision // The specification of its pods.
 	down   bool     // No pod is available.
-	broken bool     // It stays down until it is mended.
+	broken bool     // It stays down until it is fixed.
 	// gone says that it does not exist. It is down then, and keeps the specification that was applied last.
 	gone bool
 	// stale says that its pods have an old password.
