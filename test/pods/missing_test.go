@@ -182,6 +182,15 @@ certmanager-issuer: {email: admin@example.com}`,
 			remedy:        `{gitlab: {gitlab-pages: {ingress: {tls: {secretName: pages-tls}}}}}`,
 		},
 		{
+			name:          "OpenBao with only the global certificate",
+			onlyChart:     "9.11.4",
+			publishedOnly: true,
+			mistake:       `{openbao: {install: true}}`,
+			wantFailure:   "certificate to OpenBao",
+			wantFindingAt: "openbao.install",
+			remedy:        `{openbao: {ingress: {tls: {secretName: openbao-tls}}}}`,
+		},
+		{
 			name:      "a Gateway without certificates",
 			onlyChart: "10.3.0",
 			mistake: `

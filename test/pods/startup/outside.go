@@ -44,6 +44,23 @@ func (n *namespace) checkFromOutside(c *container, settings any) {
 	}
 }
 
+// checkOpenBaoCertificate requires a certificate for each host of OpenBao's Ingress. That Ingress serves clients even
+// if gitlab.yml has no address for OpenBao.
+func (n *namespace) checkOpenBaoCertificate() {
+	ingress := n.findRendered("Ingress", "gitlab-openbao")
+	if ingress == nil {
+		return
+	}
+
+	for _, tls := range listAt(ingress.Object, "spec", "tls") {
+		for _, host := range listAt(tls, "hosts") {
+			if !n.isTrusted(ingress, textAt(tls, "secretName"), asString(host)) {
+				n.fail(missingCertificate, "to OpenBao", ingress.GetName())
+			}
+		}
+	}
+}
+
 // publicAddresses returns the addresses in gitlab.yml of the components that the release runs.
 func (n *namespace) publicAddresses(settings any) []address {
 	addresses := []address{{

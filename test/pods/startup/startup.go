@@ -92,6 +92,7 @@ func (j *Judge) Start(ctx context.Context, release Release) ([]Failure, error) {
 		n.checkContainer(c)
 	}
 	n.checkGateways()
+	n.checkOpenBaoCertificate()
 
 	slices.SortFunc(n.failures, func(a, b Failure) int { return strings.Compare(a.String(), b.String()) })
 	return slices.Compact(n.failures), nil
