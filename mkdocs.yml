@@ -87,6 +87,14 @@ nav:
       - reference/repositories.md
       - reference/checks.md
       - reference/changes.md
+      - The operator's rules:
+          - Installation: reference/installation.md
+          - Webhooks: reference/webhooks.md
+          - GitLab's values: reference/gitlab-values.md
+          - GitLab's upgrades: reference/upgrades.md
+          - GitLab's Secrets: reference/secrets.md
+          - Harbor's kinds: reference/harbor.md
+          - Harbor's retention: reference/retention.md
       - API: reference/api.md
       - Conditions of GitLab: reference/conditions-gitlab.md
       - Conditions of Harbor: reference/conditions-harbor.md

@@ -67,7 +67,7 @@ func TestEveryLabelAndAnnotationIsListed(t *testing.T) {
 }
 
 func TestEveryWebhookIsListed(t *testing.T) {
-	page := testfile.Text(t, "operator/admission.md")
+	page := testfile.Text(t, "reference/webhooks.md")
 
 	count := 0
 	for _, file := range []string{"webhooks.yaml", "configmap-webhook.yaml", "release-webhook.yaml"} {
@@ -75,7 +75,7 @@ func TestEveryWebhookIsListed(t *testing.T) {
 		for _, match := range webhookName.FindAllStringSubmatch(manifest, -1) {
 			count++
 			if name := match[1]; !strings.Contains(page, "`"+name+"`") {
-				t.Errorf("operator/admission.md does not list %s of %s", name, file)
+				t.Errorf("reference/webhooks.md does not list %s of %s", name, file)
 			}
 		}
 	}

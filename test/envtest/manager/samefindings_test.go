@@ -80,7 +80,7 @@ func withoutExtraUnknownValues(ofCommand, ofWebhook []corpus.Fault) []corpus.Fau
 	})
 }
 
-// commonFindings returns sorted findings without the differences that docs/operator/admission.md lists.
+// commonFindings returns sorted findings without the differences that docs/reference/webhooks.md lists.
 func commonFindings(faults []corpus.Fault) []string {
 	out := make([]string, 0, len(faults))
 	for _, f := range faults {
