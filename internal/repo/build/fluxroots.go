@@ -156,10 +156,29 @@ func (l fluxLayout) assignByFolder(root *startPoint, dir string) {
 	}
 
 	build := l.buildFolder(clusterDir, func() *folder { return l.prepareFluxFolder(location{dir: clusterDir}) })
+	if build.err != nil && l.includesPartTwice(build.root) {
+		return
+	}
+
 	buildsCleanly := build.err == nil && len(build.folders[0].skipped) == 0
 	if buildsCleanly || convention.Clusters.In(path.Dir(clusterDir)) {
 		root.clusterDir = clusterDir
 	}
+}
+
+// includesPartTwice reports whether one overlay of a folder builds on another part of that folder, as
+// clusters/edge/overlays/public does on clusters/edge/base. Flux then starts from the overlay, and not from the folder.
+// If a change adds such a reference to a folder that built, Options.FormerRoots keeps the folder as the root.
+func (l fluxLayout) includesPartTwice(cluster *folder) bool {
+	isPart := func(name string) bool {
+		return slices.Contains(cluster.bases, name) || slices.Contains(cluster.reads, name)
+	}
+	usesPart := func(f *folder) bool {
+		return slices.ContainsFunc(f.bases, isPart) || slices.ContainsFunc(f.reads, isPart)
+	}
+
+	folders, _ := l.closure(cluster) // An error is reported when the broken overlay is built.
+	return slices.ContainsFunc(folders[1:], usesPart)
 }
 
 // outermostClusterFolder returns the outermost folder at or above dir that looks like one cluster, or "".
