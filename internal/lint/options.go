@@ -3,6 +3,7 @@ package lint
 import (
 	"io/fs"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/policy"
@@ -27,6 +28,8 @@ type Options struct {
 	Documents []*repo.Document
 	// Roots are the charts to check in addition to the documents.
 	Roots []RootChart
+	// Config words the advice that edits the configuration file. If it is nil, that advice has no text to copy.
+	Config ConfigAdvisor
 
 	// Checks run in order for each cluster, after all its releases are rendered.
 	Checks []Check
@@ -47,6 +50,17 @@ type Options struct {
 	// Progress, if not nil, is called once for each finished document. It must be safe for concurrent use.
 	Progress func()
 }
+
+// ConfigAdvisor returns fixes that have only the text which the configuration file lacks.
+type ConfigAdvisor interface {
+	// AddRootCharts returns the fix that declares the charts. It is empty if all of them are declared.
+	AddRootCharts(roots []RootChart) finding.Fix
+	// AddExclude returns the fix that excludes a folder of the repository.
+	AddExclude(folder string) finding.Fix
+}
+
+// ValuesFilePlaceholder stands in advice for a values file that was not found.
+const ValuesFilePlaceholder = "VALUES_FILE"
 
 // RootChart is a chart that is installed from outside the repository, such as an app of apps that is installed by
 // hand. No manifest describes such a release, so the user lists it under rootCharts in .portcullis.yaml.

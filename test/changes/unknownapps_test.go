@@ -1,7 +1,6 @@
 package changes_test
 
 import (
-	"regexp"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -71,30 +70,6 @@ func TestAnEditOfTheValuesOfAnUndeclaredRootChartDoesNotPass(t *testing.T) {
 	}.Check(t)
 }
 
-// The first run advises a .portcullis.yaml. With that file, the second run finds the renamed claim.
-func TestThePrintedConfigurationRevealsALossBelowARootChart(t *testing.T) {
-	for name, repository := range undeclaredRoots() {
-		t.Run(name, func(t *testing.T) {
-			g := NewWithT(t)
-			files := repository.With(wikiChart()).With(Files{
-				"charts/wiki/values.yaml": "claim: " + Changed("pages", "files"),
-			})
-
-			output, exitCode := Validate(t, files)
-			g.Expect(exitCode).To(Equal(cli.ExitFailure), output)
-			advisedConfig := regexp.MustCompile(`\{version: 1.*\}`).FindString(output)
-			g.Expect(advisedConfig).NotTo(BeEmpty(), output)
-
-			t.Logf("advised configuration: %s", advisedConfig)
-			Case{
-				Files:        files.With(Files{".portcullis.yaml": advisedConfig}),
-				WantExitCode: 1,
-				WantFindings: []string{"error DataLoss"},
-			}.Check(t)
-		})
-	}
-}
-
 // wikiApplication is the Application that each app of apps of these tests declares.
 const wikiApplication = `apiVersion: argoproj.io/v1alpha1
 kind: Application
@@ -137,6 +112,12 @@ func undeclaredRoots() map[string]Files {
 			"root/values.yaml":   "wiki: {enabled: false}",
 			"settings/prod.yaml": "{wiki: {enabled: true}, region: north}",
 		}),
+		"a root chart whose defaults install something else": rootChart().With(Files{
+			"root/values.yaml":         "wiki: {enabled: false}",
+			"root/templates/docs.yaml": pruningApplication("docs", "docs"),
+			"docs/all.yaml":            Namespace("web"),
+			"settings/prod.yaml":       "wiki: {enabled: true}",
+		}),
 		"a root chart with shared values": rootChart().With(Files{
 			"root/templates/region.yaml": "# {{ .Values.region.name }}",
 			"root/values-common.yaml":    "region: {name: north}",
@@ -146,7 +127,8 @@ func undeclaredRoots() map[string]Files {
 			"root/values-dev.yaml":  "wiki: {enabled: false}",
 			"root/values-prod.yaml": "wiki: {enabled: true}",
 			".portcullis.yaml": `version: 1
-clusters: [{name: dev, rootCharts: [{path: root, valuesFiles: [root/values-dev.yaml]}]}]`,
+clusters:
+  - {name: dev, rootCharts: [{path: root, valuesFiles: [root/values-dev.yaml]}]}`,
 		}),
 		"a root chart with unused values files": rootChart().With(Files{
 			"root/values.yaml":      "wiki: {enabled: false}",

@@ -122,14 +122,14 @@ func (f *Fleet) reviseFindings(cluster *clusterState, entry *lint.Entry) {
 	entry.LeftOver = cluster.Layout.Managed && cluster.isLeftOver(entry) && !cluster.mayBeGenerated(entry.Document)
 
 	f.skipGitCryptErrors(entry)
-	markUnrenderedAsUnchecked(entry)
+	f.markUnrenderedAsUnchecked(entry)
 	cluster.relaxBaseFindings(entry)
 	cluster.hideUnappliedWarnings(entry, f.options.Overview)
 }
 
 // markUnrenderedAsUnchecked keeps a release that was not rendered from passing silently.
 // Unless the release has an error, one of its findings must say that it was not checked.
-func markUnrenderedAsUnchecked(entry *lint.Entry) {
+func (f *Fleet) markUnrenderedAsUnchecked(entry *lint.Entry) {
 	if entry.RenderStatus() != lint.Unrendered || slices.ContainsFunc(entry.Findings, lint.Finding.IsBlocking) {
 		return
 	}
@@ -148,7 +148,7 @@ func markUnrenderedAsUnchecked(entry *lint.Entry) {
 	warning := &entry.Findings[index]
 	warning.Unchecked = finding.DependsOnCluster
 	if entry.UsesGuessedValues() && entry.Parent == nil {
-		warning.Fault = asRootChartGap(warning.Fault, entry.Release.GitOps.Chart.Files, entry.Document.ChartFolder)
+		warning.Fault = f.asRootChartGap(warning.Fault, entry.Document.ChartFolder)
 	}
 }
 

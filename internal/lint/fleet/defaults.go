@@ -40,7 +40,7 @@ func (f *Fleet) lowerErrorsFromDefaults(entry *lint.Entry) {
 
 		reason := finding.Because("this follows from the default values of chart " + entry.Document.ChartFolder)
 		found.Fault = found.Lower(reason)
-		found.Fault = asRootChartGap(found.Fault, f.snapshot.Files, entry.Document.ChartFolder)
+		found.Fault = f.asRootChartGap(found.Fault, entry.Document.ChartFolder)
 	}
 }
 
@@ -101,7 +101,7 @@ func (f *Fleet) skipUndeployedDefaults(entry *lint.Entry) {
 			continue
 		}
 
-		found.Fault = asRootChartGap(found.WithoutReason().WithoutFixes(), f.snapshot.Files, entry.Document.ChartFolder)
+		found.Fault = f.asRootChartGap(found.WithoutReason().WithoutFixes(), entry.Document.ChartFolder)
 		found.Code = finding.RenderSkipped
 		found.Message = "not checked, because " + reason + " and it fails with its default values: " + found.Message
 		found.Lowered = reason

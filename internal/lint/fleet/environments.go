@@ -1,12 +1,16 @@
 package fleet
 
 import (
+	"io/fs"
 	"maps"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // UnknownEnvironments returns the apps of apps that render, but are probably also installed with other values.
@@ -14,6 +18,7 @@ import (
 func (f *Fleet) UnknownEnvironments() map[*lint.Entry]finding.Fault {
 	entries := f.allEntries()
 	readFiles := valuesFilesOf(entries)
+	isAccountedFor := func(file string) bool { return readFiles[file] || f.snapshot.IsExcluded(file) }
 	seenFolders := map[string]bool{}
 
 	warnings := map[*lint.Entry]finding.Fault{}
@@ -34,11 +39,16 @@ func (f *Fleet) UnknownEnvironments() map[*lint.Entry]finding.Fault {
 			continue
 		}
 
-		unread := slices.DeleteFunc(f.possibleValuesFiles(entry), func(file string) bool {
-			return readFiles[file] || f.snapshot.IsExcluded(file)
-		})
-		rendersReleases := slices.ContainsFunc(entries, func(other *lint.Entry) bool { return other.Parent == entry })
-		if len(unread) > 0 || entry.UsesGuessedValues() && !rendersReleases {
+		environments := findEnvironmentFiles(f.snapshot.Files, folder)
+		unread := slices.DeleteFunc(slices.Sorted(maps.Values(environments)), isAccountedFor)
+
+		isUnknown := len(unread) > 0
+		if !isUnknown && entry.UsesGuessedValues() {
+			isChild := func(other *lint.Entry) bool { return other.Parent == entry }
+			rendersReleases := slices.ContainsFunc(entries, isChild)
+			isUnknown = !rendersReleases || len(environments) == 0 && f.mayHaveValuesElsewhere(folder, isAccountedFor)
+		}
+		if isUnknown {
 			warnings[entry] = f.unknownEnvironmentWarning(folder, unread)
 		}
 	}
@@ -46,16 +56,37 @@ func (f *Fleet) UnknownEnvironments() map[*lint.Entry]finding.Fault {
 	return warnings
 }
 
-// possibleValuesFiles returns the sorted files with which the chart of an entry may be installed.
-func (f *Fleet) possibleValuesFiles(entry *lint.Entry) []string {
-	folder := entry.Release.GitOps.Chart.Path
+// mayHaveValuesElsewhere reports whether any file that is not accounted for has keys that a chart reads.
+// That is a reason to doubt the chart's defaults, but too weak to name the file: it may belong to another chart.
+func (f *Fleet) mayHaveValuesElsewhere(chartFolder string, isAccountedFor func(file string) bool) bool {
+	files := f.snapshot.Files
+	keys := gitops.ReadTopLevelKeys(files, chartFolder)
+	defaults := path.Join(chartFolder, "values.yaml")
 
-	files := findEnvironmentFiles(f.snapshot.Files, folder)
-	if len(files) == 0 && entry.UsesGuessedValues() {
-		files = findValuesByKeys(f.snapshot.Files, folder)
-	}
+	// The walk skips unreadable folders, so it returns no error.
+	found := false
+	_ = fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, _ error) error {
+		isOtherFolder := name != "." && name != chartFolder && entry.IsDir()
+		if isOtherFolder && !mayHoldRootValues(files, name) {
+			return fs.SkipDir
+		}
 
-	return slices.Sorted(maps.Values(files))
+		if name != defaults && !isAccountedFor(name) && keys.MatchFile(files, name) {
+			found = true
+			return fs.SkipAll
+		}
+		return nil
+	})
+
+	return found
+}
+
+// mayHoldRootValues is false for hidden folders, samples and other charts.
+func mayHoldRootValues(files fs.FS, folder string) bool {
+	_, err := fs.Stat(files, path.Join(folder, "Chart.yaml"))
+	isChart := err == nil
+
+	return !isChart && !strings.HasPrefix(path.Base(folder), ".") && !convention.Samples.In(folder)
 }
 
 func (f *Fleet) unknownEnvironmentWarning(folder string, unreadFiles []string) finding.Fault {
@@ -65,11 +96,11 @@ func (f *Fleet) unknownEnvironmentWarning(folder string, unreadFiles []string) f
 		Message:  "the change is not compared, because this app of apps may install it with other values",
 	}
 	if len(unreadFiles) == 0 {
-		return asRootChartGap(fault, f.snapshot.Files, folder)
+		return f.asRootChartGap(fault, folder)
 	}
 
 	fault = fault.WithNote("no known release reads " + finding.List(unreadFiles, maxListedNames))
 
 	return fault.AsGap(lint.RootValuesUnknown, "list those values files under clusters[].rootCharts or exclude").
-		WithFix(declareRootFix(f.snapshot.Files, folder))
+		WithFix(f.declareRootFix(folder))
 }

@@ -1,19 +1,14 @@
 package fleet
 
 import (
-	"fmt"
 	"io/fs"
 	"maps"
-	"path"
 	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 const remedyDeclareRoot = "list the chart under clusters[].rootCharts in .portcullis.yaml, or under exclude to skip it"
@@ -23,91 +18,58 @@ var sharedValuesName = regexp.MustCompile(`\b(common|base|global|shared|defaults
 
 // asRootChartGap marks a fault as a check that was skipped because the values of a chart are unknown. It adds
 // configuration to copy, which either checks the chart or skips it.
-func asRootChartGap(fault finding.Fault, files fs.FS, chartFolder string) finding.Fault {
-	fault = fault.AsGap(lint.RootValuesUnknown, remedyDeclareRoot).WithFix(declareRootFix(files, chartFolder))
+func (f *Fleet) asRootChartGap(fault finding.Fault, chartFolder string) finding.Fault {
+	fault = fault.AsGap(lint.RootValuesUnknown, remedyDeclareRoot).WithFix(f.declareRootFix(chartFolder))
 
-	// Excluding this folder would skip the whole repository.
-	if chartFolder == "." {
+	// Excluding the folder "." would skip the whole repository.
+	if chartFolder == "." || f.options.Config == nil {
 		return fault
 	}
 
-	return fault.WithFix(finding.Fix{
-		When: "if the chart is not deployed",
-		Do:   "add:",
-		Copy: fmt.Sprintf("exclude: [%q]", chartFolder),
-	})
+	exclude := f.options.Config.AddExclude(chartFolder)
+	exclude.When = "if the chart is not deployed"
+	return fault.WithFix(exclude)
 }
 
-func declareRootFix(files fs.FS, chartFolder string) finding.Fix {
-	return finding.Fix{
-		When: "to check the chart",
-		Do:   "put this in .portcullis.yaml at the repository's root, with the values that you install it with:",
-		Copy: rootChartConfig(files, chartFolder),
+func (f *Fleet) declareRootFix(chartFolder string) finding.Fix {
+	if f.options.Config == nil {
+		return finding.Fix{}
 	}
+
+	fix := f.options.Config.AddRootCharts(proposeRootCharts(f.snapshot.Files, chartFolder))
+	fix.When = "to check the chart with the values that you install it with"
+	return fix
 }
 
-// rootChartConfig returns a .portcullis.yaml that has a cluster for each environment of a chart.
-func rootChartConfig(files fs.FS, chartFolder string) string {
-	const configFormat = "{version: 1, clusters: [%s]}"
-	const clusterFormat = "{name: %q, rootCharts: [{path: %q, valuesFiles: [%s]}]}"
-
+// proposeRootCharts returns a root chart for each environment of a chart.
+// Without environments, it returns one for the cluster "default", whose values file may be a placeholder.
+func proposeRootCharts(files fs.FS, chartFolder string) []lint.RootChart {
 	environments := findEnvironmentFiles(files, chartFolder)
-	if len(environments) == 0 && gitops.DeclaresReleases(files, chartFolder) {
-		environments = findValuesByKeys(files, chartFolder)
-	}
 
 	var names, sharedFiles []string
 	for _, name := range slices.Sorted(maps.Keys(environments)) {
 		if sharedValuesName.MatchString(name) {
-			sharedFiles = append(sharedFiles, strconv.Quote(environments[name]))
+			sharedFiles = append(sharedFiles, environments[name])
 		} else {
 			names = append(names, name)
 		}
 	}
 
-	cluster := func(name string, ownFiles ...string) string {
-		return fmt.Sprintf(clusterFormat, name, chartFolder, strings.Join(slices.Concat(sharedFiles, ownFiles), ", "))
+	root := func(cluster string, ownFiles ...string) lint.RootChart {
+		install := gitops.Install{ValuesFiles: slices.Concat(sharedFiles, ownFiles)}
+		return lint.RootChart{Cluster: cluster, Folder: chartFolder, Install: install}
+	}
+	if len(environments) == 0 {
+		return []lint.RootChart{root("default", lint.ValuesFilePlaceholder)}
 	}
 	if len(names) == 0 {
-		return fmt.Sprintf(configFormat, cluster("default"))
+		return []lint.RootChart{root("default")}
 	}
 
-	clusters := make([]string, len(names))
+	roots := make([]lint.RootChart, len(names))
 	for i, name := range names {
-		clusters[i] = cluster(name, strconv.Quote(environments[name]))
+		roots[i] = root(name, environments[name])
 	}
 
-	return fmt.Sprintf(configFormat, strings.Join(clusters, ", "))
-}
-
-// findValuesByKeys searches the repository for files whose keys a chart reads. It returns them by a name for their
-// environment, such as "settings-prod" for settings/prod.yaml.
-func findValuesByKeys(files fs.FS, chartFolder string) map[string]string {
-	keys := gitops.ReadTopLevelKeys(files, chartFolder)
-	defaults := path.Join(chartFolder, "values.yaml")
-	byEnvironment := map[string]string{}
-
-	// The walk skips unreadable folders, so it returns no error.
-	_ = fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, _ error) error {
-		isOtherFolder := name != "." && name != chartFolder && entry.IsDir()
-		if isOtherFolder && !mayHoldRootValues(files, name) {
-			return fs.SkipDir
-		}
-
-		if name != defaults && keys.MatchFile(files, name) {
-			environment := strings.TrimSuffix(name, path.Ext(name))
-			byEnvironment[strings.ReplaceAll(environment, "/", "-")] = name
-		}
-		return nil
-	})
-
-	return byEnvironment
-}
-
-// mayHoldRootValues is false for hidden folders, samples and other charts.
-func mayHoldRootValues(files fs.FS, folder string) bool {
-	_, err := fs.Stat(files, path.Join(folder, "Chart.yaml"))
-	isChart := err == nil
-
-	return !isChart && !strings.HasPrefix(path.Base(folder), ".") && !convention.Samples.In(folder)
+	return roots
 }

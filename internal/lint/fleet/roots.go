@@ -76,7 +76,7 @@ func (f *Fleet) reportUnreadValuesFiles(entry *lint.Entry, readFiles map[string]
 		}
 		entry.AddAt(repo.Located{
 			Position: repo.Position{File: f.snapshot.DisplayPath(file), Line: 1, Column: 1},
-			Fault:    asRootChartGap(fault, f.snapshot.Files, chartFolder),
+			Fault:    f.asRootChartGap(fault, chartFolder),
 		})
 	}
 

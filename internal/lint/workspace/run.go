@@ -144,6 +144,7 @@ func (w *Workspace) renderOptions(ctx context.Context, snapshot *repo.Snapshot) 
 func (w *Workspace) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
 	options := w.renderOptions(ctx, snapshot)
 	options.Checks = checks.All()
+	options.Config = w.config
 	options.Cache = w.cache
 
 	if err := w.addCRDs(&options); err != nil {
