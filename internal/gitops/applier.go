@@ -17,6 +17,15 @@ func TargetOf(resource *unstructured.Unstructured) objectcheck.Target {
 	return targetUnder(flux.Version{}, resource)
 }
 
+// target describes how the objects of a release are sent to the API server.
+func (r Release) target(version flux.Version) objectcheck.Target {
+	if r.BuildTarget != nil {
+		return *r.BuildTarget
+	}
+
+	return targetUnder(version, r.Resource)
+}
+
 // targetUnder is like TargetOf, but also uses the defaults of the cluster's Flux version.
 // The zero version means that the version is unknown.
 func targetUnder(version flux.Version, resource *unstructured.Unstructured) objectcheck.Target {

@@ -62,7 +62,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	}
 	release := chartcheck.Release{
 		Key: r.Key, Chart: req.Chart, Effective: out.Effective, Capabilities: r.capabilities(req.Capabilities), Fields: r.Fields,
-		Applier: r.Applier, Helm3: r.Helm3, Target: targetUnder(req.Flux, r.Resource),
+		Applier: r.Applier, Helm3: r.Helm3, Target: r.target(req.Flux),
 		Published: r.Chart.Files == nil, Patched: r.PostRender.patches(), UnknownSources: out.Unknown,
 	}
 	if r.Applier == chartcheck.Flux {

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -53,6 +54,12 @@ func kustomizationReleases(u *unstructured.Unstructured, facts Facts) []Release 
 	for i, entry := range file.maps("generators") {
 		k := kustomizedChart{entry: entry, field: item("generators", i), folder: u.GetName(), tree: tree, around: around, fromGit: fromGit}
 		out = append(out, k.release(u, "", entry.text("chartHome")))
+	}
+
+	if built, ok := facts.(interface{ BuildTarget() objectcheck.Target }); ok {
+		for i := range out {
+			out[i].BuildTarget = new(built.BuildTarget())
+		}
 	}
 	return out
 }

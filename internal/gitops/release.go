@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -53,6 +54,9 @@ type Release struct {
 	ValuesField string
 	// Resource is the one that installs the release: for an ApplicationSet, the generated Application.
 	Resource *unstructured.Unstructured
+	// BuildTarget says how the Application that builds a kustomization file applies the objects of its helmCharts.
+	// It is nil for any other release.
+	BuildTarget *objectcheck.Target
 	// PostRender changes what the chart renders.
 	PostRender PostRender
 

@@ -72,7 +72,7 @@ func (c *Cluster) AppliedToServer(server *APIServer) []Applied {
 
 	result := make([]Applied, 0, len(server.Objects))
 	for _, obj := range server.Objects {
-		applier := applierOf(obj)
+		applier := obj.Owner
 		destination := c.destinationName(server.Name, applier)
 
 		// An option such as CreateNamespace=true creates the namespace before the first object.
@@ -131,7 +131,7 @@ func (c *Cluster) AppliedWithContent(applied Applied, content *unstructured.Unst
 func (c *Cluster) Destinations(entry *Entry) []string {
 	return []string{
 		c.destinationName(documentServerName(entry), entry.Applier()),
-		c.destinationName(releaseServerName(entry), entry.Installer()),
+		c.destinationName(releaseServerName(entry), entry.ReleaseOwner()),
 	}
 }
 
@@ -177,16 +177,6 @@ func describeHook(hook, applier *unstructured.Unstructured) string {
 
 	events := strings.Join(helm.HookEvents(hook), ", ")
 	return fmt.Sprintf("%s hook, weight %d", events, helm.Weight(hook))
-}
-
-// applierOf returns the resource that applies an object. A kustomization file only renders its helmCharts,
-// so their objects are applied by the resource that builds the file.
-func applierOf(obj Object) *unstructured.Unstructured {
-	if obj.isRenderedBy(chartcheck.Kustomize) {
-		return obj.Entry.Applier()
-	}
-
-	return obj.Owner
 }
 
 // withOwnMetadata returns a shallow copy of an object whose metadata fields can be set safely.

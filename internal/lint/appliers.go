@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
@@ -15,6 +16,16 @@ import (
 // It returns nil if the repository has no such resource.
 func (e *Entry) Applier() *unstructured.Unstructured {
 	return e.Document.AppliedBy().Unstructured()
+}
+
+// ReleaseOwner returns the resource that applies the objects of the entry's release. A kustomization file only
+// renders its helmCharts, so their owner is the resource that builds the file, or nil if that is unknown.
+func (e *Entry) ReleaseOwner() *unstructured.Unstructured {
+	if e.Release != nil && e.Release.Applier == chartcheck.Kustomize {
+		return e.Applier()
+	}
+
+	return e.Installer()
 }
 
 // SkipsSubstitution reports whether Flux applies the entry's document without replacing variables such as ${DOMAIN}.

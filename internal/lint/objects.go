@@ -97,7 +97,7 @@ func (e *Entry) ObjectsToApply(rendered *render.Result, includeUpgrade bool) []O
 			Unstructured: manifest,
 			Entry:        e,
 			Rendered:     true,
-			Owner:        e.Installer(),
+			Owner:        e.ReleaseOwner(),
 			inCRDFolder:  i < len(crds),
 		}
 	}

@@ -282,7 +282,7 @@ func resourceOf(entry *Entry) Object {
 		return entry.DocumentObject()
 	}
 
-	return Object{Unstructured: entry.Object, Entry: entry.Parent, Rendered: true, Owner: entry.Parent.Installer()}
+	return Object{Unstructured: entry.Object, Entry: entry.Parent, Rendered: true, Owner: entry.Parent.ReleaseOwner()}
 }
 
 func ownerKeyOf(obj Object) ownerKey {

@@ -73,15 +73,13 @@ func Identify(content map[string]any) object.ID {
 // DefaultNamespace returns the namespace that the object gets if its manifest names none.
 // It is empty for an object of a Flux Kustomization, which has no default.
 func (o Object) DefaultNamespace() string {
-	applier := applierOf(o)
-
 	// Under Kustomize, the namespace of a release reaches only the templates that print it.
 	if !o.Rendered || o.isRenderedBy(chartcheck.Kustomize) {
-		return tools.ForOwner(applier).Destination().Namespace
+		return tools.ForOwner(o.Owner).Destination().Namespace
 	}
 
 	// The destination of an Application takes precedence, unless it contains an unknown ApplicationSet parameter.
-	destination := argocd.DestinationOf(applier).Namespace
+	destination := argocd.DestinationOf(o.Owner).Namespace
 	if destination != "" && !applicationset.HasMark(destination) {
 		return destination
 	}

@@ -3,7 +3,6 @@ package checks
 import (
 	"context"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
@@ -13,10 +12,6 @@ import (
 func checkCRDSize(ctx context.Context, cluster *lint.Cluster) error {
 	return cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
 		release := entry.Release
-		if release.Applier != chartcheck.ArgoCD {
-			return
-		}
-
 		for _, crd := range entry.InstalledCRDs() {
 			for _, problem := range objectcheck.CheckSize(crd, release.Check.ObjectTarget()) {
 				entry.AddRendered(release.Check.FaultOf(crd, problem, *release.Rendered))

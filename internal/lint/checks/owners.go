@@ -34,12 +34,18 @@ func checkOwnerConflicts(_ context.Context, cluster *lint.Cluster) error {
 		if release == nil || release.Rendered == nil || superseded[entry] {
 			continue
 		}
-		if release.Applier == chartcheck.Flux || release.Applier == chartcheck.ArgoCD {
+		if release.Applier == chartcheck.Flux || release.Applier == chartcheck.ArgoCD || isBuiltByApplication(entry) {
 			claimRenderedObjects(cluster, entry, firstOwners)
 		}
 	}
 
 	return nil
+}
+
+// isBuiltByApplication reports whether a release is in the helmCharts of an Application that certainly exists.
+func isBuiltByApplication(entry *lint.Entry) bool {
+	application := entry.Document.AppliedBy()
+	return entry.Release.Applier == chartcheck.Kustomize && application != nil && !application.Assumed
 }
 
 // claimRenderedObjects adds the objects of a release to firstOwners, and reports those that another release has.
@@ -50,7 +56,7 @@ func claimRenderedObjects(cluster *lint.Cluster, entry *lint.Entry, firstOwners 
 	reportedSeverity := map[*lint.Entry]finding.Severity{}
 
 	for _, obj := range release.Rendered.Objects {
-		id := renderedObjectID(cluster, server, release, obj)
+		id := renderedObjectID(cluster, server, entry, obj)
 		key := renderedObjectKey{server: server.Name, scope: scope, id: id}
 
 		first := firstOwners[key]
@@ -79,9 +85,10 @@ func claimRenderedObjects(cluster *lint.Cluster, entry *lint.Entry, firstOwners 
 func renderedObjectID(
 	cluster *lint.Cluster,
 	server *lint.APIServer,
-	release *lint.Release,
+	entry *lint.Entry,
 	obj *unstructured.Unstructured,
 ) object.ID {
+	release := entry.Release
 	id := object.ID{GroupKind: obj.GroupVersionKind().GroupKind(), Name: obj.GetName()}
 
 	// All releases with an unknown name are rendered under the same substitute, which must not look like a conflict.
@@ -89,7 +96,7 @@ func renderedObjectID(
 		id.Name = strings.ReplaceAll(id.Name, renderedName, release.Key.Name)
 	}
 	if namespaced, _ := cluster.Namespaced(obj, server); namespaced {
-		id.Namespace = lint.NamespaceOf(obj, release.Key.Namespace)
+		id.Namespace = lint.Object{Unstructured: obj, Entry: entry, Rendered: true}.AppliedNamespace()
 	}
 
 	return id
@@ -103,7 +110,7 @@ func ownerConflictProblem(obj *unstructured.Unstructured, first, second *lint.En
 		Code:     finding.OwnerConflict,
 		Rule:     installerName(first) + " renders too",
 		Note:     "they overwrite each other, and removing either can delete it",
-		Fixes:    []finding.Fix{lint.SingleOwnerFix(obj, first.Installer(), second.Installer())},
+		Fixes:    []finding.Fix{lint.SingleOwnerFix(obj, first.ReleaseOwner(), second.ReleaseOwner())},
 	}
 
 	mayGoToOtherCluster := second.Applier() == nil && second.Document.File != first.Document.File
@@ -132,9 +139,9 @@ func mayNotApplyOutput(entry *lint.Entry) bool {
 
 // refusesSharedObjects reports whether a release is configured to fail on an object that has another owner.
 func refusesSharedObjects(entry *lint.Entry) bool {
-	installer := entry.Installer()
-	return argocd.SyncOptions(installer).Has("FailOnSharedResource=true") ||
-		values.At(installer.Object, "spec", "install", "disableTakeOwnership") == true
+	owner := entry.ReleaseOwner()
+	return argocd.SyncOptions(owner).Has("FailOnSharedResource=true") ||
+		values.At(owner.Object, "spec", "install", "disableTakeOwnership") == true
 }
 
 // findSupersededReleases handles an app-of-apps chart that also installs itself. Such a chart is rendered twice,
@@ -180,5 +187,5 @@ func isBelowSelfInstall(entry *lint.Entry) bool {
 
 // installerName returns "Kind namespace/name" of the HelmRelease or Application of an entry.
 func installerName(entry *lint.Entry) string {
-	return object.RefOf(entry.Installer()).String()
+	return object.RefOf(entry.ReleaseOwner()).String()
 }

@@ -5,7 +5,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
@@ -68,9 +67,8 @@ func findRecreation(obj lint.Object) (objectcheck.Problem, bool) {
 		return findRecreationByArgoCD(obj, obj.Owner)
 	}
 
-	// If the object's owner does not show which tool applies it, that tool may be Argo CD.
-	isRenderedByKustomize := obj.Rendered && obj.Entry.Release.Applier == chartcheck.Kustomize
-	if obj.Owner == nil || isRenderedByKustomize {
+	// Without a known owner, the tool that applies the object may be Argo CD.
+	if obj.Owner == nil {
 		return findRecreationByArgoCD(obj, nil)
 	}
 

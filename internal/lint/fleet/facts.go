@@ -7,6 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -56,6 +57,15 @@ func (f entryFacts) Repository(url, ref string) (remote.Tree, error) {
 // AppliedFromGit reports whether the resource is certainly applied from the unmodified files of a commit.
 func (f entryFacts) AppliedFromGit() bool {
 	return f.entry.Document.AppliedBy().ReadsGit()
+}
+
+// BuildTarget describes how the owner of a kustomization file applies the objects that the file builds.
+func (f entryFacts) BuildTarget() objectcheck.Target {
+	if f.entry == nil {
+		return gitops.TargetOf(nil)
+	}
+
+	return gitops.TargetOf(f.entry.Applier())
 }
 
 // Inflation returns the Kustomize build around the helmCharts of a kustomization file, or nil for other resources.
