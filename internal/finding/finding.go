@@ -58,6 +58,9 @@ type Fault struct {
 	// FormerField is the Field at which earlier versions reported the finding, if that differs.
 	// It keeps the fingerprint the same, and lets existing ignores match. It is never printed.
 	FormerField string
+	// FormerSource is the Source that belongs to FormerField.
+	// Stored digests of faults predate it, so JSON omits the zero value.
+	FormerSource values.Source `json:",omitzero"`
 	// FormerCode is the Code under which earlier versions reported the finding, if that differs.
 	// It has the same purpose as FormerField. Stored digests of faults predate it, so JSON omits the zero value.
 	FormerCode Code `json:",omitempty"`

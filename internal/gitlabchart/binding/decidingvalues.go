@@ -70,11 +70,15 @@ func (c Context) findCausingEdit(change Change, edits []values.Leaf) values.Leaf
 		}
 	}
 
-	// Name only the reference to hidden values, and not the key inside them.
-	if c.Hidden && best.Origin.Kind == values.Reference {
-		best.Origin = values.Origin{Field: best.Origin.In.Reference}
+	return c.withoutHiddenKey(best)
+}
+
+// withoutHiddenKey returns an edit whose origin names only the reference to hidden values, and not the key inside them.
+func (c Context) withoutHiddenKey(edit values.Leaf) values.Leaf {
+	if c.Hidden && edit.Origin.Kind == values.Reference {
+		edit.Origin = values.Origin{Field: edit.Origin.In.Reference}
 	}
-	return best
+	return edit
 }
 
 // scoreEdit rates how likely an edit is to cause a change. An edit scores higher for matching an earlier pattern, and

@@ -76,13 +76,17 @@ func itemNamePath(path string) string {
 
 // formerKeys returns the former fields in both spellings that an ignore's key may use,
 // such as "spec.chart.values.global.redis.host" and "global.redis.host".
-func formerKeys(f lint.Finding) []string {
+func formerKeys(entry *lint.Entry, f lint.Finding) []string {
 	fields := formerFields(f)
 	keys := make([]string, 0, 2*len(fields))
 	for _, field := range fields {
 		keys = append(keys, field, strings.TrimPrefix(field, chartValuesField+"."))
 	}
 
+	if f.FormerField != "" {
+		movedKeys, _ := entry.AtFormerField(f)
+		keys = append(keys, movedKeys...)
+	}
 	if isRefusedListItem(f) {
 		for _, key := range f.Keys() {
 			keys = append(keys, itemNamePath(key))
@@ -99,6 +103,10 @@ func formerPositions(entry *lint.Entry, f lint.Finding) []repo.Position {
 		positions = append(positions, entry.Locate(finding.Fault{Field: field}))
 	}
 
+	if f.FormerSource != (values.Source{}) {
+		_, inSource := entry.AtFormerField(f)
+		positions = append(positions, inSource)
+	}
 	if isRefusedListItem(f) {
 		atName := f.OriginalFault()
 		if atName.Source.Path == "" {

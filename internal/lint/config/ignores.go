@@ -114,7 +114,7 @@ func (c *Config) compileSelector(ignore Ignore, location repo.Location) func(*li
 			return false
 		}
 
-		keys := append(f.Keys(), formerKeys(f)...)
+		keys := append(f.Keys(), formerKeys(entry, f)...)
 		if !slices.ContainsFunc(keys, key.MatchString) {
 			return false
 		}
