@@ -34,6 +34,10 @@ type objectProblem struct {
 	template string
 	// cause is the path of the user's value that causes the problem, or nil if it is not known.
 	cause values.Path
+	// showsCause is true if Found is the value at cause, and not the value of another field that conflicts with it.
+	showsCause bool
+	// foundDefault is the path of the chart's default that Found shows, or nil.
+	foundDefault values.Path
 	// isSearchUnfinished is true if the cause is not known because the search for it ran out of time.
 	isSearchUnfinished bool
 }
@@ -83,11 +87,14 @@ func (p objectProblem) describeWrongValue() finding.Fault {
 	withoutValue.Found = ""
 	fault := withoutValue.Fault(p.object)
 
-	if p.cause != nil {
+	if p.showsCause {
 		// The finding will point to the user's key, so the message need not name a field.
 		fault.Message = fmt.Sprintf("the value %s %s", p.Found, fault.Message)
 	} else {
 		fault.Message = fmt.Sprintf("the value %s of %s %s", p.Found, shortenField(p.Path), fault.Message)
+	}
+	if p.foundDefault != nil {
+		fault = fault.WithNote(fmt.Sprintf("%s is the chart's default for %s", p.Found, p.foundDefault))
 	}
 
 	return p.withObjectDetail(p.redactCredentials(fault))

@@ -61,7 +61,7 @@ func (r Release) CheckObjects(
 		r.addRemediesForRepeatedItems(ctx, tools, problems)
 	}
 
-	faults := r.reportObjectProblems(problems, rendered)
+	faults := r.reportObjectProblems(tools, problems, rendered)
 	if unlistedCount > 0 {
 		message := fmt.Sprintf("%d more findings in rendered objects are not listed", unlistedCount)
 		warning := Fault(finding.Warning, finding.TooManyFaults, r.Fields.Spec, message)
@@ -238,7 +238,7 @@ func (r Release) addRemediesForRepeatedItems(ctx context.Context, tools Tools, p
 }
 
 // reportObjectProblems returns one finding for each group of problems, which counts the rest of its group.
-func (r Release) reportObjectProblems(problems []objectProblem, rendered render.Result) []finding.Fault {
+func (r Release) reportObjectProblems(tools Tools, problems []objectProblem, rendered render.Result) []finding.Fault {
 	hasSecretValues := slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool {
 		return leaf.Origin.Sensitive
 	})
@@ -256,7 +256,7 @@ func (r Release) reportObjectProblems(problems []objectProblem, rendered render.
 			continue
 		}
 		faultIndexByGroup[group] = len(faults)
-		faults = append(faults, r.reportAtCause(p, rendered, hasSecretValues))
+		faults = append(faults, r.reportAtCause(tools, p, rendered, hasSecretValues))
 	}
 
 	return faults
@@ -279,7 +279,12 @@ func (p objectProblem) groupKey() string {
 }
 
 // reportAtCause returns the finding for a problem, at the user's value if that is known.
-func (r Release) reportAtCause(p objectProblem, rendered render.Result, hasSecretValues bool) finding.Fault {
+func (r Release) reportAtCause(
+	tools Tools,
+	p objectProblem,
+	rendered render.Result,
+	hasSecretValues bool,
+) finding.Fault {
 	hasCause := p.cause != nil
 	origin := r.originOfCause(p.cause)
 	fieldValue, _ := values.Nearest(p.object.Object, p.Path)
@@ -290,6 +295,13 @@ func (r Release) reportAtCause(p objectProblem, rendered render.Result, hasSecre
 	mayDeriveFromSecret := hasSecretValues && !isCopied
 	if isMaskedValue(p.cause, origin) || mayDeriveFromSecret {
 		p.Found = ""
+	}
+
+	if hasCause && p.Found != "" {
+		p.showsCause = isCopied || p.isFoundIn(causeValue)
+		if !p.showsCause {
+			p.foundDefault = r.findDefault(tools, p)
+		}
 	}
 
 	if reason := r.reasonToOnlyWarn(p, rendered, isCopied); reason != "" {
