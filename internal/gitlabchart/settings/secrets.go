@@ -97,9 +97,12 @@ func (r Release) checkSharedSecretKeys() []finding.Fault {
 		}
 
 		firstPath := firstUse.reportAt.path
-		message := fmt.Sprintf("names the same Secret key as %s, but needs %s, not %s",
-			firstPath, use.Format.name(), firstUse.Format.name())
-		fault := use.formatFault(severity, message)
+		firstField := cmp.Or(firstUse.reportAt.origin().Field, firstPath.String())
+		message := fmt.Sprintf("names the same Secret key as %s, so one of the two is wrong", firstField)
+		fault := use.formatFault(severity, message).WithoutFixes().WithFix(
+			use.fixIfKeyHolds(firstUse.Format, "this field"),
+			firstUse.fixIfKeyHolds(use.Format, firstField),
+		)
 
 		// Running instances store the digest of an error, so it must not depend on the wording of the message.
 		storedKey := fmt.Sprintf(keySharedSecret, firstPath, use.Format.storedKey(), firstUse.Format.storedKey())
@@ -107,6 +110,14 @@ func (r Release) checkSharedSecretKeys() []finding.Fault {
 		faults = append(faults, fault)
 	}
 	return faults
+}
+
+// fixIfKeyHolds tells the user to correct the field of this use, in case the shared key has the other format.
+func (u SecretUse) fixIfKeyHolds(other Format, field string) finding.Fix {
+	return finding.Fix{
+		When: "if the key holds " + other.name(),
+		Do:   "point " + field + " to a key that holds " + u.Format.example(),
+	}
 }
 
 // allSecretUses returns the Secret keys that the enabled components read, ordered by format and up to maxFindings.
