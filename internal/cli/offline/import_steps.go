@@ -6,9 +6,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -150,23 +150,17 @@ func (imp *Import) hasSharedSecretsJob() bool {
 	}
 
 	return slices.ContainsFunc(release.Manifest().Objects, func(staged lint.Staged) bool {
-		return staged.Object.GetKind() == "Job" && strings.Contains(staged.Object.GetName(), "shared-secrets")
+		return layout.IsSecretsJob(staged.Object)
 	})
 }
 
 // createServiceAccountStep gives the shared-secrets Job its permissions, because the operator applies no RBAC.
 func createServiceAccountStep(namespace, account string) step {
-	kubectl := "kubectl -n " + namespace
-	subject := namespace + ":" + account
-
-	return step{
-		text: "Create the ServiceAccount of the chart's Secrets Job, unless it exists:",
-		details: []string{
-			kubectl + " create serviceaccount " + account,
-			kubectl + " create role " + account + " --verb=get,list,create,patch --resource=secrets",
-			kubectl + " create rolebinding " + account + " --role=" + account + " --serviceaccount=" + subject,
-		},
+	commands := layout.SecretsJobRole().AccountCommands(namespace, account)
+	for i, arguments := range commands {
+		commands[i] = "kubectl " + arguments
 	}
+	return step{text: "Create the ServiceAccount of the chart's Secrets Job, unless it exists:", details: commands}
 }
 
 func (imp *Import) waitForReadyStep(text string) step {

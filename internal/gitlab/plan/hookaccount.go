@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -43,7 +44,7 @@ func hookAccountFaults(p *Plan, userValues settings.Choices) []finding.Fault {
 		Message: "the shared-secrets Job runs as ServiceAccount " + account +
 			", but the operator does not create its Role, so the Job cannot create GitLab's Secrets",
 		Remedy: "remove shared-secrets.rbac and shared-secrets.serviceAccount, and create the ServiceAccount " +
-			p.Settings.ManagerServiceAccount + " with its Role",
+			p.Settings.ManagerServiceAccount + " with its Role and RoleBinding",
 		Fixes: []finding.Fix{
 			{Do: "name a ServiceAccount that has those rights, and set shared-secrets.rbac.create: false"},
 		},
@@ -53,10 +54,7 @@ func hookAccountFaults(p *Plan, userValues settings.Choices) []finding.Fault {
 
 // isSharedSecretsJob matches the Job that generates the Secrets, but not its sibling for self-signed certificates.
 func isSharedSecretsJob(hook render.Hook) bool {
-	name := hook.Object.GetName()
-	return hook.Object.GetKind() == "Job" &&
-		strings.Contains(name, "shared-secrets") &&
-		!strings.HasSuffix(name, "-selfsign")
+	return layout.IsSecretsJob(hook.Object) && !strings.HasSuffix(hook.Object.GetName(), "-selfsign")
 }
 
 func isSharedSecretsRoleBinding(hook render.Hook) bool {

@@ -171,6 +171,9 @@ func missingObjects(ctx context.Context, facts Facts, resource Resource) []Missi
 		case Missing:
 			missing.Message, missing.Remedy = fmt.Sprintf("%s %s does not exist", f.object.Kind, f.object.Name), "create it"
 			missing.Alternative = "correct the name"
+			if f.object.Kind == "ServiceAccount" {
+				missing.Remedy = "create it with its Role and RoleBinding" // OpenBao's pods label themselves.
+			}
 			if facts.Audience() == FileOwner {
 				missing.Message, missing.Remedy = fmt.Sprintf("%s %s is not among the files", f.object.Kind, f.object.Name), "correct the name, unless the cluster has it"
 				missing.Alternative = ""

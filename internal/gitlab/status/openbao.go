@@ -49,11 +49,12 @@ func (r *reader) openBaoLeaderProblem(workload *unstructured.Unstructured, pods 
 
 	// A Role with the name of the workload may already exist, with other rights or for another account.
 	role := name + "-leader"
+	rights := layout.OpenBaoRole()
 	subject := namespace + ":" + cmp.Or(pods[0].Spec.ServiceAccountName, "default")
 	problem.Cause = "no ready OpenBao pod has the label " + labelOpenBaoActive + ", so GitLab cannot reach OpenBao"
 	problem.Remedy = "Let OpenBao's ServiceAccount get and patch pods, so that they can label themselves"
 	problem.Commands = []string{
-		r.kubectl("create", "role", role, "-n", namespace, "--verb=get,patch", "--resource=pods"),
+		r.kubectl("create", "role", role, "-n", namespace, "--verb="+rights.Verbs, "--resource="+rights.Resource),
 		r.kubectl("create", "rolebinding", role, "-n", namespace, "--role="+role, "--serviceaccount="+subject),
 	}
 	return problem

@@ -9,7 +9,9 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // appendWorkloadProblems adds the problems of a release's workloads and Jobs to the problems from its conditions.
@@ -65,11 +67,32 @@ func (r *reader) workloadProblem(row health.Row, report health.Report) (problem 
 		problem.Remedy = r.diagnoses[row.Ref].Remedy
 		problem.isPausedOutage = row.Down && readiness.Paused(row.Live)
 		problem.Commands = []string{r.nextCommand(row)}
+		problem = r.explainMissingAccount(problem, row)
 	default:
 		return Problem{}, false
 	}
 
 	return problem, true
+}
+
+// explainMissingAccount extends the advice for a missing ServiceAccount if the pods would next fail without a Role.
+func (r *reader) explainMissingAccount(problem Problem, row health.Row) Problem {
+	if r.diagnoses[row.Ref].Resource != readiness.ServiceAccounts {
+		return problem
+	}
+
+	role, needsRole := layout.RoleOf(row.Live)
+	account := values.StringAt(row.Live.Object, "spec", "template", "spec", "serviceAccountName")
+	if !needsRole || account == "" {
+		return problem
+	}
+
+	problem.Remedy = "Create the ServiceAccount with its Role and RoleBinding, or correct its name in the chart values"
+	problem.Commands = nil
+	for _, arguments := range role.AccountCommands(row.Ref.Namespace, account) {
+		problem.Commands = append(problem.Commands, r.kubectl(arguments))
+	}
+	return problem
 }
 
 // mergeJobProblem adds the problem of a Job to a list. If a condition already reports that Job, the condition's

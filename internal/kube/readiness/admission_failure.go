@@ -8,6 +8,9 @@ import (
 // maxRefusal is how much of a refusal is repeated, in characters. The API server lists every limit of a quota.
 const maxRefusal = 200
 
+// ServiceAccounts is the Diagnosis.Resource of a workload whose ServiceAccount does not exist.
+const ServiceAccounts = "serviceaccounts"
+
 // These patterns match the API server's answers to the creation of a pod.
 var (
 	// refusalPrefix ends after the name of the pod, which differs in each attempt.
@@ -46,7 +49,7 @@ func diagnoseRefusal(answer string) Diagnosis {
 		diagnosis.Resource = "resourcequotas"
 		diagnosis.Remedy = "Raise the quota, or use less of it in this namespace"
 	case noServiceAccount.MatchString(reason):
-		diagnosis.Resource = "serviceaccounts"
+		diagnosis.Resource = ServiceAccounts
 		diagnosis.Remedy = "Create the ServiceAccount, or correct its name in the chart values"
 	}
 
