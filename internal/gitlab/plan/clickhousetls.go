@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -10,21 +11,30 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// The ports that ClickHouse serves by default.
-const (
-	clickHouseNativePort    = "9000"
-	clickHouseNativeTLSPort = "9440"
-	clickHouseHTTPPort      = "8123"
-	clickHouseHTTPSPort     = "8443"
-)
+// clickHouseProtocol is one of ClickHouse's two protocols, with the ports on which it is served by default.
+type clickHouseProtocol struct {
+	name      string
+	plainPort string
+	tlsPort   string
+}
+
+func nativeProtocol() clickHouseProtocol {
+	return clickHouseProtocol{name: "the native protocol", plainPort: "9000", tlsPort: "9440"}
+}
+
+func httpProtocol() clickHouseProtocol {
+	return clickHouseProtocol{name: "HTTP", plainPort: "8123", tlsPort: "8443"}
+}
 
 // clickHouseConnection is a connection of a Siphon or an Orbit to ClickHouse, as its merged values describe it.
 type clickHouseConnection struct {
 	effective values.Effective
 	ssl       addOnSetting
 	port      addOnSetting
-	// tlsPort is the default port of the connection's protocol with TLS.
-	tlsPort string
+	// protocol is the protocol that the add-on speaks.
+	protocol clickHouseProtocol
+	// otherProtocol is the protocol that the add-on does not speak.
+	otherProtocol clickHouseProtocol
 }
 
 // addOnSetting is a chart value of a Siphon or an Orbit.
@@ -37,28 +47,31 @@ type addOnSetting struct {
 func sinkConnection(siphon values.Effective) clickHouseConnection {
 	sink := values.Path{"siphonConnectionConfigMap", "data", "connection", "clickhouse"}
 	return clickHouseConnection{
-		effective: siphon,
-		ssl:       addOnSetting{path: slices.Concat(sink, values.Path{"ssl"}), field: "spec.sink.ssl"},
-		port:      addOnSetting{path: slices.Concat(sink, values.Path{"port"}), field: "spec.sink.port"},
-		tlsPort:   clickHouseNativeTLSPort,
+		effective:     siphon,
+		ssl:           addOnSetting{path: slices.Concat(sink, values.Path{"ssl"}), field: "spec.sink.ssl"},
+		port:          addOnSetting{path: slices.Concat(sink, values.Path{"port"}), field: "spec.sink.port"},
+		protocol:      nativeProtocol(),
+		otherProtocol: httpProtocol(),
 	}
 }
 
 func graphConnection(orbit values.Effective) clickHouseConnection {
 	return clickHouseConnection{
-		effective: orbit,
-		ssl:       addOnSetting{path: values.Path{"clickhouse", "graph", "ssl"}, field: "spec.graph.ssl"},
-		port:      addOnSetting{path: values.Path{"clickhouse", "graph", "httpPort"}, field: "spec.graph.port"},
-		tlsPort:   clickHouseHTTPSPort,
+		effective:     orbit,
+		ssl:           addOnSetting{path: values.Path{"clickhouse", "graph", "ssl"}, field: "spec.graph.ssl"},
+		port:          addOnSetting{path: values.Path{"clickhouse", "graph", "httpPort"}, field: "spec.graph.port"},
+		protocol:      httpProtocol(),
+		otherProtocol: nativeProtocol(),
 	}
 }
 
 func datalakeConnection(orbit values.Effective) clickHouseConnection {
 	return clickHouseConnection{
-		effective: orbit,
-		ssl:       addOnSetting{path: values.Path{"clickhouse", "datalake", "ssl"}},
-		port:      addOnSetting{path: values.Path{"clickhouse", "datalake", "httpPort"}},
-		tlsPort:   clickHouseHTTPSPort,
+		effective:     orbit,
+		ssl:           addOnSetting{path: values.Path{"clickhouse", "datalake", "ssl"}},
+		port:          addOnSetting{path: values.Path{"clickhouse", "datalake", "httpPort"}},
+		protocol:      httpProtocol(),
+		otherProtocol: nativeProtocol(),
 	}
 }
 
@@ -67,45 +80,69 @@ func (c clickHouseConnection) usesTLS() bool {
 	return ssl == true
 }
 
-func (c clickHouseConnection) isInChartValues(setting addOnSetting) bool {
-	_, found := c.effective.Lookup(setting.path)
-	return found && c.effective.Origin(setting.path).Kind == values.FreeForm
+func (s addOnSetting) isInChartValues(effective values.Effective) bool {
+	_, found := effective.Lookup(s.path)
+	return found && effective.Origin(s.path).Kind == values.FreeForm
 }
 
-// fieldOf returns the field in which an edit of the setting takes effect.
-func (c clickHouseConnection) fieldOf(setting addOnSetting) string {
-	if setting.field == "" || c.isInChartValues(setting) {
-		return setting.path.Under("spec.chart.values")
+// fieldIn returns the field in which an edit of the setting takes effect.
+func (s addOnSetting) fieldIn(effective values.Effective) string {
+	if s.field == "" || s.isInChartValues(effective) {
+		return s.path.Under("spec.chart.values")
 	}
-	return setting.field
+	return s.field
 }
 
-// plainPortWarnings reports TLS on a port that ClickHouse serves without TLS by default. The connection uses
-// defaultPort if the values have no port.
-func (c clickHouseConnection) plainPortWarnings(defaultPort string) []finding.Fault {
-	port := defaultPort
-	if value, found := c.effective.Lookup(c.port.path); found && value != nil {
-		port = fmt.Sprint(value)
-	}
+func (c clickHouseConnection) sslField() string  { return c.ssl.fieldIn(c.effective) }
+func (c clickHouseConnection) portField() string { return c.port.fieldIn(c.effective) }
 
-	isPlainPort := port == clickHouseNativePort || port == clickHouseHTTPPort
-	if !c.usesTLS() || !isPlainPort {
+// portWarnings reports a port on which ClickHouse by default serves another protocol, or no TLS.
+func (c clickHouseConnection) portWarnings() []finding.Fault {
+	port := cmp.Or(textIn(c.effective, c.port.path), c.protocol.plainPort)
+	isOtherPlainPort := port == c.otherProtocol.plainPort
+	isPlainPort := isOtherPlainPort || port == c.protocol.plainPort
+	isRefusedByCRD := isOtherPlainPort && c.portField() == c.port.field
+
+	switch {
+	case isPlainPort && c.usesTLS():
+		return []finding.Fault{c.plainPortWarning(port)}
+	case port == c.otherProtocol.tlsPort, isOtherPlainPort && !isRefusedByCRD:
+		return []finding.Fault{c.otherProtocolWarning(port)}
+	default:
 		return nil
 	}
-
-	message := fmt.Sprintf("turns TLS on for port %s, which ClickHouse serves without TLS by default", port)
-	remedy := fmt.Sprintf("set %s to %s, or to your server's TLS port", c.fieldOf(c.port), c.tlsPort)
-	fault := chartcheck.Fault(finding.Warning, finding.SettingInvalid, c.fieldOf(c.ssl), message)
-	return []finding.Fault{fault.Advise(remedy)}
 }
 
-// orbitPortWarnings reports TLS on a plain port, once for each place that needs an edit.
+func (c clickHouseConnection) plainPortWarning(port string) finding.Fault {
+	message := fmt.Sprintf("turns TLS on for port %s, which ClickHouse serves without TLS by default", port)
+	remedy := fmt.Sprintf("set %s to %s, or to your server's TLS port", c.portField(), c.protocol.tlsPort)
+	return chartcheck.Fault(finding.Warning, finding.SettingInvalid, c.sslField(), message).Advise(remedy)
+}
+
+// otherProtocolWarning never advises a plain port in place of a TLS port, because the server may have no other.
+func (c clickHouseConnection) otherProtocolWarning(port string) finding.Fault {
+	edit, wanted := c.portField(), c.protocol.plainPort
+	if port == c.otherProtocol.tlsPort {
+		wanted = c.protocol.tlsPort
+		if !c.usesTLS() {
+			edit = c.sslField() + " to true and " + edit
+		}
+	}
+
+	message := fmt.Sprintf("ClickHouse serves %s on port %s by default, but this connection uses %s",
+		c.otherProtocol.name, port, c.protocol.name)
+	remedy := fmt.Sprintf("set %s to %s, or to your server's port for %s", edit, wanted, c.protocol.name)
+	fault := chartcheck.Fault(finding.Warning, finding.SettingInvalid, c.portField(), message)
+	return fault.Advise(remedy).WithSource("ClickHouse documentation, Network ports")
+}
+
+// orbitPortWarnings reports the wrong ports of an Orbit, once for each place that needs an edit.
 func orbitPortWarnings(orbit values.Effective) []finding.Fault {
-	faults := graphConnection(orbit).plainPortWarnings(clickHouseHTTPPort)
+	faults := graphConnection(orbit).portWarnings()
 	if derive.DatalakeFollowsGraph(orbit) {
 		return faults
 	}
-	return append(faults, datalakeConnection(orbit).plainPortWarnings(clickHouseHTTPPort)...)
+	return append(faults, datalakeConnection(orbit).portWarnings()...)
 }
 
 // plainDatalakeWarnings reports an Orbit that reads the datalake over plain HTTP, although its Siphon writes there with
@@ -128,7 +165,7 @@ func (r orbitResource) plainDatalakeWarnings(in Inputs) []finding.Fault {
 
 	orbit := values.Merge(orbitLayers...)
 	datalake := datalakeConnection(orbit)
-	if datalake.usesTLS() || datalake.isInChartValues(datalake.ssl) {
+	if datalake.usesTLS() || datalake.ssl.isInChartValues(orbit) {
 		return nil
 	}
 
@@ -142,7 +179,7 @@ func (r orbitResource) plainDatalakeWarnings(in Inputs) []finding.Fault {
 		siphon.Name,
 	)
 	remedy := fmt.Sprintf("set %s to true and %s to %s, or to your server's HTTPS port",
-		toEdit.fieldOf(toEdit.ssl), toEdit.fieldOf(toEdit.port), toEdit.tlsPort)
+		toEdit.sslField(), toEdit.portField(), toEdit.protocol.tlsPort)
 	fault := chartcheck.Fault(finding.Warning, finding.SettingInvalid, "spec.datalake", message)
 	return []finding.Fault{fault.Advise(remedy)}
 }

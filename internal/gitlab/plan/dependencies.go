@@ -65,6 +65,8 @@ type Instance struct {
 	values.Effective
 	// Known says that there is an instance and that its values can be read, those of its ConfigMaps too.
 	Known bool
+	// Partial says that a Secret, or a ConfigMap that does not exist yet, may set further values.
+	Partial bool
 }
 
 // instanceOf reads the values of an instance as far as its spec and the ConfigMaps it names tell them. A Secret is not
@@ -74,10 +76,11 @@ func instanceOf(ctx context.Context, facts Facts, core *v2alpha1.GitLabCore) (In
 		return Instance{}, nil
 	}
 	var references []derive.Reference
-	known := true
+	known, partial := true, false
 	var budget values.Budget
 	for i, ref := range OfGitLabCore(core).valuesFrom() {
 		if ref.Kind != v2alpha1.ValuesReferenceConfigMap || !readable(ref) {
+			partial = true
 			continue
 		}
 		found, err := reference(ctx, facts, core.Namespace, i, ref, &budget)
@@ -85,11 +88,12 @@ func instanceOf(ctx context.Context, facts Facts, core *v2alpha1.GitLabCore) (In
 			return Instance{}, fmt.Errorf("read the values of GitLabCore %s: %w", core.Name, err)
 		}
 		known = known && !found.Unread && !found.Closed
+		partial = partial || found.Incomplete()
 		references = append(references, found.Reference)
 	}
 	// What is wrong with the values, the instance itself says.
 	effective, err := derive.InstanceValues(core, references...)
-	return Instance{Effective: effective, Known: known && err == nil}, nil
+	return Instance{Effective: effective, Known: known && err == nil, Partial: partial}, nil
 }
 
 // missingWarnings says that a dependency is not there: a warning, since a GitOps tool may create it a second later, and a dry run

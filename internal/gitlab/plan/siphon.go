@@ -67,7 +67,7 @@ func (siphonResource) valuesFrom() []v2alpha1.ValuesReference   { return nil }
 func (r siphonResource) derived(in Inputs) any                  { return r.facts(in) }
 
 func (siphonResource) check(e values.Effective, _ func() map[string]any) []finding.Fault {
-	return append(gitlabchart.HostValues(e), sinkConnection(e).plainPortWarnings(clickHouseNativePort)...)
+	return append(gitlabchart.HostValues(e), sinkConnection(e).portWarnings()...)
 }
 
 func (r siphonResource) placeholders(in Inputs) []placeholder {
@@ -78,7 +78,8 @@ func (r siphonResource) placeholders(in Inputs) []placeholder {
 }
 
 func (r siphonResource) dependencyWarnings(in Inputs) []finding.Fault {
-	return missingWarnings(in.Dependencies.GitLabCore.Presence, fieldGitLabRef, "GitLabCore "+r.Spec.GitLabRef.Name)
+	missing := missingWarnings(in.Dependencies.GitLabCore.Presence, fieldGitLabRef, "GitLabCore "+r.Spec.GitLabRef.Name)
+	return append(missing, r.otherDatabaseWarnings(in)...)
 }
 
 func (r siphonResource) dependencies(ctx context.Context, facts Facts) (Dependencies, error) {
