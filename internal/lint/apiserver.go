@@ -7,8 +7,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
-	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -49,7 +49,16 @@ func (s Schema) Digest() memo.Digest {
 		digests[i] = crd.digest()
 	}
 
-	return memo.Sum(s.Bundled, s.Mutated, digests)
+	return memo.Sum(s.Bundled, s.Mutated, len(s.CRDs), digests)
+}
+
+// ForFlux leaves out the bundled CRD of the newest Flux if the cluster certainly runs an earlier release.
+func (s Schema) ForFlux(running flux.Version) Schema {
+	if s.Bundled && running.Before(flux.NewestMinor) {
+		s.CRDs = s.CRDs[:1]
+	}
+
+	return s
 }
 
 // Schema returns the schema of a custom resource. It prefers the CRDs that the cluster installs, then the CRDs
@@ -78,14 +87,9 @@ func (s *APIServer) Schema(obj *unstructured.Unstructured) (Schema, error) {
 		return result, nil
 	}
 
-	// The cluster may run another release than the bundled one, so an unknown version gets no schema.
-	bundled, err := s.knownCRDs.bundled.Lookup(kind)
-	if bundled != nil {
-		if _, served := bundled.Version(gvk.Version); served {
-			result.CRDs = []*definition.CRD{bundled}
-			result.Bundled = true
-		}
-	}
+	bundled, err := s.knownCRDs.lookupBundled(gvk)
+	result.CRDs = bundled
+	result.Bundled = len(bundled) > 0
 
 	return result, err
 }

@@ -68,6 +68,31 @@ func (k *KnownCRDs) lookup(kind schema.GroupKind) ([]digestedCRD, error) {
 	return nil, nil
 }
 
+// lookupBundled returns the bundled CRDs that have an API version, the oldest first.
+// The cluster may run another release than the bundled ones, so an unknown version gets no CRD.
+func (k *KnownCRDs) lookupBundled(gvk schema.GroupVersionKind) ([]*definition.CRD, error) {
+	bundled, err := k.bundled.Lookup(gvk.GroupKind())
+	if err != nil {
+		return nil, err
+	}
+	ofNewestFlux, err := k.bundled.LookupNewestFlux(gvk.GroupKind())
+	if err != nil {
+		return nil, err
+	}
+
+	var serving []*definition.CRD
+	for _, crd := range []*definition.CRD{bundled, ofNewestFlux} {
+		if crd == nil {
+			continue
+		}
+		if _, served := crd.Version(gvk.Version); served {
+			serving = append(serving, crd)
+		}
+	}
+
+	return serving, nil
+}
+
 // crdsByKind indexes CRDs by the kind that they define. A kind has several if more than one chart ships its CRD.
 // The zero value is ready to use.
 type crdsByKind map[schema.GroupKind][]digestedCRD

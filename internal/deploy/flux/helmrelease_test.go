@@ -124,8 +124,14 @@ func TestLifetimeOfGivesTheFluxMinorsThatServeAnAPI(t *testing.T) {
 			wantKnown: true,
 		},
 		{
+			name:      "replaces a removed API with one that the removing Flux serves",
+			kind:      schema.GroupVersionKind{Group: "notification." + Domain, Version: "v1beta2", Kind: "Alert"},
+			want:      Lifetime{Removed: 9, Newest: "notification." + Domain + "/v1beta3"},
+			wantKnown: true,
+		},
+		{
 			name: "does not know a version that the kind never had",
-			kind: schema.GroupVersionKind{Group: "notification." + Domain, Version: "v1", Kind: "Alert"},
+			kind: schema.GroupVersionKind{Group: "notification." + Domain, Version: "v1beta3", Kind: "Receiver"},
 		},
 		{
 			name: "does not know a kind of another project",

@@ -36,6 +36,7 @@ func servedVersions() []servedVersion {
 		{group: "source", version: "v1beta2", removed: 8},
 		{group: "source", version: "v1beta1", removed: 7},
 		{group: "notification", version: "v1", kinds: []string{"Receiver"}},
+		{group: "notification", version: "v1", kinds: []string{"Alert", "Provider"}, added: 10},
 		{group: "notification", version: "v1beta3", kinds: []string{"Alert", "Provider"}, added: 2},
 		{group: "notification", version: "v1beta2", removed: 9},
 		{group: "notification", version: "v1beta1", removed: 7},
@@ -52,13 +53,14 @@ type Lifetime struct {
 	Added int
 	// Removed is the minor version of Flux that removed it, or 0 if it is still served.
 	Removed int
-	// Newest is the newest apiVersion of the kind.
+	// Newest is the newest apiVersion of the kind. For a removed version, it is the newest one at the time of the
+	// removal, so that every Flux which needs a replacement serves it.
 	Newest string
 }
 
 // LifetimeOf returns the lifetime of one API version of a Flux kind, and false if the table does not have it.
 func LifetimeOf(gvk schema.GroupVersionKind) (Lifetime, bool) {
-	newest := ""
+	var rowsOfKind []servedVersion
 	for _, row := range servedVersions() {
 		coversGroup := row.group+"."+Domain == gvk.Group
 		coversKind := row.kinds == nil || slices.Contains(row.kinds, gvk.Kind)
@@ -66,12 +68,17 @@ func LifetimeOf(gvk schema.GroupVersionKind) (Lifetime, bool) {
 			continue
 		}
 
-		if newest == "" {
-			newest = gvk.Group + "/" + row.version
+		rowsOfKind = append(rowsOfKind, row)
+		if row.version != gvk.Version {
+			continue
 		}
-		if row.version == gvk.Version {
-			return Lifetime{Added: row.added, Removed: row.removed, Newest: newest}, true
-		}
+
+		// The row itself always matches.
+		i := slices.IndexFunc(rowsOfKind, func(newer servedVersion) bool {
+			return row.removed == 0 || newer.added <= row.removed
+		})
+		newest := gvk.Group + "/" + rowsOfKind[i].version
+		return Lifetime{Added: row.added, Removed: row.removed, Newest: newest}, true
 	}
 	return Lifetime{}, false
 }

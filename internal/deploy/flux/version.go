@@ -7,7 +7,7 @@ import (
 )
 
 // NewestMinor is the N of the latest Flux 2.N whose behaviour this package knows.
-const NewestMinor = 9
+const NewestMinor = 10
 
 const (
 	majorVersion = 2

@@ -23,12 +23,15 @@ import (
 //go:embed schemas.zip
 var schemasZip string
 
+// newestFluxFolder holds a second set of Flux's CRDs in the archive.
+const newestFluxFolder = "newest-flux/"
+
 //nolint:gochecknoglobals // The bundle never changes, and is shared because CRDs are slow to compile.
 var sharedBundle = sync.OnceValues(newBundle)
 
 // Bundle gives access to the embedded CRDs, and unpacks each CRD on first use. It is safe for concurrent use.
 type Bundle struct {
-	// loaders maps "Kind.group" to a function that reads the CRD once and caches it.
+	// loaders maps the name of a file to a function that reads the CRD once and caches it.
 	loaders map[string]func() (*definition.CRD, error)
 }
 
@@ -38,8 +41,18 @@ func Open() (*Bundle, error) {
 }
 
 // Lookup returns the CRD of a kind. It returns nil and no error if the kind is not in the bundle.
+// For a kind of Flux, this is the CRD of Flux 2.9.
 func (b *Bundle) Lookup(kind schema.GroupKind) (*definition.CRD, error) {
-	load, found := b.loaders[kind.String()]
+	return b.lookupFile(kind.String())
+}
+
+// LookupNewestFlux is like Lookup, for the CRDs of Flux 2.10.
+func (b *Bundle) LookupNewestFlux(kind schema.GroupKind) (*definition.CRD, error) {
+	return b.lookupFile(newestFluxFolder + kind.String())
+}
+
+func (b *Bundle) lookupFile(name string) (*definition.CRD, error) {
+	load, found := b.loaders[name]
 	if !found {
 		return nil, nil
 	}

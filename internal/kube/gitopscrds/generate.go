@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -56,7 +57,12 @@ func addCRD(archive *zip.Writer, file string) error {
 		trimVersion(&crd.Spec.Versions[i])
 	}
 
-	entry, err := archive.Create(crd.Spec.Names.Kind + "." + crd.Spec.Group)
+	name := crd.Spec.Names.Kind + "." + crd.Spec.Group
+	if folder := filepath.Base(filepath.Dir(file)); folder == "newest-flux" {
+		name = folder + "/" + name // For Bundle.LookupNewestFlux.
+	}
+
+	entry, err := archive.Create(name)
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ func TestFluxAndArgoCDResourcesAreCheckedAgainstBundledSchemas(t *testing.T) {
 				"interval: 5m, postRenderers: [{kustomize: {patchesStrategicMerge: [{a: b}]}}]"),
 		},
 		{
-			name: "accepts spec.chart.kind, which is newer than the schema",
+			name: "accepts spec.chart.kind, which only the newest Flux has",
 			object: manifest("helm.toolkit.fluxcd.io/v2", "HelmRelease",
 				"spec: {interval: 5m, chart: {kind: OCIRepository, spec: {url: 'oci://a'}}}"),
 		},
@@ -104,6 +104,16 @@ func openBundledSchemas(t *testing.T) func(*testing.T, *unstructured.Unstructure
 			t.Fatalf("the bundle has no schema for %s", object.GetKind())
 		}
 
-		return objectcheck.Schema{CRDs: []*definition.CRD{crd}, Bundled: true}
+		crds := []*definition.CRD{crd}
+
+		newest, err := bundle.LookupNewestFlux(object.GroupVersionKind().GroupKind())
+		if err != nil {
+			t.Fatalf("looking up the schema of the newest Flux: %v", err)
+		}
+		if newest != nil {
+			crds = append(crds, newest)
+		}
+
+		return objectcheck.Schema{CRDs: crds, Bundled: true}
 	}
 }

@@ -251,9 +251,7 @@ func (s Schema) shouldIgnore(resource *unstructured.Unstructured, problem Proble
 		return values.IsScalar(value) && target.HasPlaceholder(parent)
 	}
 
-	// The field spec.chart.kind of a HelmRelease is newer than the bundled schema, and changes its sibling fields.
-	hasChartKind := values.StringAt(resource.Object, "spec", "chart", "kind") != ""
-	return s.Bundled && hasChartKind && problem.Path.Within(values.Path{"spec", "chart"})
+	return false
 }
 
 func isNameOrNamespace(path values.Path) bool {

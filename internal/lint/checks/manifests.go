@@ -25,7 +25,7 @@ func checkManifests(ctx context.Context, cluster *lint.Cluster) error {
 	entries := slices.DeleteFunc(slices.Clone(cluster.Entries), func(entry *lint.Entry) bool {
 		return !cluster.Layout.Applies(entry) || repo.IsOperatorResource(&entry.Document.Unstructured)
 	})
-	validator := &objectValidator{cache: cluster.Cache}
+	validator := &objectValidator{cache: cluster.Cache, flux: cluster.Flux}
 
 	// A document has one entry for each of its releases, but is validated only once.
 	var problemsByDocument memo.Map[*repo.Document, []objectcheck.Problem]

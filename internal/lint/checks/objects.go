@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -18,7 +19,7 @@ import (
 // checkRenderedObjects validates the output of each chart against the rest of its cluster: custom resources against
 // their CRDs, and pods against the Pod Security labels of their Namespace.
 func checkRenderedObjects(ctx context.Context, cluster *lint.Cluster) error {
-	validator := &objectValidator{cache: cluster.Cache}
+	validator := &objectValidator{cache: cluster.Cache, flux: cluster.Flux}
 
 	err := cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
 		release := entry.Release
@@ -44,6 +45,7 @@ func checkRenderedObjects(ctx context.Context, cluster *lint.Cluster) error {
 // It is safe for concurrent use.
 type objectValidator struct {
 	cache           *memo.Cache
+	flux            flux.Version
 	lastSchemaError atomic.Pointer[error]
 }
 
@@ -124,6 +126,7 @@ func (v *objectValidator) validate(
 	if err != nil {
 		v.lastSchemaError.Store(&err)
 	}
+	crdSchema = crdSchema.ForFlux(v.flux)
 
 	cacheKey := memo.Sum(name, obj.Object, target, crdSchema.Digest())
 	return v.runUnlessPassed(ctx, cacheKey, func() []objectcheck.Problem {
