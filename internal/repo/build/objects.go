@@ -193,11 +193,15 @@ func plainObject(root *nodes.Node) (map[string]any, error) {
 	return object, nil
 }
 
+// anyNamespace selects the objects of all namespaces.
+const anyNamespace = "*"
+
 // all returns the objects of a kind, in the order of their names.
 func (o *objects) all(cluster, kind, namespace string) []map[string]any {
 	var keys []objectKey
 	for _, key := range o.ofKind[kind] {
-		if (key.cluster == cluster || key.cluster == "") && (key.namespace == namespace || key.namespace == "") {
+		inNamespace := key.namespace == namespace || key.namespace == "" || namespace == anyNamespace
+		if (key.cluster == cluster || key.cluster == "") && inNamespace {
 			keys = append(keys, key)
 		}
 	}

@@ -41,6 +41,8 @@ type repository struct {
 	fetch func(url string) ([]byte, error)
 	known map[string]*file
 	cache *Cache
+	// patternMatches has the results of matchPathPattern.
+	patternMatches memo.Map[string, []captures]
 }
 
 // file is a file of the repository; its documents are parsed when they are first needed.

@@ -11,6 +11,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+const (
+	causeFluxSource = "Flux source not available"
+	remedyCopy      = "copy the folder in one step, as in from: \"@repo/apps/web/**\""
+)
+
 // location is the folder that a Flux Kustomization applies, with the rules by which its source leaves out files.
 type location struct {
 	dir string
@@ -43,8 +48,10 @@ func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (l
 	// Any other source is assumed to be made from this repository if the folder exists here.
 	localPath := specPath
 	isPathKnown := true
+	var artifacts []generatedArtifact
 	if ref.Kind == "ExternalArtifact" {
-		localPath, isPathKnown = r.resolveArtifactPath(cluster, ref.Namespace, ref.Name, specPath)
+		artifacts = r.findArtifacts(cluster, ref.Namespace, ref.Name)
+		localPath, isPathKnown = resolveArtifactPath(artifacts, specPath)
 	}
 	dir, exists := r.findLocalFolder(kustomization, localPath)
 
@@ -54,9 +61,15 @@ func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (l
 		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore}, nil
 	}
 
+	if copied := r.copiedFiles(cluster, artifacts); len(copied) > 0 {
+		const format = "the copy steps of %s %s/%s do not take folder %q from one folder of this repository"
+		reason := fmt.Sprintf(format, ref.Kind, ref.Namespace, ref.Name, path.Clean(specPath))
+		return location{}, &obstacle{reason: reason, cause: causeFluxSource, remedy: remedyCopy, inputs: copied}
+	}
+
 	const format = "folder %q of %s %s/%s is not in this repository"
 	reason := fmt.Sprintf(format, path.Clean(specPath), ref.Kind, ref.Namespace, ref.Name)
-	return location{}, &obstacle{reason: reason, cause: "Flux source not available"}
+	return location{}, &obstacle{reason: reason, cause: causeFluxSource}
 }
 
 // followIncludes returns the GitRepository that really holds a folder, and the folder's path in it.
@@ -158,51 +171,4 @@ func (r *run) findLocalFolder(kustomization *fluxKustomization, specPath string)
 		}
 	}
 	return "", false
-}
-
-// resolveArtifactPath translates a path in the named ExternalArtifact to a path in this repository,
-// by following the copy steps of the ArtifactGenerator that creates the artifact.
-func (r *run) resolveArtifactPath(cluster, namespace, name, pathInArtifact string) (string, bool) {
-	for _, generator := range r.objects.all(cluster, "ArtifactGenerator", namespace) {
-		for _, artifact := range values.MapsAt(generator, "spec", "artifacts") {
-			if values.StringAt(artifact, "name") != name {
-				continue
-			}
-
-			for _, step := range values.MapsAt(artifact, "copy") {
-				if original, ok := pathBeforeCopy(step, pathInArtifact); ok {
-					return original, true
-				}
-			}
-		}
-	}
-	return "", false
-}
-
-// pathBeforeCopy undoes one copy step. If "@repo/apps/**" is copied to "@artifact/x/", then x/web was apps/web.
-// It returns false if the step does not produce the path, or uses any other glob pattern.
-func pathBeforeCopy(step map[string]any, pathInArtifact string) (string, bool) {
-	// Both ends start with an alias, such as "@repo/".
-	_, pattern, hasFrom := strings.Cut(values.StringAt(step, "from"), "/")
-	_, toDir, hasTo := strings.Cut(values.StringAt(step, "to"), "/")
-	if !hasFrom || !hasTo {
-		return "", false
-	}
-
-	fromDir := strings.TrimSuffix(pattern, "**")
-	if strings.ContainsAny(fromDir, "*?[") {
-		return "", false
-	}
-
-	// Without a trailing slash, the folder itself is copied, and keeps its name.
-	if fromDir != "" && !strings.HasSuffix(fromDir, "/") {
-		toDir = path.Join(toDir, path.Base(fromDir))
-	}
-
-	prefix := strings.TrimSuffix(path.Join("/", toDir), "/") + "/"
-	rest, isInside := strings.CutPrefix(path.Join("/", pathInArtifact)+"/", prefix)
-	if !isInside {
-		return "", false
-	}
-	return path.Join(".", fromDir, rest), true
 }
