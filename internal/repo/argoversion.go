@@ -202,6 +202,23 @@ func (r *Snapshot) hasKustomize4(files []argoFile) bool {
 	return hasInstallation
 }
 
+// alwaysFiltersExtensions reports whether Argo CD is too old for directory.disableExtensionFilter. Unless the user
+// has declared a version, the files must install Argo CD, and every installation must be that old.
+func (r *Snapshot) alwaysFiltersExtensions(files []argoFile) bool {
+	if declared := r.options.ArgoCD.Version; declared != "" {
+		return argoinstall.ExtensionFilterOfRelease(declared) == argoinstall.FixedExtensionFilter
+	}
+
+	var filters argoinstall.ExtensionFilter
+	for _, file := range files {
+		for _, object := range file.objects {
+			filters |= argoinstall.ExtensionFilterOf(object)
+		}
+	}
+
+	return filters == argoinstall.FixedExtensionFilter
+}
+
 // detectKustomizeVersions returns the Kustomize of the Argo CD that the user has declared.
 // Without a declaration, it searches the files and combines the versions of all installations.
 func (r *Snapshot) detectKustomizeVersions(argoFiles func() []argoFile) argoinstall.Kustomize {

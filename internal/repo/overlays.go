@@ -38,6 +38,8 @@ func (r *Snapshot) buildOverlays(
 		Charts:       r.options.extra.charts,
 		Kustomize57:  r.newKustomize57Selector(argoFiles),
 		Kustomize4:   sync.OnceValue(func() bool { return r.hasKustomize4(argoFiles()) }),
+
+		AlwaysFiltersExtensions: sync.OnceValue(func() bool { return r.alwaysFiltersExtensions(argoFiles()) }),
 	}
 
 	built, err := build.Build(ctx, r.Files, dirs, options)

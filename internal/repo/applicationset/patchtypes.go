@@ -160,9 +160,10 @@ type typedSource struct {
 	Helm      typedHelm
 	Kustomize typedKustomize
 	Directory struct {
-		Recurse bool
-		Include string
-		Exclude string
+		Recurse                bool
+		DisableExtensionFilter bool
+		Include                string
+		Exclude                string
 	}
 	Plugin struct {
 		Name string

@@ -89,6 +89,22 @@ func KustomizeOf(object map[string]any) Kustomize {
 	return Kustomize(kustomizeUpgrade().forObject(object))
 }
 
+// ExtensionFilter is a bit set that says whether a directory source can turn off the filter for file extensions.
+type ExtensionFilter int
+
+// FixedExtensionFilter stands for the releases of Argo CD without directory.disableExtensionFilter.
+const FixedExtensionFilter = ExtensionFilter(olderTool)
+
+// ExtensionFilterOfRelease returns the filter of a version of Argo CD.
+func ExtensionFilterOfRelease(version string) ExtensionFilter {
+	return ExtensionFilter(extensionFilterUpgrade().forRelease(version))
+}
+
+// ExtensionFilterOf returns the filter of the Argo CD that an object installs.
+func ExtensionFilterOf(object map[string]any) ExtensionFilter {
+	return ExtensionFilter(extensionFilterUpgrade().forObject(object))
+}
+
 // IsVersion reports whether a text names a release of Argo CD, such as 3.4 or v3.4.2.
 func IsVersion(text string) bool {
 	_, err := semver.NewVersion(text)
@@ -137,6 +153,11 @@ func helmUpgrade() toolUpgrade {
 
 func kustomizeUpgrade() toolUpgrade {
 	return toolUpgrade{firstRelease: firstReleaseWithKustomize58, lastChart: lastChartWithKustomize57}
+}
+
+func extensionFilterUpgrade() toolUpgrade {
+	// The last chart with Argo CD 3.5 is not known, so later charts than those with 3.4 count as new enough.
+	return toolUpgrade{firstRelease: "3.6.0-0", lastChart: lastChartWithHelm3}
 }
 
 func (u toolUpgrade) forRelease(version string) toolVersions {

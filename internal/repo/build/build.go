@@ -61,6 +61,9 @@ type Options struct {
 	Kustomize57 func(root string) (chosen, possible bool)
 	// Kustomize4 reports whether Argo CD builds with Kustomize 4. It is only called for a file that needs that version.
 	Kustomize4 func() bool
+	// AlwaysFiltersExtensions reports whether Argo CD is too old for directory.disableExtensionFilter.
+	// It is only called for a source that sets that option.
+	AlwaysFiltersExtensions func() bool
 	// FormerRoots are roots of an earlier revision that still read their folders; see Result.FormerRoots.
 	FormerRoots []*Resource
 	// Cache shares work between calls.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -17,6 +18,9 @@ import (
 
 // skipMarker makes Argo CD leave out any file that contains it.
 const skipMarker = "+argocd:skip-file-rendering"
+
+// anyExtensionOption makes Argo CD 3.6 and later read a selected file as YAML, whatever its extension is.
+const anyExtensionOption = "disableExtensionFilter"
 
 // ErrLinkCycle is the error that a file system returns for symbolic links that lead to each other.
 var ErrLinkCycle = errors.New("the link leads into a cycle of links")
@@ -39,6 +43,7 @@ type unreadFolder struct {
 // The options are the "directory" field of the source, and provenance holds the cluster and the Application.
 func (r *run) addDirectorySource(dir string, options map[string]any, provenance Resource) {
 	application := provenance.AppliedBy
+	options = r.supportedDirectoryOptions(options)
 
 	err := fs.WalkDir(r.repository.files, dir, func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || name == dir {
@@ -59,6 +64,18 @@ func (r *run) addDirectorySource(dir string, options map[string]any, provenance 
 	if err != nil {
 		r.reportObstacle(application.positionAt("spec"), provenance.BuiltBy, buildFailure(err))
 	}
+}
+
+// supportedDirectoryOptions leaves out the options that the installed Argo CD does not have yet.
+func (r *run) supportedDirectoryOptions(options map[string]any) map[string]any {
+	isTooOld := r.options.AlwaysFiltersExtensions
+	if options[anyExtensionOption] != true || isTooOld == nil || !isTooOld() {
+		return options
+	}
+
+	supported := maps.Clone(options)
+	delete(supported, anyExtensionOption)
+	return supported
 }
 
 // addDirectoryFile adds one file of the directory source in dir, if Argo CD takes manifests from it.
@@ -82,7 +99,7 @@ func (r *run) addDirectoryFile(dir, name string, isLink bool, options map[string
 		r.skipJsonnet(name, dir, options)
 		return
 	}
-	if !isYAMLOrJSON(name) {
+	if !passesExtensionFilter(options, name) {
 		return
 	}
 	if accepted := r.checkDirectoryFile(name, isLink, provenance); !accepted {
@@ -99,7 +116,7 @@ func (r *run) addDirectoryFile(dir, name string, isLink bool, options map[string
 // canLeaveToCaller reports whether the caller of Build reads a file anyway, so that recording its owner is enough.
 // That works for one source per file. In a declared cluster, it only works for files that were named explicitly.
 func (r *run) canLeaveToCaller(dir, name, cluster string) bool {
-	if r.result.fileHasOwner(name) || r.options.Exclude(name) {
+	if !isYAMLOrJSON(name) || r.result.fileHasOwner(name) || r.options.Exclude(name) {
 		return false
 	}
 	if !r.isDeclared(cluster) && r.isRequested(dir) && !r.isHiddenFromCaller(name) {
@@ -194,7 +211,7 @@ func DirectoryMayRead(options map[string]any, dir, name string) bool {
 	}
 
 	isReached := options["recurse"] == true || path.Dir(name) == dir
-	if !isReached || !isYAMLOrJSON(name) {
+	if !isReached || !passesExtensionFilter(options, name) {
 		return false
 	}
 	return values.Unknown(options) || isSelected(options, dir, name)
@@ -238,6 +255,10 @@ func matchesArgoGlob(pattern, dir, name string) bool {
 	hideSlashes := strings.NewReplacer("/", "\x00")
 	relativeName := strings.TrimPrefix(name, dir+"/")
 	return doublestar.MatchUnvalidated(hideSlashes.Replace(pattern), hideSlashes.Replace(relativeName))
+}
+
+func passesExtensionFilter(options map[string]any, name string) bool {
+	return isYAMLOrJSON(name) || options[anyExtensionOption] == true
 }
 
 func isYAMLOrJSON(name string) bool {
