@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/bmatcuk/doublestar/v4"
+	"github.com/gobwas/glob"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/gitops"
@@ -57,7 +57,7 @@ type fileUses struct {
 
 	// templateCache has the text of the templates that use .Files, by chart folder.
 	templateCache memo.Map[string, []byte]
-	// patternCache has the results of filesNamedByValues, by chart folder.
+	// patternCache has the names and patterns that the templates pass to .Files, by chart folder.
 	patternCache memo.Map[string, []string]
 }
 
@@ -247,11 +247,36 @@ func (u *fileUses) isReadByChart(folder, file string) bool {
 		return true
 	}
 
-	patterns := u.patternCache.Get(folder, func() []string { return u.filesNamedByValues(folder, templates) })
-
-	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		return doublestar.MatchUnvalidated(pattern, file)
+	patterns := u.patternCache.Get(folder, func() []string {
+		return append(literalGlobs(templates), u.filesNamedByValues(folder, templates)...)
 	})
+
+	return slices.ContainsFunc(patterns, func(pattern string) bool { return matchesHelmGlob(pattern, file) })
+}
+
+// matchesHelmGlob matches a file as .Files.Glob does: "**.yaml" crosses folders, and a malformed pattern matches all.
+func matchesHelmGlob(pattern, file string) (matches bool) {
+	defer func() { _ = recover() }() // The library panics on a few patterns, which then fail the render too.
+
+	compiled, err := glob.Compile(pattern, '/')
+
+	return err != nil || compiled.Match(file)
+}
+
+// literalGlob matches a template that passes a quoted pattern to .Files.Glob, and captures the pattern.
+var literalGlob = regexp.MustCompile(
+	"\\.Files\\.Glob[\\s(]+[\"`]([^\"`]+)" + // .Files.Glob "*/team.yaml"
+		`|"([^"]+)"\s*\|\s*\$?\w*\.Files\.Glob`, // "*/team.yaml" | .Files.Glob
+)
+
+// literalGlobs returns the patterns that templates pass to .Files.Glob in quotes.
+func literalGlobs(templates []byte) []string {
+	var patterns []string
+	for _, call := range literalGlob.FindAllStringSubmatch(string(templates), -1) {
+		patterns = append(patterns, cmp.Or(call[1], call[2]))
+	}
+
+	return patterns
 }
 
 // fileFromValue matches a template that takes a file name from a value, and captures the path of that value.
