@@ -57,6 +57,44 @@ func BenchmarkGrowthInFindings(b *testing.B) {
 	report(b, "2000 reference warnings", measure(2000), baselines{"200": measure(200)})
 }
 
+// BenchmarkGrowthInRenames checks a change that renames 300 and 30 HelmReleases. Linear growth gives at most 10.
+func BenchmarkGrowthInRenames(b *testing.B) {
+	measure := func(count int) cost {
+		work := workspace{dir: commitAndRenameReleases(b, count), maxExitCode: 1}
+
+		spent := work.medianRun(b, 3, *portcullis, "validate", "--no-cache", "--base", "HEAD", ".")
+		expectOutput(b, spent, fmt.Sprintf(" %d failed", count))
+		return spent
+	}
+
+	report(b, "300 renamed releases", measure(300), baselines{"30": measure(30)})
+}
+
+// commitAndRenameReleases commits releases of a chart with a workload and a claim, renames them all, and returns the
+// folder. Each rename deletes a claim.
+func commitAndRenameReleases(tb testing.TB, count int) string {
+	tb.Helper()
+
+	dir := tb.TempDir()
+	const releaseName = "web-{{ .Release.Name }}"
+	templates := fmt.Sprintf(workload, releaseName, 1, "settings") + fmt.Sprintf(claim, releaseName)
+	writeFile(tb, filepath.Join(dir, "charts/web/Chart.yaml"), "apiVersion: v2\nname: web\nversion: 1.0.0\n")
+	writeFile(tb, filepath.Join(dir, "charts/web/templates/web.yaml"), templates)
+	writeFile(tb, filepath.Join(dir, "clusters/a/sync.yaml"), fmt.Sprintf(kustomization, "flux-system", "clusters/a"))
+
+	writeReleases := func(prefix string) {
+		for i := range count {
+			file := filepath.Join(dir, "clusters/a", fmt.Sprint("app", i, ".yaml"))
+			writeFile(tb, file, fmt.Sprintf(releaseFromGit, fmt.Sprint(prefix, i)))
+		}
+	}
+
+	writeReleases("old")
+	commitAll(tb, dir)
+	writeReleases("new")
+	return dir
+}
+
 // argoRepository has a root Application, and below it Applications with one Deployment each.
 type argoRepository struct {
 	applications int
@@ -117,6 +155,15 @@ spec:
   source: {repoURL: "` + origin + `", path: %s, targetRevision: HEAD}
   destination: {server: "https://kubernetes.default.svc", namespace: default}
   syncPolicy: {automated: {prune: true}, retry: {limit: %d}}
+`
+	// releaseFromGit takes a name.
+	releaseFromGit = `apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: %s, namespace: default}
+spec:
+  interval: 1h
+  chart:
+    spec: {chart: charts/web, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}
 `
 	// workload takes a name, an image tag, and the last word of the ConfigMap that it refers to.
 	workload = `apiVersion: apps/v1

@@ -64,6 +64,10 @@ func IsWorkload(obj *unstructured.Unstructured) bool {
 // WritesTo reports whether a long-running workload has a writable mount of a claim.
 // The claim may be a name, or a pattern such as "data-db-*".
 func WritesTo(workload *unstructured.Unstructured, claim string) bool {
+	if !mayMount(workload, claim) {
+		return false
+	}
+
 	for _, c := range readContainers(workload, "containers") {
 		for _, mounted := range c.writableClaims() {
 			if isSameClaim(mounted, claim) {
@@ -72,6 +76,18 @@ func WritesTo(workload *unstructured.Unstructured, claim string) bool {
 		}
 	}
 	return false
+}
+
+// mayMount cheaply rules out a workload that has no volume for a claim. WritesTo is asked for each pair of them.
+func mayMount(workload *unstructured.Unstructured, claim string) bool {
+	if values.At(workload.Object, "spec", "volumeClaimTemplates") != nil {
+		return true
+	}
+
+	volumes := values.MapsAt(workload.Object, "spec", "template", "spec", "volumes")
+	return slices.ContainsFunc(volumes, func(fields map[string]any) bool {
+		return isSameClaim(values.StringAt(fields, "persistentVolumeClaim", "claimName"), claim)
+	})
 }
 
 // SameDirectories reports whether two workloads mount writable claims at the same directories, and either both or

@@ -52,26 +52,36 @@ func continuedWorkloads(comparison *compare.Comparison) []*compare.Change {
 }
 
 // findReplacement returns the added workload that most likely takes the place of a removed workload, or nil.
+// The parts of an application often share an image, so their directories and then their names break a tie.
 func findReplacement(removed *compare.Node, added []*compare.Node) *compare.Node {
-	var candidates []*compare.Node
+	const (
+		sameNameScore        = 1
+		sameDirectoriesScore = 2
+	)
+
+	var best *compare.Node
+	bestScore := -1
 	for _, candidate := range added {
-		if mayReplace(removed, candidate) && hazard.SameApplication(removed.Unstructured, candidate.Unstructured) {
-			candidates = append(candidates, candidate)
+		score := 0
+		if candidate.ID.Name == removed.ID.Name {
+			score = sameNameScore
+		}
+		if score+sameDirectoriesScore <= bestScore {
+			continue // The candidate cannot win, and the tests below are slow among hundreds of workloads.
+		}
+
+		if !mayReplace(removed, candidate) || !hazard.SameApplication(removed.Unstructured, candidate.Unstructured) {
+			continue
+		}
+		if hazard.SameDirectories(removed.Unstructured, candidate.Unstructured) {
+			score += sameDirectoriesScore
+		}
+		if score > bestScore {
+			best, bestScore = candidate, score
 		}
 	}
-	if len(candidates) == 0 {
-		return nil
-	}
 
-	// The parts of an application often share an image, so their directories and then their names break a tie.
-	candidates = compare.FilterOrAll(candidates, func(candidate *compare.Node) bool {
-		return hazard.SameDirectories(removed.Unstructured, candidate.Unstructured)
-	})
-	candidates = compare.FilterOrAll(candidates, func(candidate *compare.Node) bool {
-		return candidate.ID.Name == removed.ID.Name
-	})
-
-	return candidates[0]
+	return best
 }
 
 // mayReplace reports whether the owners and names of two workloads allow that one replaces the other.

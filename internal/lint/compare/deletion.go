@@ -218,6 +218,10 @@ func (n *Node) AppliedInHead() *Node {
 // ReplacementResource returns the added resource that replaces a removed resource, as after a rename, or nil.
 // The replacement applies one of the same objects, or else has the same kind and position in the file.
 func (n *Node) ReplacementResource() *Node {
+	return n.Side.replacementCache.Get(n, n.findReplacementResource)
+}
+
+func (n *Node) findReplacementResource() *Node {
 	for _, child := range n.Children() {
 		headChild := child.AppliedInHead()
 		if headChild != nil && headChild.Owner.InOtherRevision == nil {

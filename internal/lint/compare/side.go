@@ -55,6 +55,8 @@ type Side struct {
 	editedLinesCache sync.Map
 	// holdsDataCache has the results of Node.HoldsData, which reads the whole spec of a custom resource.
 	holdsDataCache memo.Map[*unstructured.Unstructured, bool]
+	// replacementCache has the results of Node.ReplacementResource, which searches all nodes of the other revision.
+	replacementCache memo.Map[*Node, *Node]
 }
 
 // newSide builds the tree of a revision from its check results.
