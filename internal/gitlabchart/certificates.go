@@ -25,7 +25,7 @@ func checkCertificates(r *review) []finding.Fault {
 	}
 
 	certs := findCertificates(r)
-	faults := checkSharedCertificates(r, certs)
+	faults := slices.Concat(checkTwoIssuers(r, certs), checkSharedCertificates(r, certs))
 	for _, cert := range certs {
 		if r.isNamedByUser(cert.secretName) {
 			continue

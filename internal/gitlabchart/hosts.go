@@ -1,7 +1,6 @@
 package gitlabchart
 
 import (
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -75,7 +74,7 @@ func validateHost(path values.Path, value string) (problem, remedy string) {
 		return "", ""
 	}
 
-	if isServerHostPath(path) && !isBareHost(value) {
+	if isServerHostPath(path) && !settings.IsBareHost(value) {
 		return "must be a host name or an IP address, without scheme, port or path",
 			"write only the host, and set the port in its own key"
 	}
@@ -109,21 +108,6 @@ func isPublicHostPath(path values.Path) bool {
 
 	key := path[len(path)-1]
 	return key == "domain" || key == "name"
-}
-
-// isBareHost reports whether a value has none of the other parts of a URL.
-func isBareHost(value string) bool {
-	if strings.ContainsAny(value, "/@?# \t\n") {
-		return false
-	}
-	if !strings.Contains(value, ":") {
-		return true
-	}
-
-	// A colon is allowed only in an IPv6 address, such as 2001:db8::1 or [2001:db8::1].
-	withoutBrackets := strings.TrimSuffix(strings.TrimPrefix(value, "["), "]")
-	_, err := netip.ParseAddr(withoutBrackets)
-	return err == nil
 }
 
 // quoteHost returns the end of a message that repeats the value. It returns "" if the value comes from a Secret or

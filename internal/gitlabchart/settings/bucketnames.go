@@ -15,13 +15,15 @@ const (
 	registryBucketPath = "global.registry.bucket"
 )
 
-// bucketRules report two mistakes with GitLab's many object storage buckets: a bucket that was forgotten when the
-// others were renamed, and backups that are stored in a bucket which is itself backed up.
+// bucketRules report mistakes with GitLab's many object storage buckets: a bucket that was forgotten when the others
+// were renamed, one bucket for several kinds of data, and backups that are stored in a bucket which is backed up.
 func bucketRules() []rule {
 	return []rule{
 		forgottenBucketRule("global.appConfig.*.bucket"),
 		forgottenBucketRule(restoreBucketPath),
 		forgottenBucketRule(pagesBucketPath),
+		sharedBucketRule("global.appConfig.*.bucket"),
+		sharedBucketRule(pagesBucketPath),
 		{
 			path:       backupBucketPath,
 			severity:   finding.Warning,
@@ -109,7 +111,7 @@ func isInBackedUpBucket(name setting) bool {
 	registry := bucket{path: registryBucketPath, backupName: "registry"}
 	for _, bucket := range append(buckets(), registry) {
 		isBackedUp := bucket.backupName != "" && bucket.isInUse(root) && !slices.Contains(backupArgs, bucket.backupName)
-		if isBackedUp && strings.HasPrefix(name.text()+"/", root.get(bucket.path).text()+"/") {
+		if isBackedUp && isWithinBucket(name, root.get(bucket.path)) {
 			return true
 		}
 	}

@@ -114,8 +114,7 @@ func usesDefaultServer(smtp setting) bool {
 func ifSMTPEnabled(isInvalid func(smtp setting) bool) func(setting) bool {
 	return func(field setting) bool {
 		smtp := field.parent()
-		enabled := smtp.get("enabled")
-		return enabled.isTruthy() && !enabled.hasPlaceholder() && isInvalid(smtp)
+		return isEnabled(smtp) && isInvalid(smtp)
 	}
 }
 
@@ -183,10 +182,13 @@ func mailboxPortRule(mailbox string) rule {
 	}
 }
 
+func usesIMAP(mailbox setting) bool {
+	return mailbox.get("enabled").isTruthy() && mailbox.get("inboxMethod").text() != "microsoft_graph"
+}
+
 func isMismatchedIMAPPort(port setting) bool {
 	mailbox := port.parent()
-	usesIMAP := mailbox.get("enabled").isTruthy() && mailbox.get("inboxMethod").text() != "microsoft_graph"
-	if !usesIMAP {
+	if !usesIMAP(mailbox) {
 		return false
 	}
 

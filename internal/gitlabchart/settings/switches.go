@@ -23,7 +23,15 @@ func (r Release) CheckSwitches(isUnknown func(dottedPaths []string) bool) []find
 	for _, section := range findSectionsLeftOff(r.root()) {
 		unused, found := findUnusedSetting(section, isUnknown)
 		if found && !isUnknown([]string{section.child(switchKey).dottedPath()}) {
-			faults = append(faults, reportUnusedSetting(unused))
+			faults = append(faults, reportUnusedSetting(unused, section.child(switchKey), "this feature is"))
+		}
+	}
+
+	for _, kind := range routeKinds() {
+		fault, found := kind.check(r.root(), isUnknown)
+		hasSameSwitch := func(other finding.Fault) bool { return other.Value == fault.Value }
+		if found && !slices.ContainsFunc(faults, hasSameSwitch) {
+			faults = append(faults, fault)
 		}
 	}
 	return faults
@@ -116,10 +124,11 @@ func isConfigured(entry setting, exempt []values.Path) bool {
 	return isWritten && entry.isTruthy() && !reflect.DeepEqual(entry.value, entry.defaultValue())
 }
 
-// reportUnusedSetting builds the warning for the map that contains an unused setting.
-func reportUnusedSetting(unused setting) finding.Fault {
+// reportUnusedSetting builds the warning for the map that contains an unused setting. The message starts with
+// feature, such as "Ingresses are".
+func reportUnusedSetting(unused, enabled setting, feature string) finding.Fault {
 	section := unused.parent()
-	switchPath := section.child(switchKey).effectivePath().String()
+	switchPath := enabled.effectivePath().String()
 
 	origin := section.origin()
 	if isMainSetting(unused) {
@@ -135,7 +144,7 @@ func reportUnusedSetting(unused setting) finding.Fault {
 	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.SettingInvalid,
-		Message:  fmt.Sprintf("this feature is off by default, so %s has no effect", subject),
+		Message:  fmt.Sprintf("%s off by default, so %s has no effect", feature, subject),
 		Remedy:   fmt.Sprintf("set %s to true, or to false to keep the feature off", switchPath),
 		Value:    finding.Digest(switchPath),
 	}

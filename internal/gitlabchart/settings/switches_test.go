@@ -20,8 +20,9 @@ global:
   serviceAccount: {enabled: false, create: true}
   smtp: {enabled: false, address: smtp.mailgun.org}
 gitlab:
-  webservice: {serviceAccount: {enabled: false}}
-  gitlab-pages: {sentry: {enabled: false}}
+  webservice: {serviceAccount: {enabled: false}, ingress: {enabled: null, proxyBodySize: 512m}}
+  kas: {ingress: {agentPath: /}, gatewayRoute: {enabled: null}}
+  gitlab-pages: {sentry: {enabled: false}, ingress: {annotations: {}}}
 prometheus: {install: true, ingress: {enabled: false}}
 cron: {enabled: false, schedule: daily, retries: 6, persistence: {enabled: false}}
 `
@@ -31,6 +32,7 @@ func nothingUnknown([]string) bool { return false }
 
 func TestCheckSwitchesWarnsOfSettingsInASectionThatIsOffByDefault(t *testing.T) {
 	const ownAccount = "gitlab: {webservice: {serviceAccount: {name: git}}}\n"
+	const allowList = "gitlab: {webservice: {ingress: {annotations: {allow: 10.0.0.0/8}}}}\n"
 	tests := []struct {
 		name    string
 		values  string
@@ -83,7 +85,48 @@ func TestCheckSwitchesWarnsOfSettingsInASectionThatIsOffByDefault(t *testing.T) 
 			values: "global: {pages: {accessControl: true}}",
 			want:   []string{"values.global.pages"},
 		},
+		{
+			name:   "warns of a component's Ingress",
+			values: allowList,
+			want:   []string{"values.gitlab.webservice.ingress"},
+		},
+		{
+			name:   "warns of the Ingress of one Deployment",
+			values: "gitlab: {webservice: {deployments: {api: {ingress: {proxyBodySize: 1g}}}}}",
+			want:   []string{"values.gitlab.webservice.deployments.api.ingress"},
+		},
+		{
+			name:   "warns of a component's HTTPRoute",
+			values: "gitlab: {kas: {gatewayRoute: {sectionName: web}}}",
+			want:   []string{"values.gitlab.kas.gatewayRoute"},
+		},
+		{
+			name:   "warns once for the switch of Ingresses",
+			values: allowList + "global: {ingress: {class: edge}}",
+			want:   []string{"values.global.ingress"},
+		},
 
+		{
+			name:   "accepts Ingresses that are off in writing",
+			values: allowList + "global: {ingress: {enabled: false}}",
+		},
+		{
+			name:    "accepts an unknown switch of a component's Ingress",
+			values:  allowList,
+			unknown: "gitlab.webservice.ingress.enabled",
+		},
+		{
+			name:   "accepts a component's own switch",
+			values: "gitlab: {webservice: {ingress: {enabled: true, proxyBodySize: 1g}}}",
+		},
+		{
+			name:   "accepts a path that HTTPRoutes read too",
+			values: "gitlab: {kas: {ingress: {agentPath: /agent}}}",
+		},
+		{
+			name:   "skips the Ingress of a component that is off",
+			values: "gitlab: {gitlab-pages: {ingress: {annotations: {a: b}}}}",
+		},
 		{
 			name:   "accepts a switch that is on",
 			values: "cron: {enabled: true, retries: 2}",
