@@ -83,7 +83,7 @@ jobs:
           for archive in "$RUNNER_TEMP"/charts/*.tgz; do
             go test -tags bridge -count=1 ./test/published -run BehindASwitch//changes_nothing -slip-chart "$archive"
           done
-          go test -tags bridge -count=1 -timeout 30m ./test/published -run BehindASwitch -slip-chart "$RUNNER_TEMP/charts/gitlab-10.3.0.tgz"
+          go test -tags bridge -count=1 -timeout 30m ./test/published -run 'BehindASwitch|RouteSetting' -slip-chart "$RUNNER_TEMP/charts/gitlab-10.3.0.tgz"
       - name: Compare the stand-ins
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes ./test/pods
       - name: Repeat the refusals of the README and the demo

@@ -12,7 +12,7 @@ import (
 
 // A component's maps "ingress" and "gatewayRoute" follow a global switch. Chart 10 leaves the first off by default,
 // and chart 9 the second. The test changes each default in these maps, and lets Helm's render judge the warnings.
-func TestARouteSettingBehindASwitchTakesEffectOrGetsAWarning(t *testing.T) {
+func TestARouteSettingTakesEffectOrGetsAWarning(t *testing.T) {
 	if *slipChart == "" {
 		t.Skip("-slip-chart names no published chart")
 	}

@@ -26,7 +26,7 @@ func routeKinds() []routeKind {
 			switchPath: "global.ingress.enabled",
 			subject:    "Ingresses",
 			// These values also decide the self-signed certificate, HTTPRoutes and the configuration of KAS.
-			exemptKeys: []string{"tls", "path", "agentPath", "k8sApiPath", "workspacesServerApiPath"},
+			exemptKeys: []string{"tls", "agentPath", "k8sApiPath", "workspacesServerApiPath"},
 			source:     "chart, gitlab.ingress.enabled in _helpers.tpl",
 		},
 		{
@@ -77,7 +77,9 @@ func (k routeKind) report(unused, globalSwitch setting) finding.Fault {
 func (k routeKind) findUnusedSetting(sections []setting) (setting, bool) {
 	for _, section := range sections {
 		for _, entry := range section.children() {
-			if !slices.Contains(k.exemptKeys, entry.key()) && isConfigured(entry, nil) {
+			// A Deployment has no default path, so "/" there only repeats what the chart does without Deployments.
+			isRootPath := entry.key() == "path" && entry.text() == "/"
+			if !isRootPath && !slices.Contains(k.exemptKeys, entry.key()) && isConfigured(entry, nil) {
 				return entry, true
 			}
 		}

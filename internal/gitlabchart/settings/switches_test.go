@@ -120,6 +120,10 @@ func TestCheckSwitchesWarnsOfSettingsInASectionThatIsOffByDefault(t *testing.T) 
 			values: "gitlab: {webservice: {ingress: {enabled: true, proxyBodySize: 1g}}}",
 		},
 		{
+			name:   "accepts the root path of a Deployment",
+			values: "gitlab: {webservice: {deployments: {default: {ingress: {path: /}}}}}",
+		},
+		{
 			name:   "accepts a path that HTTPRoutes read too",
 			values: "gitlab: {kas: {ingress: {agentPath: /agent}}}",
 		},
