@@ -50,6 +50,11 @@ func TestPastingTheSuggestedKeyGivesWhatWasMeant(t *testing.T) {
 			wrong:        "global: {prometheus: {enabled: true}}",
 			wantEffectOf: "prometheus: {install: true}",
 		},
+		{
+			name:         "the former switch of a disabled subchart",
+			wrong:        "certmanager: {install: true}",
+			wantEffectOf: "installCertmanager: true",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

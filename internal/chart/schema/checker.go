@@ -161,6 +161,12 @@ func (k *Checker) Reads(c *chart.Chart, path values.Path) bool {
 	return err == nil && p.reads().Of(path) == reads.ByName
 }
 
+// MayRead reports whether a template reads the value at a path in any way: by its name, in a loop, or with its map.
+func (k *Checker) MayRead(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	return err == nil && p.reads().Of(path) != reads.Never
+}
+
 // Tests reports whether a template branches on the value at a path, so that false switches something off.
 func (k *Checker) Tests(c *chart.Chart, path values.Path) bool {
 	p, err := k.plan(c)

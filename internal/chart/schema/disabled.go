@@ -6,14 +6,22 @@ import (
 
 	"helm.sh/helm/v3/pkg/chartutil"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// This file keeps a disabled subchart from hiding a global value without effect, and from attracting a suggestion.
+// This file keeps a disabled subchart from hiding a value without effect, and from attracting a suggestion.
 
 // maxNamedSubcharts is how many disabled subcharts a warning names.
 const maxNamedSubcharts = 3
+
+// InDisabledSubchart reports whether a path of the values leads into a subchart that the values leave disabled.
+func (k *Checker) InDisabledSubchart(c *chart.Chart, effective values.Effective, path values.Path) bool {
+	p, err := k.plan(c)
+	return err == nil && p.firstDisabled(p.variant(effective.Values()), path) != nil
+}
 
 // firstDisabled returns the outermost disabled subchart on a path of the values, or nil.
 func (p *plan) firstDisabled(selection *variant, path values.Path) values.Path {
@@ -57,6 +65,23 @@ func (s *unknownFinder) actualVariant() *variant {
 		s.actualSelection = s.plan.variant(s.effective.Values())
 	}
 	return s.actualSelection
+}
+
+// failsToEnableSubchart reports whether an undeclared key of a subchart, such as certmanager.install, asks for the
+// subchart while it is disabled. Helm does not apply the schema of a disabled subchart, so nothing refuses the key.
+// A subchart that the operator forces off is left to the operator's own check, because no switch enables it.
+func (s *unknownFinder) failsToEnableSubchart(path values.Path, value any) bool {
+	subchartPath, key := splitPath(path)
+	if value != true || !isSwitchWord(key) || s.plan.reads().Of(path) == reads.ByName {
+		return false
+	}
+
+	sub, _ := s.plan.find(subchartPath)
+	isForcedOff := slices.ContainsFunc(sub.switches, func(condition string) bool {
+		return s.effective.Origin(strings.Split(condition, ".")).Kind == values.Override
+	})
+	disabled := s.plan.firstDisabled(s.visibleVariant(), path)
+	return !isForcedOff && disabled != nil && !s.mayBeEnabledElsewhere(disabled)
 }
 
 // disabledReaders returns the disabled subcharts that read a global value. It returns nil if an enabled chart reads

@@ -7,7 +7,6 @@ import (
 
 	"helm.sh/helm/v3/pkg/chartutil"
 
-	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -27,7 +26,7 @@ const (
 type keyList struct {
 	// settings are declared by the chart, or printed by a template.
 	settings []string
-	// others may have no effect, like a removed key that a template looks for. They are listed last.
+	// others are settings that may work only in a subchart. They are listed last.
 	others []string
 }
 
@@ -44,10 +43,10 @@ func (s *unknownFinder) keysReadAt(mapPath values.Path) keyList {
 			continue
 		}
 
-		if s.isSetting(path) && !s.mayBelongToSubchart(path) {
-			keys.settings = append(keys.settings, key)
-		} else {
+		if s.mayBelongToSubchart(path) {
 			keys.others = append(keys.others, key)
+		} else {
+			keys.settings = append(keys.settings, key)
 		}
 	}
 
@@ -62,7 +61,15 @@ func (s *unknownFinder) isWorthListing(path values.Path) bool {
 		return len(mapPath) == 0 && len(s.keysReadByName(path)) > 0
 	}
 
-	return s.plan.reads().Of(path) != reads.Never && len(s.disabledReaders(path)) == 0
+	return s.holdsSetting(path) && len(s.disabledReaders(path)) == 0
+}
+
+// holdsSetting reports whether a key is a setting, or a map with a setting. A key that the templates only test does not
+// count, because that is also how they refuse a removed key.
+func (s *unknownFinder) holdsSetting(path values.Path) bool {
+	return s.isSetting(path) || slices.ContainsFunc(s.keysReadByName(path), func(key string) bool {
+		return s.isSetting(join(path, key))
+	})
 }
 
 // mayBelongToSubchart reports whether a top-level key is missing from the values.yaml of a chart with subcharts.

@@ -11,6 +11,9 @@ func TestAWrongKeyGetsASafeSuggestionOrTheKeysOfItsMap(t *testing.T) {
 		`{{ .Values.smtp.domain }}{{ if .Values.smtp.workerPool }}{{ fail "removed" }}{{ end }}`)
 	mailer.values["smtp"].(map[string]any)["neverRead"] = "a"
 
+	relay := readingChart(t, "relay", "{smtp: {address: a}}",
+		`{{ .Values.smtp.login.user }}{{ if .Values.smtp.pool.size }}{{ fail "removed" }}{{ end }}`)
+
 	const workerDefaults = `
 image: w
 global: {image: {registry: a}}
@@ -31,10 +34,16 @@ init:
 		wantText string
 	}{
 		{
-			name:     "lists the closest key first, a removed key last, and no unread key",
+			name:     "lists the closest key first, and no removed or unread key",
 			chart:    mailer,
 			values:   "smtp: {workers: 2}",
-			wantText: "known keys: workerProcesses, address, domain, port, workerPool;",
+			wantText: "known keys: workerProcesses, address, domain, port;",
+		},
+		{
+			name:     "lists an undeclared map with a setting, and no removed map",
+			chart:    relay,
+			values:   "smtp: {workers: 2}",
+			wantText: "known keys: address, login;",
 		},
 		{
 			name:     "neither suggests nor lists a global of a disabled subchart",
@@ -101,6 +110,17 @@ init:
 				t.Errorf("warning = %q, want it to contain %q", got, tt.wantText)
 			}
 		})
+	}
+}
+
+func TestTheListedKeysLeaveOutAKeyThatTheSchemaRefuses(t *testing.T) {
+	const schema = `{"additionalProperties": false, "properties": {"address": {}, "workerPool": false}}`
+	mailer := made{name: "mailer", schema: schema}.chart(t)
+
+	got := lines(check(t, NewChecker(), mailer, freeFormValues(decode(t, "threads: 2"))))
+
+	if want := "known keys: address;"; len(got) != 1 || !strings.Contains(got[0], want) {
+		t.Errorf("findings = %q, want one with %q", got, want)
 	}
 }
 

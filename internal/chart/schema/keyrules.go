@@ -10,7 +10,7 @@ import (
 // keyRules is what schemas say of the keys of one map, worked out once for all of them.
 type keyRules struct {
 	named    map[string]struct{}
-	names    []string // the same, in order
+	names    []string // the same, in order, without those whose schema is false
 	patterns []*regexp.Regexp
 	// closed says that a key that is not named is no surprise here or refused: the map is of a kind of its own, takes no
 	// other key, or is described elsewhere.
@@ -23,7 +23,9 @@ func keyRulesOf(schemas []map[string]any) keyRules {
 		properties, _ := schema["properties"].(map[string]any)
 		for _, name := range sortedKeys(properties) {
 			s.named[name] = struct{}{}
-			s.names = append(s.names, name)
+			if properties[name] != false {
+				s.names = append(s.names, name)
+			}
 		}
 		patterns, _ := schema["patternProperties"].(map[string]any)
 		for _, pattern := range sortedKeys(patterns) {

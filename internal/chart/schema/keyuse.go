@@ -59,6 +59,19 @@ func (s *unknownFinder) isUnreadOverride(path values.Path, value, defaultValue a
 	return s.plan.reads().Of(path) == reads.Never
 }
 
+// onlySeemsRead reports whether a chart's top-level key without a default is read only as any other key would be.
+// A helper that looks up a computed path, as Bitnami's charts have, seems to read them all. A render can tell whether
+// it does, unless the chart is disabled.
+func (s *unknownFinder) onlySeemsRead(path values.Path, value any) bool {
+	_, key := splitPath(path)
+	if !changesDefault(value, nil) || s.plan.reads().Of(path) != reads.AsAny || s.isInUserTemplate(key) {
+		return false
+	}
+
+	isEntryOfLoop := isMap(value) && s.isReadOnlyByName(path)
+	return !isEntryOfLoop && s.plan.firstDisabled(s.actualVariant(), path) == nil
+}
+
 // changesDefault reports whether a value, or any entry of a map, differs from its default. Nulls are ignored.
 func changesDefault(value, defaultValue any) bool {
 	written, valueIsMap := value.(map[string]any)
@@ -92,11 +105,6 @@ func (s *unknownFinder) keysReadByName(mapPath values.Path) []string {
 func (s *unknownFinder) isReadOnlyByName(mapPath values.Path) bool {
 	_, onlyByName := s.plan.reads().Names(mapPath)
 	return onlyByName
-}
-
-// isMentioned reports whether a key occurs in any template of the chart or of the user, whatever its path.
-func (s *unknownFinder) isMentioned(key string) bool {
-	return s.isInUserTemplate(key) || s.plan.reads().Mentions(key)
 }
 
 // isInUserTemplate reports whether a key occurs in a template that the user wrote as a value.

@@ -145,10 +145,35 @@ func (s *unknownFinder) mayLeave(r relocation, path values.Path) bool {
 		return false
 	}
 
-	// A single word, such as host or service, occurs in many features by chance.
 	holdsMap := isMap(r.value) || len(r.path) > r.knownDepth+1
+	if holdsMap && s.isMeantForItsSection(r) {
+		return false
+	}
+
+	// A single word, such as host or service, occurs in many features by chance.
 	isFeature := s.hasDefault(join(path, "enabled"))
 	return hasSeveralWords(unknownKey) || holdsMap && !isFeature
+}
+
+// isMeantForItsSection reports whether an unknown map looks like an exception for the section that it is in, and not
+// like wrong indentation: it turns something off, or the user has written the map that it would move onto too.
+// For example, "global.shell.ingress.enabled: false" would remove every Ingress as global.ingress.enabled.
+func (s *unknownFinder) isMeantForItsSection(r relocation) bool {
+	unknownMap := slices.Clone(r.path[:r.knownDepth+1]) // values.Any appends to its path.
+	turnsOff := values.Any(values.At(s.written, unknownMap...), unknownMap, func(path values.Path, value any) bool {
+		_, key := splitPath(path)
+		return value == false && isSwitchWord(key)
+	})
+	if turnsOff {
+		return true
+	}
+
+	// An entry that moves by itself must not enter the user's map either.
+	entryDepth := len(r.path) - len(unknownMap)
+	targetMap := slices.Clone(r.target[:max(1, len(r.target)-entryDepth)])
+	return values.Any(values.At(s.written, targetMap...), targetMap, func(path values.Path, value any) bool {
+		return value != nil && !isMap(value) && !s.isHiddenFromReader(path)
+	})
 }
 
 // mayEnter reports whether the user may have forgotten a map around the target.

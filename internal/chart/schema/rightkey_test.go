@@ -211,6 +211,8 @@ func TestAWrongKeyNamesTheKeyThatDoesTheJob(t *testing.T) {
 		{name: "a global affinity under one subchart", values: "registry: {affinity: {a: b}}"},
 		{name: "a global switch under one subchart", values: "registry: {ingress: {enabled: false}}"},
 		{name: "a global switch under an unknown key", values: "other: {ingress: {enabled: false}}"},
+		{name: "an exception that turns a global map off", values: "global: {app: {ingress: {enabled: false}}}"},
+		{name: "an exception from the user's map", values: "global: {app: {smtp: {address: b}}, smtp: {address: c}}"},
 		{name: "a switch for a map that has none", values: "smtp: {install: false}"},
 		{name: "a boolean where a map is read", values: "smtp: false"},
 		{name: "an undeclared switch", values: "removed: {enabled: false}"},

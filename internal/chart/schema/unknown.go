@@ -63,7 +63,7 @@ func (k *Checker) Unknown(
 
 // Suspects returns the keys that may have no effect, for a caller that confirms them by rendering.
 // The keys that Unknown reports come first. Weaker suspects follow, such as declared keys that no template seems to
-// read, and keys that no template mentions in a chart that passes its values around as a whole.
+// read, and top-level keys that no template names in a chart that passes its values around as a whole.
 func (k *Checker) Suspects(
 	ctx context.Context,
 	c *chart.Chart,
@@ -203,11 +203,12 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 	isDeclared := hasDefault || parent.schemaKeys().allows(key)
 	// If the schema has a rule for additional keys, or refers to another file, they are left to Check.
 	mayBeUnknown := !isDeclared && !isAnchorHolder(key) && !parent.schemaKeys().closed
-	if mayBeUnknown {
-		if suspect, isUnknown := s.checkUndeclaredKey(parent, path, value); isUnknown {
-			s.suspects = append(s.suspects, suspect)
-			return nil
-		}
+	isWrongSwitch := !isDeclared && parent.isChart && s.failsToEnableSubchart(path, value)
+	if isWrongSwitch || mayBeUnknown && !s.isRead(path, parent.defaults) {
+		suspect := s.newUnknownKeySuspect(path)
+		suspect.Likely = true
+		s.suspects = append(s.suspects, suspect)
+		return nil
 	}
 
 	writtenMap, valueIsMap := value.(map[string]any)
@@ -236,28 +237,20 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 	}
 
 	// A wrong key inside the value keeps its own warning, which an ignore may name.
-	if len(s.suspects) == suspectsBefore && s.isOnlyForDisabledSubcharts(path, value, defaultValue) {
+	if len(s.suspects) > suspectsBefore {
+		return nil
+	}
+
+	isLeftToRender := s.confirmedByRender && parent.isChart && !hasDefault
+	switch {
+	case s.isOnlyForDisabledSubcharts(path, value, defaultValue):
 		s.reportKeyOfDisabledSubcharts(path)
+	case isLeftToRender && isDeclared && s.onlySeemsRead(path, value):
+		s.reportUnreadKey(path)
+	case isLeftToRender && mayBeUnknown && s.onlySeemsRead(path, value):
+		s.suspects = append(s.suspects, s.newUnknownKeySuspect(path))
 	}
 	return nil
-}
-
-// checkUndeclaredKey returns a suspect for a key without a default or a schema, unless a template uses the key.
-func (s *unknownFinder) checkUndeclaredKey(parent mapDeclaration, path values.Path, value any) (Suspect, bool) {
-	if !s.isRead(path, parent.defaults) {
-		suspect := s.newUnknownKeySuspect(path)
-		suspect.Likely = true
-		return suspect, true
-	}
-
-	// A chart that passes its values around as a whole only seems to read every top-level key.
-	_, key := splitPath(path)
-	isTopLevelSetting := parent.isChart && !isMap(value)
-	if s.confirmedByRender && isTopLevelSetting && !s.isMentioned(key) {
-		return s.newUnknownKeySuspect(path), true
-	}
-
-	return Suspect{}, false
 }
 
 // checkListItems looks for unknown keys at any depth inside a list.

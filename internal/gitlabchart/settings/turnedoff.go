@@ -46,6 +46,8 @@ type optionalComponent struct {
 	name string
 	// enabledPath is the chart value that turns the component on.
 	enabledPath string
+	// formerEnabledPath, if set, did so in older charts. It has no effect, but shows what the user wants.
+	formerEnabledPath string
 	// configPaths are the chart values that configure the component.
 	configPaths []string
 	// optOutPaths are chart values that show that the user does without the component, such as an external host.
@@ -82,11 +84,11 @@ func optionalComponents() []optionalComponent {
 			remedy:      installSeparately,
 		},
 		{
-			name:        "the bundled cert-manager",
-			enabledPath: "installCertmanager",
-			configPaths: []string{"certmanager"},
-			optOutPaths: []string{"certmanager.install"},
-			remedy:      installSeparately,
+			name:              "the bundled cert-manager",
+			enabledPath:       "installCertmanager",
+			formerEnabledPath: "certmanager.install",
+			configPaths:       []string{"certmanager"},
+			remedy:            installSeparately,
 		},
 		{
 			name:        "the bundled Envoy Gateway",
@@ -109,6 +111,9 @@ func (c optionalComponent) findConfiguration(userValues map[string]any) (path st
 
 // isDecidedByUser reports whether the user has set the component's switch, or has opted out in another way.
 func (c optionalComponent) isDecidedByUser(userValues map[string]any) bool {
+	if isWanted, isSet := valueAt(userValues, c.formerEnabledPath).(bool); isSet {
+		return !isWanted
+	}
 	if valueAt(userValues, c.enabledPath) != nil {
 		return true
 	}

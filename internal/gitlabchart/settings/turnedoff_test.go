@@ -13,12 +13,14 @@ func TestSettingsOfAComponentThatTheOperatorTurnsOffGetAFinding(t *testing.T) {
 	chartDefaults := parseValues(t, `
 registry: {enabled: true}
 gitlab-runner: {install: true}
+installCertmanager: true
 nginx-ingress: {enabled: false}`)
 	operatorDefaults := values.NewBuilder(values.Derived)
 	operatorDefaults.Set("", false, "registry", "enabled")
 	overrides := values.NewBuilder(values.Override)
 	overrides.Set("", false, "gitlab-runner", "install")
 	overrides.Set("", false, "nginx-ingress", "enabled")
+	overrides.Set("", false, "installCertmanager")
 
 	tests := []struct {
 		name       string
@@ -43,6 +45,20 @@ nginx-ingress: {enabled: false}`)
 			name:       "a setting of the runner",
 			values:     `{gitlab-runner: {concurrent: 4}}`,
 			wantFields: []string{"values.gitlab-runner"},
+		},
+		{
+			name:       "the former switch of cert-manager is on",
+			values:     `{certmanager: {install: true}}`,
+			wantFields: []string{"values.certmanager"},
+		},
+		{
+			name:       "the two switches of cert-manager disagree",
+			values:     `{certmanager: {install: true}, installCertmanager: false}`,
+			wantFields: []string{"values.certmanager"},
+		},
+		{
+			name:   "the former switch of cert-manager is off",
+			values: `{certmanager: {install: false, replicaCount: 2}}`,
 		},
 		{
 			name:   "the user turns the registry off",

@@ -2,12 +2,8 @@ package reads
 
 import (
 	"slices"
-	"strings"
 	"text/template/parse"
 )
-
-// wordSeparators are the characters that separate names in a template action, the code between {{ and }}.
-const wordSeparators = " \t\r\n.\"`()|\\,"
 
 // parsed is a parsed template file.
 type parsed struct {
@@ -30,7 +26,6 @@ func (r *reader) parse(name, text string) *parse.Tree {
 		}
 
 		r.files[text] = file
-		r.addWords(text)
 		r.addDefinitions(file)
 	}
 
@@ -46,27 +41,4 @@ func (r *reader) addDefinitions(file parsed) {
 	for name, definition := range file.defines {
 		r.templates[name] = append(r.templates[name], definition)
 	}
-}
-
-// addWords records the words in the actions of a template, for Tree.Mentions.
-// For example, {{ toYaml .Values.extraEnv }} has the words toYaml, Values and extraEnv.
-func (r *reader) addWords(text string) {
-	for _, afterBraces := range strings.Split(text, "{{")[1:] {
-		action, _, _ := strings.Cut(afterBraces, "}}")
-		for word := range strings.FieldsFuncSeq(action, isWordSeparator) {
-			if !r.words[word] {
-				// A substring would keep the whole template in memory.
-				r.words[strings.Clone(word)] = true
-			}
-		}
-	}
-}
-
-func isWordSeparator(char rune) bool {
-	return strings.ContainsRune(wordSeparators, char)
-}
-
-// Mentions reports whether a name occurs in any action of any template. The zero Tree mentions every name.
-func (t *Tree) Mentions(name string) bool {
-	return t.words == nil || t.words[name]
 }

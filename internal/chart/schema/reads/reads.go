@@ -14,8 +14,7 @@ import (
 
 // Tree knows which values of a chart its templates read. The zero value takes all for read.
 type Tree struct {
-	root  *read
-	words map[string]bool
+	root *read
 	// optionalCharts are the paths of the subcharts that have a bit of their own in a chartSet.
 	optionalCharts [][]string
 }
@@ -152,7 +151,6 @@ const (
 type reader struct {
 	templates map[string][]*parse.Tree
 	files     map[string]parsed // by their text
-	words     map[string]bool
 	scopes    []scope
 	scope     int // the one whose templates run
 	places    int
@@ -178,7 +176,7 @@ type scope struct {
 
 // Of reads the templates of a loaded chart. It does not change the chart.
 func Of(c *helmchart.Chart) *Tree {
-	r := &reader{templates: map[string][]*parse.Tree{}, files: map[string]parsed{}, words: map[string]bool{}, makers: map[maker]*place{}}
+	r := &reader{templates: map[string][]*parse.Tree{}, files: map[string]parsed{}, makers: map[maker]*place{}}
 	root, globals := r.place(0), r.place(1)
 	r.running = topChart // Helm reads the conditions of dependencies, whichever subcharts are enabled.
 	r.chart(c, c.Name(), chartPosition{bit: topChart}, root, globals)
@@ -207,7 +205,7 @@ func Of(c *helmchart.Chart) *Tree {
 	if r.steps > maxSteps {
 		root.wholeBy |= topChart // What was not followed may read anything.
 	}
-	return &Tree{root: summary{}.of(root), words: r.words, optionalCharts: r.optionalCharts}
+	return &Tree{root: summary{}.of(root), optionalCharts: r.optionalCharts}
 }
 
 // chart adds a chart that has a name in its parent, and its subcharts. It returns the dot of its templates.

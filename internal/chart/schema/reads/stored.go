@@ -14,7 +14,6 @@ var errUnknownNode = errors.New("the stored tree refers to a node that it does n
 type storedTree struct {
 	Nodes          []storedRead
 	Root           uint
-	Words          map[string]bool
 	OptionalCharts [][]string
 }
 
@@ -33,7 +32,7 @@ type storedRead struct {
 
 // MarshalBinary encodes the Tree for a later run of the same build.
 func (t *Tree) MarshalBinary() ([]byte, error) {
-	stored := storedTree{Nodes: make([]storedRead, 1), Words: t.words, OptionalCharts: t.optionalCharts}
+	stored := storedTree{Nodes: make([]storedRead, 1), OptionalCharts: t.optionalCharts}
 	stored.Root = stored.add(t.root, map[*read]uint{nil: 0})
 
 	var encoded bytes.Buffer
@@ -91,7 +90,7 @@ func (t *Tree) UnmarshalBinary(data []byte) error {
 		*nodes[i] = stored.Nodes[i].restore(nodes)
 	}
 
-	*t = Tree{root: nodes[stored.Root], words: stored.Words, optionalCharts: stored.OptionalCharts}
+	*t = Tree{root: nodes[stored.Root], optionalCharts: stored.OptionalCharts}
 	return nil
 }
 

@@ -14,7 +14,7 @@ func TestAStoredTreeIsRestoredWhole(t *testing.T) {
 	}
 	tests := []testCase{
 		{name: "the zero tree", tree: &Tree{}},
-		{name: "an empty root", tree: &Tree{root: &read{}, words: map[string]bool{}}},
+		{name: "an empty root", tree: &Tree{root: &read{}}},
 		{name: "the tree of a chart", tree: Of(chartWith("{{ toYaml .Values.a.b }}"))},
 	}
 	for seed := range uint64(200) {
@@ -77,5 +77,5 @@ func randomTree(seed uint64) *Tree {
 			node.keys = map[string]*read{"image": anyNode(), "": anyNode(), "\xff": anyNode()}
 		}
 	}
-	return &Tree{root: nodes[0], words: map[string]bool{"Values": true}, optionalCharts: [][]string{{"db", "metrics"}}}
+	return &Tree{root: nodes[0], optionalCharts: [][]string{{"db", "metrics"}}}
 }

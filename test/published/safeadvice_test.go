@@ -1,0 +1,156 @@
+//go:build bridge
+
+package published_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"helm.sh/helm/v3/pkg/chart/loader"
+	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/casefile"
+	"github.com/portcullis-operator/portcullis/internal/testing/program"
+)
+
+// These tests follow the advice for a wrong key where it could do harm. Helm's render is the judge.
+
+func TestAnExceptionForOneSectionIsNotMovedOntoAllSections(t *testing.T) {
+	bench := newChartBench(t)
+
+	// The correct values set global.ingress.
+	for _, exception := range []string{"{enabled: false}", "{class: ssh}", "{class: ssh, port: 22}"} {
+		t.Run(exception, func(t *testing.T) {
+			warning := bench.unknownKeyFinding(t, "global: {shell: {ingress: "+exception+"}}")
+
+			if want := "if no other key does the job, remove this key"; warning.Remedy != want {
+				t.Errorf("remedy = %q, want %q", warning.Remedy, want)
+			}
+		})
+	}
+}
+
+func TestPastingTheSuggestedMapGivesWhatWasMeant(t *testing.T) {
+	tests := []struct {
+		caseName     string
+		wrong        string
+		placeholder  string
+		wantEffectOf string
+	}{
+		{
+			caseName:     "advice-turns-off-everything-ok",
+			wrong:        "global: {shell: {ingress: {class: traefik}}}",
+			placeholder:  "{class: traefik}",
+			wantEffectOf: "global: {ingress: {class: traefik}}",
+		},
+		{
+			caseName:     "lookup-helper-hides-keys",
+			wrong:        "db: {persistence: {size: 100Gi}}",
+			placeholder:  "{size: 100Gi}",
+			wantEffectOf: "db: {primary: {persistence: {size: 100Gi}}}",
+		},
+		{
+			caseName:     "lookup-helper-hides-keys-in-schema",
+			wrong:        "db: {persistence: {size: 100Gi}}",
+			placeholder:  "{size: 100Gi}",
+			wantEffectOf: "db: {primary: {persistence: {size: 100Gi}}}",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.caseName, func(t *testing.T) {
+			folder := t.TempDir()
+			if err := casefile.Unpack("../cases/right-key/"+tt.caseName, folder); err != nil {
+				t.Fatalf("unpacking the case: %v", err)
+			}
+			bench := newFolderBench(t, folder+"/app")
+
+			pasted := suggestedYAML(t, bench.onlyFinding(t, tt.wrong), tt.placeholder)
+
+			got := bench.helmResult(t, []byte(pasted))
+			if got != bench.helmResult(t, []byte(tt.wantEffectOf)) {
+				t.Errorf("pasted %s, want the effect of %s", pasted, tt.wantEffectOf)
+			}
+			if got == bench.helmResult(t, []byte(tt.wrong)) {
+				t.Errorf("pasted %s, want the render to change", pasted)
+			}
+		})
+	}
+}
+
+func TestTheListedKeysAreThoseThatHelmApplies(t *testing.T) {
+	keys := []string{"alpha", "bravo", "charlie", "delta", "echo", "foxtrot"}
+
+	for seed := range uint64(5) {
+		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
+			bench := newFolderBench(t, writeChartWithRemovedKeys(t, seed, keys))
+
+			unchanged := bench.helmResult(t, []byte("{}"))
+			want := []string{"address"}
+			for _, key := range keys {
+				result := bench.helmResult(t, []byte("mail: {"+key+": changed}"))
+				if result.refusal == "" && result != unchanged {
+					want = append(want, key)
+				}
+			}
+
+			message := bench.onlyFinding(t, "mail: {zzz: 1}").Message
+			if list := "known keys: " + strings.Join(want, ", "); listedKeys.FindString(message) != list {
+				t.Errorf("message = %q, want the list %q", message, list)
+			}
+		})
+	}
+}
+
+// writeChartWithRemovedKeys returns the folder of a chart that prints mail.address, and that prints or refuses each of
+// the other keys of that map.
+func writeChartWithRemovedKeys(t *testing.T, seed uint64, keys []string) string {
+	t.Helper()
+	uses := []string{
+		`  KEY: "{{ .Values.mail.KEY }}"`,
+		`  {{ with .Values.mail.KEY }}KEY: {{ quote . }}{{ end }}`,
+		`{{ if .Values.mail.KEY }}{{ fail "removed" }}{{ end }}`,
+		`{{ if hasKey .Values.mail "KEY" }}{{ fail "removed" }}{{ end }}`,
+		`{{ with .Values.mail.KEY }}{{ fail (printf "%v was removed" .) }}{{ end }}`,
+	}
+
+	random := rand.New(rand.NewPCG(seed, 0))
+	template := "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: app}\ndata:\n  address: {{ .Values.mail.address }}\n"
+	for _, key := range keys {
+		template += strings.ReplaceAll(uses[random.IntN(len(uses))], "KEY", key) + "\n"
+	}
+
+	folder := t.TempDir()
+	writeFile(t, folder, chartutil.ChartfileName, []byte("{apiVersion: v2, name: app, version: 1.0.0}"))
+	writeFile(t, folder, chartutil.ValuesfileName, []byte("mail: {address: relay}"))
+	writeFile(t, folder, "templates/settings.yaml", []byte(template))
+	return folder
+}
+
+// newFolderBench returns the bench for the chart in a folder.
+func newFolderBench(t *testing.T, folder string) chartBench {
+	t.Helper()
+	chart, err := loader.LoadDir(folder)
+	if err != nil {
+		t.Fatalf("loading the chart: %v", err)
+	}
+	archive, err := chartutil.Save(chart, t.TempDir())
+	if err != nil {
+		t.Fatalf("packing the chart: %v", err)
+	}
+	return chartBench{command: program.Command(t), chart: folder, helm: newJudge(t, archive)}
+}
+
+// onlyFinding returns the one warning about an unknown key of some values.
+func (b chartBench) onlyFinding(t *testing.T, valuesYAML string) printedFinding {
+	t.Helper()
+	findings := slices.DeleteFunc(b.validate(t, []byte(valuesYAML)), func(found printedFinding) bool {
+		return found.Code != "UnknownValue"
+	})
+	if len(findings) != 1 {
+		t.Fatalf("unknown keys = %+v, want one", findings)
+	}
+	return findings[0]
+}
