@@ -83,7 +83,7 @@ func TestPastingTheSuggestedMapGivesWhatWasMeant(t *testing.T) {
 func TestTheListedKeysAreThoseThatHelmApplies(t *testing.T) {
 	keys := []string{"alpha", "bravo", "charlie", "delta", "echo", "foxtrot"}
 
-	for seed := range uint64(5) {
+	for seed := range uint64(8) {
 		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
 			bench := newFolderBench(t, writeChartWithRemovedKeys(t, seed, keys))
 
@@ -97,8 +97,9 @@ func TestTheListedKeysAreThoseThatHelmApplies(t *testing.T) {
 			}
 
 			message := bench.onlyFinding(t, "mail: {zzz: 1}").Message
-			if list := "known keys: " + strings.Join(want, ", "); listedKeys.FindString(message) != list {
-				t.Errorf("message = %q, want the list %q", message, list)
+			list := strings.TrimPrefix(listedKeys.FindString(message), "known keys: ")
+			if got := slices.Sorted(strings.SplitSeq(list, ", ")); !slices.Equal(got, want) {
+				t.Errorf("listed keys = %q, want %q", got, want)
 			}
 		})
 	}
@@ -111,7 +112,15 @@ func writeChartWithRemovedKeys(t *testing.T, seed uint64, keys []string) string 
 	uses := []string{
 		`  KEY: "{{ .Values.mail.KEY }}"`,
 		`  {{ with .Values.mail.KEY }}KEY: {{ quote . }}{{ end }}`,
+		`  {{ if .Values.mail.KEY }}KEY: "on"{{ end }}`,
 		`{{ if .Values.mail.KEY }}{{ fail "removed" }}{{ end }}`,
+		`  KEY: "{{ .Values.mail.KEY }}"{{ if .Values.mail.KEY }}{{ fail "removed" }}{{ end }}`,
+		`{{ define "KEY" }}{{ if hasKey .Values.mail "KEY" }}KEY was removed{{ end }}{{ end }}` +
+			`{{ $text := append list (include "KEY" .) | join "" }}` +
+			`{{ if $text }}{{ printf "%s." $text | fail }}{{ end }}`,
+		`  KEY: "{{ .Values.mail.KEY }}"{{ if and .Values.mail.KEY .Values.strict }}{{ fail "not both" }}{{ end }}`,
+		`  KEY: "{{ .Values.mail.KEY }}"` +
+			`{{ if .Values.strict }}{{ if .Values.mail.KEY }}{{ fail "not both" }}{{ end }}{{ end }}`,
 		`{{ if hasKey .Values.mail "KEY" }}{{ fail "removed" }}{{ end }}`,
 		`{{ with .Values.mail.KEY }}{{ fail (printf "%v was removed" .) }}{{ end }}`,
 	}

@@ -7,6 +7,7 @@ import (
 
 	"helm.sh/helm/v3/pkg/chartutil"
 
+	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -26,7 +27,7 @@ const (
 type keyList struct {
 	// settings are declared by the chart, or printed by a template.
 	settings []string
-	// others are settings that may work only in a subchart. They are listed last.
+	// others may have no effect, like a key that a template only tests. They are listed last.
 	others []string
 }
 
@@ -43,10 +44,10 @@ func (s *unknownFinder) keysReadAt(mapPath values.Path) keyList {
 			continue
 		}
 
-		if s.mayBelongToSubchart(path) {
-			keys.others = append(keys.others, key)
-		} else {
+		if s.isSetting(path) && !s.mayBelongToSubchart(path) {
 			keys.settings = append(keys.settings, key)
+		} else {
+			keys.others = append(keys.others, key)
 		}
 	}
 
@@ -61,15 +62,20 @@ func (s *unknownFinder) isWorthListing(path values.Path) bool {
 		return len(mapPath) == 0 && len(s.keysReadByName(path)) > 0
 	}
 
-	return s.holdsSetting(path) && len(s.disabledReaders(path)) == 0
+	return s.plan.reads().Of(path) != reads.Never && len(s.disabledReaders(path)) == 0 && !s.isRemoved(path)
 }
 
-// holdsSetting reports whether a key is a setting, or a map with a setting. A key that the templates only test does not
-// count, because that is also how they refuse a removed key.
-func (s *unknownFinder) holdsSetting(path values.Path) bool {
-	return s.isSetting(path) || slices.ContainsFunc(s.keysReadByName(path), func(key string) bool {
-		return s.isSetting(join(path, key))
-	})
+// isRemoved reports whether a chart names an undeclared key only to refuse it, or to refuse each key below it.
+func (s *unknownFinder) isRemoved(path values.Path) bool {
+	if s.hasDefault(path) {
+		return false
+	}
+
+	tree := s.plan.reads()
+	entries := s.keysReadByName(path)
+	hasValidEntry := slices.ContainsFunc(entries, func(key string) bool { return !tree.Refuses(join(path, key)) })
+	hasOnlyRefusedEntries := len(entries) > 0 && !hasValidEntry && !tree.Prints(path)
+	return tree.Refuses(path) || hasOnlyRefusedEntries
 }
 
 // mayBelongToSubchart reports whether a top-level key is missing from the values.yaml of a chart with subcharts.

@@ -12,7 +12,8 @@ func TestAWrongKeyGetsASafeSuggestionOrTheKeysOfItsMap(t *testing.T) {
 	mailer.values["smtp"].(map[string]any)["neverRead"] = "a"
 
 	relay := readingChart(t, "relay", "{smtp: {address: a}}",
-		`{{ .Values.smtp.login.user }}{{ if .Values.smtp.pool.size }}{{ fail "removed" }}{{ end }}`)
+		`{{ .Values.smtp.login.user }}{{ if .Values.smtp.pool.size }}{{ fail "removed" }}{{ end }}`+
+			`{{ if and .Values.smtp.auth (not .Values.smtp.login.user) }}{{ fail "needs a user" }}{{ end }}`)
 
 	const workerDefaults = `
 image: w
@@ -40,10 +41,10 @@ init:
 			wantText: "known keys: workerProcesses, address, domain, port;",
 		},
 		{
-			name:     "lists an undeclared map with a setting, and no removed map",
+			name:     "lists an undeclared map and a flag that needs another key, and no removed map",
 			chart:    relay,
 			values:   "smtp: {workers: 2}",
-			wantText: "known keys: address, login;",
+			wantText: "known keys: address, auth, login;",
 		},
 		{
 			name:     "neither suggests nor lists a global of a disabled subchart",

@@ -20,6 +20,8 @@ type frame struct {
 	section []byte
 	// hasText is true once the template has printed literal text.
 	hasText bool
+	// requirements must all be set for the current block to run.
+	requirements []value
 }
 
 type variable struct {
@@ -87,6 +89,7 @@ func (r *reader) walk(f *frame, node parse.Node) {
 		}
 	case *parse.ActionNode:
 		if v := r.pipe(f, n.Pipe); len(n.Pipe.Decl) == 0 {
+			v.triggers = nil // A printed text is no message for fail.
 			f.out = f.out.and(r.inSection(f, n, v))
 		}
 	case *parse.TextNode:
@@ -108,12 +111,18 @@ func (r *reader) block(f *frame, dot value, n *parse.BranchNode, enter func(valu
 	f.assigned = false
 	v := r.pipe(f, n.Pipe)
 	v.markTested()
+	outerRequirements := len(f.requirements)
+	if n.NodeType != parse.NodeRange {
+		f.requirements = append(f.requirements, r.requirementsOf(f, n.Pipe, v)...)
+		f.noteRefusal(n.List, v)
+	}
 	enter(v)
 	r.walk(f, n.List)
 	if n.NodeType == parse.NodeRange && f.assigned { // Perhaps after it was read.
 		r.walk(f, n.List)
 	}
 	f.dot = dot
+	f.requirements = f.requirements[:outerRequirements]
 	r.walk(f, n.ElseList)
 	f.vars = f.vars[:vars]
 }

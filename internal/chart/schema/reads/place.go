@@ -28,6 +28,8 @@ type place struct {
 	typed bool
 	// tested says that a template branches on it.
 	tested bool
+	// refused says that a template fails if it is set.
+	refused bool
 	// numeric says that a template converts it, or something made of it, to a number.
 	numeric bool
 	// reparsed says that a template reads it back from a printed YAML document.
@@ -54,6 +56,8 @@ const anyKey = "*"
 type value struct {
 	places []*place // sorted by id
 	texts  []string
+	// triggers are the places, sorted by id, that make a named template print this text if they are set.
+	triggers []*place
 }
 
 // maxTexts bounds how many texts are told apart.
@@ -63,20 +67,23 @@ func textValue(text string) value { return value{texts: []string{text}} }
 
 func (v value) and(more value) value {
 	switch {
-	case len(more.places) == 0 && len(more.texts) == 0:
+	case len(more.places) == 0 && len(more.texts) == 0 && len(more.triggers) == 0:
 		return v
-	case len(v.places) == 0 && len(v.texts) == 0:
+	case len(v.places) == 0 && len(v.texts) == 0 && len(v.triggers) == 0:
 		return more
 	}
 	out := value{
-		places: union(v.places, more.places, func(a, b *place) int { return cmp.Compare(a.id, b.id) }),
-		texts:  union(v.texts, more.texts, cmp.Compare[string]),
+		places:   union(v.places, more.places, compareIDs),
+		triggers: union(v.triggers, more.triggers, compareIDs),
+		texts:    union(v.texts, more.texts, cmp.Compare[string]),
 	}
 	if len(out.texts) > maxTexts {
 		out.texts = nil
 	}
 	return out
 }
+
+func compareIDs(a, b *place) int { return cmp.Compare(a.id, b.id) }
 
 // union joins two sorted lists.
 func union[T comparable](a, b []T, compare func(a, b T) int) []T {

@@ -30,6 +30,7 @@ type read struct {
 	numeric       bool
 	inSubchart    bool
 	reparsed      bool
+	refused       bool
 }
 
 // summary turns places into what is kept of them, as long as the chart is. Equal ones with nothing below them are kept once.
@@ -38,7 +39,7 @@ type summary map[any]*read
 // leafID is equal for equal places that have nothing below them.
 type leafID struct {
 	reachedBy, wholeBy chartSet
-	flags              [5]bool
+	flags              [6]bool
 }
 
 func (s summary) of(p *place) *read {
@@ -47,7 +48,7 @@ func (s summary) of(p *place) *read {
 	}
 	id := any(p)
 	if len(p.keys) == 0 && p.each == nil {
-		flags := [5]bool{p.typed, p.tested, p.numeric, p.inSubchart, p.reparsed}
+		flags := [6]bool{p.typed, p.tested, p.numeric, p.inSubchart, p.reparsed, p.refused}
 		id = leafID{reachedBy: p.reachedBy, wholeBy: p.wholeBy, flags: flags}
 	}
 	if s[id] != nil {
@@ -62,6 +63,7 @@ func (s summary) of(p *place) *read {
 		numeric:    p.numeric,
 		inSubchart: p.inSubchart,
 		reparsed:   p.reparsed,
+		refused:    p.refused,
 	}
 	s[id] = out
 	if len(p.keys) > 0 {

@@ -28,6 +28,7 @@ type storedRead struct {
 	Numeric    bool
 	InSubchart bool
 	Reparsed   bool
+	Refused    bool
 }
 
 // MarshalBinary encodes the Tree for a later run of the same build.
@@ -63,6 +64,7 @@ func (s *storedTree) add(node *read, indexes map[*read]uint) uint {
 		Numeric:    node.numeric,
 		InSubchart: node.inSubchart,
 		Reparsed:   node.reparsed,
+		Refused:    node.refused,
 	}
 	for key, below := range node.keys {
 		stored.Keys[key] = s.add(below, indexes)
@@ -115,6 +117,7 @@ func (s storedRead) restore(nodes []*read) read {
 		numeric:    s.Numeric,
 		inSubchart: s.InSubchart,
 		reparsed:   s.Reparsed,
+		refused:    s.Refused,
 	}
 
 	if len(s.Keys) > 0 {

@@ -64,7 +64,7 @@ func randomTree(seed uint64) *Tree {
 	for i := range nodes {
 		nodes[i] = &read{
 			reachedBy: chartSet(random.Uint64()), wholeBy: chartSet(random.Uint64()),
-			typed: coin(), tested: coin(), numeric: coin(), inSubchart: coin(), reparsed: coin(),
+			typed: coin(), tested: coin(), numeric: coin(), inSubchart: coin(), reparsed: coin(), refused: coin(),
 		}
 	}
 
