@@ -1,11 +1,13 @@
 package objectcheck_test
 
 import (
+	"slices"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/gitopscrds"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -48,6 +50,12 @@ func TestFluxAndArgoCDResourcesAreCheckedAgainstBundledSchemas(t *testing.T) {
 				"spec: {interval: 5m, chart: {kind: OCIRepository, spec: {url: 'oci://a'}}}"),
 		},
 		{
+			name: "judges a resource with spec.chart.kind by the newest Flux",
+			object: manifest("helm.toolkit.fluxcd.io/v2", "HelmRelease",
+				"spec: {interval: 5min, chart: {kind: OCIRepository, spec: {url: 'oci://a'}}}"),
+			want: "error spec.interval must be a duration",
+		},
+		{
 			name: "refuses a boolean in place of a map",
 			object: manifest("argoproj.io/v1alpha1", "Application",
 				"spec: {project: a, destination: {}, syncPolicy: {automated: true}}"),
@@ -74,6 +82,22 @@ func TestFluxAndArgoCDResourcesAreCheckedAgainstBundledSchemas(t *testing.T) {
 
 			expectProblem(t, problems, tt.want)
 		})
+	}
+}
+
+// Flux 2.10 turned these two required fields into one CEL rule, which has another finding code.
+func TestAMistakeInEveryFluxKeepsItsFindingCode(t *testing.T) {
+	object := parse(t, manifest("helm.toolkit.fluxcd.io/v2", "HelmRelease",
+		"spec: {interval: 5m, chart: {spec: {version: 1.0.0}}}"))
+
+	problems := objectcheck.CheckCustom(t.Context(), object, openBundledSchemas(t)(t, object), target{})
+
+	var codes []finding.Code
+	for _, problem := range problems {
+		codes = append(codes, problem.Code)
+	}
+	if want := []finding.Code{finding.FieldInvalid, finding.FieldInvalid}; !slices.Equal(codes, want) {
+		t.Errorf("codes = %v, want %v", codes, want)
 	}
 }
 

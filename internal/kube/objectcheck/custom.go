@@ -59,7 +59,7 @@ func CheckCustom(ctx context.Context, resource *unstructured.Unstructured, schem
 		if len(problems) == 0 {
 			return nil
 		}
-		if mostLenient == nil || countErrors(problems) < countErrors(mostLenient) {
+		if mostLenient == nil || schema.isMoreLenient(problems, mostLenient) {
 			mostLenient = problems
 		}
 	}
@@ -72,6 +72,19 @@ func CheckCustom(ctx context.Context, resource *unstructured.Unstructured, schem
 		return nil
 	}
 	return []Problem{versionNotServedProblem(resource, schema.CRDs)}
+}
+
+// isMoreLenient reports whether the problems under one CRD replace those under the CRDs before it.
+func (s Schema) isMoreLenient(problems, earlier []Problem) bool {
+	errorCount, earlierErrorCount := countErrors(problems), countErrors(earlier)
+	if !s.Bundled || errorCount > earlierErrorCount {
+		return errorCount < earlierErrorCount
+	}
+
+	// A newer bundled CRD can report the same mistake with another code, which the user's ignores would not match.
+	// So it counts only if it accepts the resource, or has a field that the older CRD lacks.
+	isAcceptedNow := errorCount == 0 && earlierErrorCount > 0
+	return isAcceptedNow || countUnknownFields(problems) < countUnknownFields(earlier)
 }
 
 // checkVersion checks a resource against one version of one CRD.
@@ -137,6 +150,16 @@ func countErrors(problems []Problem) int {
 	count := 0
 	for _, problem := range problems {
 		if problem.Severity == finding.Error {
+			count++
+		}
+	}
+	return count
+}
+
+func countUnknownFields(problems []Problem) int {
+	count := 0
+	for _, problem := range problems {
+		if problem.Code == finding.FieldUnknown {
 			count++
 		}
 	}
