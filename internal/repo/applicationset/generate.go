@@ -101,7 +101,7 @@ func liveGeneratorParameters(generatorType string) (placeholders parameters, isL
 	case "scmProvider":
 		return unknownParameters("organization", "repository", "repository_id", "url", "branch", "branchNormalized",
 			"sha", "short_sha", "short_sha_7", "labels"), true
-	case "plugin", "clusterDecisionResource":
+	case "plugin", "clusterDecisionResource", "oci":
 		return anyParameters(), true
 	default:
 		return parameters{}, false

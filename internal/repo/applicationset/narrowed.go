@@ -11,7 +11,7 @@ import (
 // NeedsCluster reports whether an ApplicationSet has a generator whose results come from a live system, and not from
 // a list or from Git.
 func NeedsCluster(set map[string]any) bool {
-	liveTypes := []string{"clusters", "plugin", "pullRequest", "scmProvider", "clusterDecisionResource"}
+	liveTypes := []string{"clusters", "plugin", "pullRequest", "scmProvider", "clusterDecisionResource", "oci"}
 	generators := table(set["spec"])["generators"]
 
 	return values.Any(generators, nil, func(path values.Path, _ any) bool {
