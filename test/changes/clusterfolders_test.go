@@ -68,6 +68,42 @@ func TestAClusterFolderThatIncludesAPartTwiceStartsAtItsOverlay(t *testing.T) {
 	}
 }
 
+// Whether the whole folder builds depends on the change, but the root that Flux has does not.
+func TestAChangedGuessDoesNotMoveTheRoot(t *testing.T) {
+	cluster := func(overlay string) Files {
+		return Files{
+			"clusters/edge/base/kustomization.yaml":            "resources: [claim.yaml]",
+			"clusters/edge/base/claim.yaml":                    pgClaim(),
+			"clusters/edge/overlays/public/kustomization.yaml": "resources: [" + overlay + "db.yaml, namespace.yaml]",
+			"clusters/edge/overlays/public/db.yaml":            pruningKustomization("db", "./db"),
+			"clusters/edge/overlays/public/namespace.yaml":     Namespace("web"),
+			"db/all.yaml": ConfigMap{Namespace: "web"}.YAML(),
+		}
+	}
+
+	RunCases(t, []Case{
+		{
+			Name:         "the overlay drops a base with a claim",
+			Files:        cluster(Removed("../../base, ")),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantNoMatch:  `spec\.path`,
+		},
+		{
+			Name: "the overlay drops a base without data",
+			Files: cluster(Removed("../../base, ")).With(Files{
+				"clusters/edge/base/claim.yaml": ConfigMap{Name: "old", Namespace: "web"}.YAML(),
+			}),
+		},
+		{
+			Name:         "the overlay gains a base that the folder has",
+			Files:        cluster(Added("../../base, ")),
+			WantExitCode: 1,
+			WantFindings: []string{"error ManifestInvalid"},
+		},
+	})
+}
+
 // The subfolders of clusters/edge are independent in the base, so Flux applies the whole folder.
 func TestAChangeThatBreaksAGuessedClusterFolderIsAnError(t *testing.T) {
 	cluster := Files{

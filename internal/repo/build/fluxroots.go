@@ -155,6 +155,15 @@ func (l fluxLayout) assignByFolder(root *startPoint, dir string) {
 		return
 	}
 
+	// A change cannot move a root that is in no file, even if the whole folder builds after it.
+	startedInside := func(former *Resource) bool {
+		isInside := former.dir != clusterDir && isAtOrBelow(former.dir, clusterDir)
+		return former.Implied && former.Cluster == root.cluster && isInside
+	}
+	if slices.ContainsFunc(l.options.FormerRoots, startedInside) {
+		return
+	}
+
 	build := l.buildFolder(clusterDir, func() *folder { return l.prepareFluxFolder(location{dir: clusterDir}) })
 	if build.err != nil && l.includesPartTwice(build.root) {
 		return
