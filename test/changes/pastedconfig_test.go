@@ -2,10 +2,12 @@ package changes_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	. "github.com/onsi/gomega"
+	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
@@ -54,13 +56,41 @@ func TestThePrintedExcludeSkipsARootChart(t *testing.T) {
 	}
 }
 
+// Both charts are advised the same list, and the same cluster.
+func TestTheAdviceForTwoRootChartsFitsInOneFile(t *testing.T) {
+	charts := Files{}
+	for _, name := range []string{"one", "two"} {
+		charts[name+"/Chart.yaml"] = "{apiVersion: v2, name: " + name + ", version: 1.0.0}"
+		charts[name+"/values.yaml"] = "stage: ''"
+		charts[name+"/values-prod.yaml"] = "stage: prod"
+		charts[name+"/templates/all.yaml"] = `# {{ required "set stage" .Values.stage }}` + "\n" +
+			Application{Name: name, Path: "empty/" + name}.YAML()
+		charts["empty/"+name+"/all.yaml"] = ConfigMap{Name: name}.YAML()
+	}
+
+	for state, config := range configsToPasteInto() {
+		for name, lists := range map[string][]string{"declare": {"rootCharts", "clusters"}, "skip": {"exclude"}} {
+			t.Run(state+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				files := otherCluster().With(charts).With(Files{configFile: config})
+				output, _ := runWithoutBase(t, files, "validate", ".")
+
+				files[configFile] = pasteAdvice(t, config, output, lists...)
+				output, exitCode := runWithoutBase(t, files, "validate", ".")
+
+				Case{WantExitCode: cli.ExitOK}.CheckResult(t, output, exitCode)
+			})
+		}
+	}
+}
+
 // The paths in a configuration file start at its folder.
 func TestThePrintedConfigurationFitsAFileInASubfolder(t *testing.T) {
 	t.Parallel()
 	const nestedFile = "root/" + configFile
 	files := rootChart().With(Files{"root/values-prod.yaml": "wiki: {enabled: false}", nestedFile: "version: 1\n"})
 	output, _ := runWithoutBase(t, files, "validate", "root")
-	NewWithT(t).Expect(output).To(ContainSubstring("add this to " + nestedFile))
+	NewWithT(t).Expect(output).To(ContainSubstring(`"clusters" in ` + nestedFile))
 
 	files[nestedFile] = pasteAdvice(t, files[nestedFile], output, "clusters")
 	output, exitCode := runWithoutBase(t, files, "validate", "root")
@@ -94,6 +124,7 @@ func configsToPasteInto() map[string]string {
 		"only a comment":                  "# Nothing is configured yet.\n",
 		"other keys":                      "version: 1\nseverity: {DataLoss: error}\n",
 		"keys without a value":            "version: 1\nclusters:\nexclude:\n",
+		"one line":                        "{version: 1, clusters: [{name: north, rootCharts: [{path: tools}]}]}\n",
 		"the keys":                        withRootChart("north") + "exclude:\n  - docs\n",
 		"the cluster prod with a chart":   withRootChart("prod"),
 		"the cluster default":             withRootChart("default"),
@@ -110,52 +141,76 @@ func otherCluster() Files {
 	}
 }
 
-// configAdvice matches one instruction. The text to copy is a key with its list, or an item.
-var configAdvice = regexp.MustCompile(`add this (?:item to "(?P<list>\w+)" of|to) (?:cluster "(?P<cluster>\w+)" in )?` +
-	`\S*\.portcullis\.yaml[^:,]*(?:, below a first line "(?P<first>[^"]+)")?: ` +
-	`(?P<copy>(?P<key>\w+): \[[^;]*\]|"[^"]*"|\{[^;]*?\})(?:[;.,] | \(| \[)`)
+// configAdvice matches one instruction. An instruction without a list continues the one before it.
+var configAdvice = regexp.MustCompile(`add this item (?:too|to the list "(?P<list>\w+)" ` +
+	`(?:of cluster "(?P<cluster>\w+)" )?in \S*\.portcullis\.yaml[^(]*\((?P<hints>[^)]*)\)): ` +
+	`(?P<item>"[^"]*"|\{[^;]*?\})(?:[;.,] | \(| \[)`)
 
-// pasteAdvice edits the text of a configuration file as the first finding with such advice says. It follows only
-// the instructions for the given keys. The lists that get an item must be in block style.
-func pasteAdvice(t *testing.T, config, output string, keys ...string) string {
+// pasteAdvice edits a configuration file as all findings say. It follows only the instructions for the given lists,
+// and each of them once.
+func pasteAdvice(t *testing.T, config, output string, lists ...string) string {
 	t.Helper()
-	wanted := regexp.MustCompile(`^(` + strings.Join(keys, "|") + `)$`)
+	g := NewWithT(t)
 
-	for line := range strings.Lines(output) {
-		pasted := config
-		for _, match := range configAdvice.FindAllStringSubmatch(line, -1) {
-			part := func(name string) string { return match[configAdvice.SubexpIndex(name)] }
-			if wanted.MatchString(part("list") + part("key")) {
-				pasted = pasteInstruction(pasted, part)
-			}
-		}
-
-		if pasted != config {
-			t.Logf("configuration after pasting:\n%s", pasted)
-			return pasted
-		}
+	file := map[string]any{}
+	g.Expect(yaml.Unmarshal([]byte(config), &file)).To(Succeed())
+	if file == nil {
+		file = map[string]any{}
 	}
 
-	t.Fatalf("the output has no advice for %q:\n%s", keys, output)
-	return ""
+	var list, cluster, hints string
+	followed := map[string]bool{}
+	for _, match := range configAdvice.FindAllStringSubmatch(output, -1) {
+		part := func(name string) string { return match[configAdvice.SubexpIndex(name)] }
+		if part("list") != "" {
+			list, cluster, hints = part("list"), part("cluster"), part("hints")
+		}
+		if !slices.Contains(lists, list) || followed[cluster+part("item")] {
+			continue
+		}
+		followed[cluster+part("item")] = true
+
+		var item any
+		g.Expect(yaml.Unmarshal([]byte(part("item")), &item)).To(Succeed())
+		if strings.Contains(hints, `"version: 1"`) {
+			file["version"] = 1
+		}
+
+		added, _ := item.(map[string]any)
+		namesake := clusterNamed(file, added["name"])
+		switch {
+		case cluster != "":
+			appendToList(clusterNamed(file, cluster), list, item)
+		case namesake != nil && strings.Contains(hints, "merge items of the same name"):
+			appendToList(namesake, "rootCharts", listAt(added, "rootCharts")...)
+		default:
+			appendToList(file, list, item)
+		}
+	}
+	g.Expect(followed).NotTo(BeEmpty(), "the output has no advice for %q:\n%s", lists, output)
+
+	pasted, err := yaml.Marshal(file)
+	g.Expect(err).NotTo(HaveOccurred())
+	t.Logf("configuration after pasting:\n%s", pasted)
+
+	return string(pasted)
 }
 
-// pasteInstruction follows one match of configAdvice. The function part returns a named group of the match.
-func pasteInstruction(config string, part func(name string) string) string {
-	insertBelow := func(line, text string) string {
-		return strings.Replace(config, line+"\n", line+"\n"+text+"\n", 1)
+// clusterNamed returns an item of the list "clusters", or nil.
+func clusterNamed(file map[string]any, name any) map[string]any {
+	for _, item := range listAt(file, "clusters") {
+		if cluster, _ := item.(map[string]any); cluster["name"] == name {
+			return cluster
+		}
 	}
+	return nil
+}
 
-	switch {
-	case part("list") == "rootCharts":
-		return insertBelow("rootCharts:", "      - "+part("copy"))
-	case part("list") != "":
-		return insertBelow(part("list")+":", "  - "+part("copy"))
-	case part("cluster") != "":
-		return insertBelow("- name: "+part("cluster"), "    "+part("copy"))
-	case part("first") != "":
-		return part("first") + "\n" + config + part("copy") + "\n"
-	default:
-		return config + part("copy") + "\n"
-	}
+func appendToList(parent map[string]any, key string, items ...any) {
+	parent[key] = append(listAt(parent, key), items...)
+}
+
+func listAt(parent map[string]any, key string) []any {
+	list, _ := parent[key].([]any)
+	return list
 }

@@ -12,19 +12,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// list is a list in the configuration file that advice adds items to.
-type list struct {
-	// key is the list's own key, such as "rootCharts".
-	key string
-	// parent describes the map that has the key, such as `cluster "prod" in .portcullis.yaml`.
-	parent string
-	// exists is true if the file has the key.
-	exists bool
-}
-
 // AddExclude returns the fix that excludes a folder of the repository.
 func (c *Config) AddExclude(folder string) finding.Fix {
-	return asFix(c.topLevelList("exclude").add(c.quotePath(folder)))
+	return asFix(c.addItems(`"exclude"`, "", c.quotePath(folder)))
 }
 
 // AddRootCharts returns the fix that declares the charts, each in its cluster. It leaves out the declared charts.
@@ -37,21 +27,17 @@ func (c *Config) AddRootCharts(roots []lint.RootChart) finding.Fix {
 		}
 
 		item := c.rootChartItem(root)
-		index := slices.IndexFunc(c.Clusters, func(cluster Cluster) bool { return cluster.Name == root.Cluster })
-		if index < 0 {
+		if c.findCluster(root.Cluster) == nil {
 			newClusters = append(newClusters, fmt.Sprintf("{name: %q, rootCharts: [%s]}", root.Cluster, item))
 			continue
 		}
 
-		rootCharts := list{
-			key:    "rootCharts",
-			parent: fmt.Sprintf("cluster %q in %s", root.Cluster, c.file),
-			exists: c.fieldLines[itemField("clusters", index)+".rootCharts"] != 0,
-		}
-		steps = append(steps, rootCharts.add(item)...)
+		list := fmt.Sprintf(`"rootCharts" of cluster %q`, root.Cluster)
+		steps = append(steps, c.addItems(list, "", item)...)
 	}
 
-	return asFix(append(steps, c.topLevelList("clusters").add(newClusters...)...))
+	// The advice for another chart may add the same cluster.
+	return asFix(append(steps, c.addItems(`"clusters"`, "merge items of the same name", newClusters...)...))
 }
 
 // declaresRootChart reports whether the chart is declared in the same cluster, or with the same values files.
@@ -82,30 +68,26 @@ func (c *Config) quotePath(name string) string {
 	return strconv.Quote(filepath.ToSlash(relative))
 }
 
-func (c *Config) topLevelList(key string) list {
-	parent := cmp.Or(c.file, FileName+" at the repository's root")
+// addItems returns a step for each item that a list needs. The hint is optional.
+//
+// The text to copy never includes the list's key: other advice may have added that key by then,
+// and a line cannot be appended to a file in flow style.
+func (c *Config) addItems(list, hint string, items ...string) []finding.Step {
+	hints := "create the list if it is missing"
 	if c.Version == 0 {
-		parent += `, below a first line "version: 1"`
+		hints = `create what is missing, including "version: 1"`
+	}
+	if hint != "" {
+		hints += ", and " + hint
 	}
 
-	return list{key: key, parent: parent, exists: c.fieldLines[key] != 0}
-}
-
-// add returns a step for each item. A list that does not exist yet takes one step, which has its key too.
-func (l list) add(items ...string) []finding.Step {
-	if len(items) == 0 {
-		return nil
-	}
-	if !l.exists {
-		return []finding.Step{{
-			Do:   fmt.Sprintf("add this to %s:", l.parent),
-			Copy: fmt.Sprintf("%s: [%s]", l.key, strings.Join(items, ", ")),
-		}}
-	}
+	file := cmp.Or(c.file, FileName+" at the repository's root")
+	action := fmt.Sprintf("add this item to the list %s in %s (%s):", list, file, hints)
 
 	steps := make([]finding.Step, len(items))
 	for i, item := range items {
-		steps[i] = finding.Step{Do: fmt.Sprintf("add this item to %q of %s:", l.key, l.parent), Copy: item}
+		steps[i] = finding.Step{Do: action, Copy: item}
+		action = "add this item too:"
 	}
 	return steps
 }
