@@ -71,7 +71,9 @@ func (c *Cluster) CollectObjects(known *KnownCRDs) {
 	for _, entry := range c.Entries {
 		if entry.hasRenderedRelease() {
 			server := c.ensureAPIServer(releaseServerName(entry), known)
-			server.addManagedNamespace(entry.Installer())
+			if owner := entry.ReleaseOwner(); owner != nil {
+				server.addManagedNamespace(owner)
+			}
 		}
 	}
 

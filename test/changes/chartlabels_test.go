@@ -2,6 +2,7 @@ package changes_test
 
 import (
 	"cmp"
+	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
@@ -14,6 +15,10 @@ const (
 
 // A Service matches the pods of a chart if it does in the output of kustomize build --enable-helm.
 func TestKustomizeLabelsReachTheObjectsOfAChart(t *testing.T) {
+	// With Kustomize 5.8, only the destination keeps the chart's objects apart from those of the other overlay.
+	testApplication := Application{Name: "test", Path: "test"}.YAML()
+	testApplication = strings.Replace(testApplication, "namespace: web", "namespace: test", 1)
+
 	runCasesWithoutBase(t, []Case{
 		{
 			Name:  "commonLabels reach the pods",
@@ -42,7 +47,7 @@ func TestKustomizeLabelsReachTheObjectsOfAChart(t *testing.T) {
 		{
 			Name: "each of two overlays gives its own label",
 			Files: labelledChart{overlay: prodCommonLabels}.files().With(Files{
-				"test.yaml":         Application{Name: "test", Path: "test"}.YAML(),
+				"test.yaml":         testApplication,
 				"test/service.yaml": serviceSelecting("app: web"),
 				"test/kustomization.yaml": `namespace: test
 resources: [../base, service.yaml]

@@ -159,6 +159,102 @@ func TestHelmChartsUnderFluxAreRefusedWhateverTheyRender(t *testing.T) {
 	}
 }
 
+// The inner Application gets its namespace from the destination of the outer one.
+func TestAnApplicationInHelmChartsIsComparedInItsNamespace(t *testing.T) {
+	const policy = "syncPolicy: {automated: {prune: true}, syncOptions: [CreateNamespace=true]}"
+	outer := Application{Name: "root", Path: "root", Spec: policy}.YAML()
+	inner := Application{
+		Name:     "db",
+		Metadata: "finalizers: [resources-finalizer.argocd.argoproj.io]",
+		Path:     "db",
+		Spec:     policy,
+	}.YAML()
+	withNamespace := func(namespace string) string { return strings.Replace(inner, ", namespace: argocd", namespace, 1) }
+	rendering := func(manifests string) Files {
+		return overlayLayout{}.withChart("root", manifests).With(Files{
+			"argo/root.yaml": strings.Replace(outer, "namespace: web", "namespace: argocd", 1),
+			"root/charts/app/templates/namespace.yaml": Namespace("web"),
+			"db/Chart.yaml":         "{apiVersion: v2, name: db, version: 1.0.0}",
+			"db/templates/all.yaml": Claim{Name: "data"}.YAML(),
+		})
+	}
+
+	RunCases(t, []Case{
+		{
+			Name:         "it is removed",
+			Files:        rendering(Removed(withNamespace(""))),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{Name: "its namespace is spelled out", Files: rendering(withNamespace(Added(", namespace: argocd")))},
+	})
+}
+
+// Kustomize 5.7 gives the objects of helmCharts the namespace of their overlay, and 5.8 does not.
+func TestAMissingNamespaceInHelmChartsNamesTheVersionThatDecides(t *testing.T) {
+	mistake := ownerMistake{manifests: Added(Claim{Name: "data"}.YAML()), withoutNamespace: true}
+	files := mistake.files(overlayLayout{transformation: "namespace: web"}.withChart)
+	withArgoCD := func(version string) Files {
+		return files.With(Files{configFile: "{version: 1, argocd: {version: '" + version + "'}}"})
+	}
+	refused := []string{"error ObjectInvalid"}
+
+	RunCases(t, []Case{
+		{Name: "unknown", Files: files, WantExitCode: 1, WantFindings: refused, WantOutput: "set argocd.version"},
+		{Name: "3.2", Files: withArgoCD("3.2")},
+		{Name: "3.3", Files: withArgoCD("3.3"), WantExitCode: 1, WantFindings: refused, WantNoMatch: `argocd\.version`},
+		{
+			Name:         "the overlay has no namespace",
+			Files:        mistake.files(overlayLayout{}.withChart),
+			WantExitCode: 1,
+			WantFindings: refused,
+			WantNoMatch:  `argocd\.version`,
+		},
+	})
+}
+
+func TestARandomPasswordInHelmChartsIsUnstable(t *testing.T) {
+	const password = "stringData:\n  password: {{ .Values.password | default (randAlphaNum 16) | quote }}"
+	secret := Object{Kind: "Secret", Name: "login", Body: password}.YAML()
+	files := ownerMistake{manifests: Added(secret)}.files(overlayLayout{}.withChart)
+	const ignore = "ignoreDifferences: [{kind: Secret, name: login, jsonPointers: [/data]}]"
+
+	RunCases(t, []Case{
+		{Name: "random", Files: files, WantFindings: []string{"warning RenderUnstable"}, WantOutput: "valuesInline"},
+		{
+			Name: "fixed in valuesInline",
+			Files: files.With(Files{
+				"web/kustomization.yaml": "helmCharts: [{name: app, releaseName: app, valuesInline: {password: fixed}}]",
+			}),
+		},
+		{
+			Name: "fixed by a patch",
+			Files: files.With(Files{
+				"web/kustomization.yaml": files["web/kustomization.yaml"] + "patches: [{target: {kind: Secret}, " +
+					"patch: '- {op: replace, path: /stringData/password, value: fixed}'}]",
+			}),
+		},
+		{
+			Name:  "ignored by the Application",
+			Files: files.With(Files{"argo/web.yaml": Application{Name: "web", Path: "web", Spec: ignore}.YAML()}),
+		},
+	})
+}
+
+func TestHelmChartsGetTheNamespaceLabelsOfTheirApplication(t *testing.T) {
+	t.Parallel()
+	const policy = "syncPolicy: {syncOptions: [CreateNamespace=true], " +
+		"managedNamespaceMetadata: {labels: {pod-security.kubernetes.io/enforce: restricted}}}"
+	files := overlayLayout{}.withChart("web", Added(PodOwner{Kind: "Job", Name: "migrate"}.YAML()))
+	files["argo/web.yaml"] = Application{Name: "web", Path: "web", Spec: policy}.YAML()
+
+	output, _ := Validate(t, files)
+
+	if !strings.Contains(output, "restricted") {
+		t.Errorf("the output does not name the Pod Security level:\n%s", output)
+	}
+}
+
 // verdictOf returns the sorted findings of an output. A rendered object has one code for all wrong fields.
 func verdictOf(output string) []string {
 	oneCode := strings.NewReplacer("[FieldInvalid]", "[ObjectInvalid]", "[FieldUnknown]", "[ObjectInvalid]")

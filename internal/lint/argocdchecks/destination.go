@@ -38,10 +38,29 @@ func ObjectsWithoutNamespace(_ context.Context, cluster *lint.Cluster) error {
 			Missing: true,
 			Rule:    "must be set, since " + application.String() + " has no spec.destination.namespace",
 			Note:    "Argo CD syncs nothing until one of the two is set",
+			Fixes:   olderKustomizeFixes(obj),
 		})
 	}
 
 	return nil
+}
+
+// olderKustomizeFixes names the setting that decides whether an object of helmCharts gets its overlay's namespace.
+// It returns nil for other objects, and if the version of Kustomize is known.
+func olderKustomizeFixes(obj lint.Object) []finding.Fix {
+	if !obj.Rendered || obj.Entry.Release.GitOps == nil {
+		return nil
+	}
+
+	chartBuild := obj.Entry.Release.GitOps.PostRender.Inflated
+	if chartBuild == nil || !chartBuild.MayBe57 || chartBuild.Kustomize57 {
+		return nil
+	}
+
+	return []finding.Fix{{
+		When: "if your Argo CD is older than 3.3, and so applies an overlay's namespace to helmCharts",
+		Do:   "set argocd.version in .portcullis.yaml",
+	}}
 }
 
 // needsDefaultNamespace reports whether an object has no namespace although its kind certainly needs one.

@@ -78,7 +78,7 @@ func (v *objectValidator) validateRendered(
 	request := validationRequest{
 		object:           obj,
 		server:           server,
-		defaultNamespace: entry.Release.Key.Namespace,
+		defaultNamespace: lint.Object{Unstructured: obj, Entry: entry, Rendered: true}.AppliedNamespace(),
 		target:           entry.Release.Check.ObjectTarget(),
 	}
 

@@ -25,11 +25,11 @@ import (
 // without access to the cluster. A random password then keeps changing, and the lookup function finds nothing.
 func checkUnstableOutput(ctx context.Context, cluster *lint.Cluster) error {
 	return cluster.ForEachRendered(ctx, func(entry *lint.Entry) {
-		if entry.Release.Applier != chartcheck.ArgoCD {
+		if deploy.KindOf(entry.ReleaseOwner()) != argocd.KindApplication {
 			return
 		}
 
-		cacheKey := []any{"unstable output", values.At(entry.Installer().Object, "spec", "ignoreDifferences")}
+		cacheKey := []any{"unstable output", values.At(entry.ReleaseOwner().Object, "spec", "ignoreDifferences")}
 		faults := cachedFaults(ctx, cluster, entry.Release, cacheKey, func() ([]finding.Fault, error) {
 			randomFaults, err := checkRandomOutput(ctx, entry)
 			if len(randomFaults) > 0 {
@@ -67,13 +67,18 @@ func checkRandomOutput(ctx context.Context, entry *lint.Entry) ([]finding.Fault,
 			continue
 		}
 
+		valuesPlace := "the release's values"
+		if release.Applier == chartcheck.Kustomize {
+			valuesPlace = "the chart's valuesInline or valuesFile"
+		}
+
 		problem := objectcheck.Problem{
 			Severity: finding.Warning,
 			Code:     finding.RenderUnstable,
 			Path:     firstDifferingField(first.Object, second.Object),
 			Rule:     "differs in every render, so Argo CD keeps changing it",
 			Fixes: []finding.Fix{
-				{Do: "set a fixed value in the release's values"},
+				{Do: "set a fixed value in " + valuesPlace},
 				{Do: "use an existing Secret"},
 				{Do: "add the field to ignoreDifferences of the Application"},
 			},
@@ -149,7 +154,7 @@ func isFullyCompared(entry *lint.Entry, obj *unstructured.Unstructured) bool {
 		return false
 	}
 
-	for _, rule := range values.MapsAt(entry.Installer().Object, "spec", "ignoreDifferences") {
+	for _, rule := range values.MapsAt(entry.ReleaseOwner().Object, "spec", "ignoreDifferences") {
 		matchesKind := rule["kind"] == obj.GetKind() || rule["kind"] == "*"
 		matchesName := rule["name"] == nil || rule["name"] == obj.GetName()
 		if matchesKind && matchesName {

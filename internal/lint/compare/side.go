@@ -121,7 +121,7 @@ func namespaceFromParent(entry *lint.Entry) string {
 		Unstructured: entry.Object,
 		Entry:        entry.Parent,
 		Rendered:     true,
-		Owner:        entry.Parent.Installer(),
+		Owner:        entry.Parent.ReleaseOwner(),
 	}
 
 	return rendered.DefaultNamespace()
