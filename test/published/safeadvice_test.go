@@ -5,6 +5,8 @@ package published_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -22,9 +24,15 @@ func TestAnExceptionForOneSectionIsNotMovedOntoAllSections(t *testing.T) {
 	bench := newChartBench(t)
 
 	// The correct values set global.ingress.
-	for _, exception := range []string{"{enabled: false}", "{class: ssh}", "{class: ssh, port: 22}"} {
+	exceptions := []string{
+		"global: {shell: {ingress: {enabled: false}}}",
+		"global: {shell: {ingress: {class: ssh}}}",
+		"global: {shell: {ingress: {class: ssh, port: 22}}}",
+		"gitlab: {ingress: {enabled: false}}",
+	}
+	for _, exception := range exceptions {
 		t.Run(exception, func(t *testing.T) {
-			warning := bench.unknownKeyFinding(t, "global: {shell: {ingress: "+exception+"}}")
+			warning := bench.unknownKeyFinding(t, exception)
 
 			if want := "if no other key does the job, remove this key"; warning.Remedy != want {
 				t.Errorf("remedy = %q, want %q", warning.Remedy, want)
@@ -77,6 +85,34 @@ func TestPastingTheSuggestedMapGivesWhatWasMeant(t *testing.T) {
 				t.Errorf("pasted %s, want the render to change", pasted)
 			}
 		})
+	}
+}
+
+func TestMovingADroppedValueAsAdvisedRestoresItsEffect(t *testing.T) {
+	folder := t.TempDir()
+	if err := casefile.Unpack("../cases/helm-upgrades/switched-off-value-called-moved-control", folder); err != nil {
+		t.Fatalf("unpacking the case: %v", err)
+	}
+	before := newFolderBench(t, folder+"/charts/shop-1.0.0")
+	after := newFolderBench(t, folder+"/charts/shop-2.0.0")
+
+	cmd := exec.CommandContext(t.Context(), after.command, "helm", "validate", "shop", after.chart, "-f", "values.yaml",
+		"--base-values", "running.yaml", "--base-chart", before.chart, "-o", "json")
+	cmd.Dir = folder
+	output, err := cmd.Output()
+	advice := regexp.MustCompile(`it is probably (\S+) now, so move the value there`).FindSubmatch(output)
+	if err != nil || advice == nil {
+		t.Fatalf("%s printed %s with the error %v, want a new key", cmd, output, err)
+	}
+
+	moved := "own"
+	for _, key := range slices.Backward(strings.Split(string(advice[1]), ".")) {
+		moved = "{" + key + ": " + moved + "}"
+	}
+
+	got := after.helmResult(t, []byte(moved))
+	if got.refusal != "" || got == after.helmResult(t, []byte("web: {ingress: {secretName: own}}")) {
+		t.Errorf("result with %s = %+v, want the render to change", moved, got)
 	}
 }
 

@@ -72,7 +72,13 @@ func (s *unknownFinder) actualVariant() *variant {
 // A subchart that the operator forces off is left to the operator's own check, because no switch enables it.
 func (s *unknownFinder) failsToEnableSubchart(path values.Path, value any) bool {
 	subchartPath, key := splitPath(path)
-	if value != true || !isSwitchWord(key) || s.plan.reads().Of(path) == reads.ByName {
+	if value != true || !isSwitchWord(key) {
+		return false
+	}
+
+	// The key has an effect if an enabled chart prints the subchart's map.
+	use := s.plan.reads().Of(path)
+	if use == reads.ByName || use == reads.AsAny && len(s.readersIfAllDisabled(path)) == 0 {
 		return false
 	}
 
@@ -90,7 +96,11 @@ func (s *unknownFinder) disabledReaders(path values.Path) []values.Path {
 	if len(path) <= 1 || path[0] != chartutil.GlobalKey {
 		return nil
 	}
+	return s.readersIfAllDisabled(path)
+}
 
+// readersIfAllDisabled returns the disabled subcharts that read a value, or nil if an enabled chart reads it too.
+func (s *unknownFinder) readersIfAllDisabled(path values.Path) []values.Path {
 	readers := s.plan.reads().OptionalReaders(path)
 	disabled := make([]values.Path, len(readers))
 	for i, reader := range readers {

@@ -134,6 +134,34 @@ func TestAGlobalOfOneEnabledSubchartAmongManyIsAccepted(t *testing.T) {
 	}
 }
 
+func TestAWrongSwitchIsReportedUnlessAnEnabledChartPrintsIt(t *testing.T) {
+	tests := []struct {
+		name, parentTemplate, subchartTemplate string
+		wantKeys                               []string
+	}{
+		{name: "no chart prints it", wantKeys: []string{"db.enabled"}},
+		{name: "the subchart prints it", subchartTemplate: "{{ toJson .Values }}", wantKeys: []string{"db.enabled"}},
+		{name: "the parent prints it", parentTemplate: "{{ toJson .Values.db }}"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			shop := readingChart(t, "shop", "{installDb: false}", tt.parentTemplate)
+			shop.charts = []made{readingChart(t, "db", "{size: 1}", tt.subchartTemplate)}
+			shop.deps = []*helmchart.Dependency{{Name: "db", Version: "1.0.0", Condition: "installDb"}}
+			written := freeFormValues(decode(t, "db: {enabled: true}"))
+
+			warnings, err := NewChecker().Unknown(t.Context(), shop.chart(t), written, nil)
+			if err != nil {
+				t.Fatalf("Unknown() error = %v", err)
+			}
+
+			if got := reportedKeys(warnings); !slices.Equal(got, tt.wantKeys) {
+				t.Errorf("reported keys = %q, want %q", got, tt.wantKeys)
+			}
+		})
+	}
+}
+
 // reportedKeys returns the path of each warning within the values.
 func reportedKeys(warnings []finding.Fault) []string {
 	var keys []string

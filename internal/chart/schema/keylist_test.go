@@ -47,6 +47,12 @@ init:
 			wantText: "known keys: address, auth, login;",
 		},
 		{
+			name:     "suggests no removed key",
+			chart:    mailer,
+			values:   "smtp: {workerPol: 2}",
+			wantText: "known keys: workerProcesses,",
+		},
+		{
 			name:     "neither suggests nor lists a global of a disabled subchart",
 			chart:    shopWithStats(t),
 			values:   "global: {scrapeIntervall: 2}",

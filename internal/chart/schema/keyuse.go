@@ -61,7 +61,7 @@ func (s *unknownFinder) isUnreadOverride(path values.Path, value, defaultValue a
 
 // onlySeemsRead reports whether a chart's top-level key without a default is read only as any other key would be.
 // A helper that looks up a computed path, as Bitnami's charts have, seems to read them all. A render can tell whether
-// it does, unless the chart is disabled.
+// it does, unless the chart is disabled. Another setting may still select a map, so a map needs a better place too.
 func (s *unknownFinder) onlySeemsRead(path values.Path, value any) bool {
 	_, key := splitPath(path)
 	if !changesDefault(value, nil) || s.plan.reads().Of(path) != reads.AsAny || s.isInUserTemplate(key) {
@@ -69,7 +69,10 @@ func (s *unknownFinder) onlySeemsRead(path values.Path, value any) bool {
 	}
 
 	isEntryOfLoop := isMap(value) && s.isReadOnlyByName(path)
-	return !isEntryOfLoop && s.plan.firstDisabled(s.actualVariant(), path) == nil
+	if isEntryOfLoop || s.plan.firstDisabled(s.actualVariant(), path) != nil {
+		return false
+	}
+	return !isMap(value) || len(s.findMoves(path)) > 0
 }
 
 // changesDefault reports whether a value, or any entry of a map, differs from its default. Nulls are ignored.

@@ -114,6 +114,12 @@ func (s *unknownFinder) keepsMeaning(r relocation) bool {
 		}
 	}
 
+	// A map that only groups is never left, and yet global reaches further than it does.
+	entersGlobals := r.knownDepth > 0 && r.path[0] != chartutil.GlobalKey && r.target[0] == chartutil.GlobalKey
+	if entersGlobals && s.isMeantForItsSection(r) {
+		return false
+	}
+
 	// A shared helper seems to read its keys wherever it is called, so a key only moves up to a declared key.
 	leavesSection := slices.ContainsFunc(r.left, func(path values.Path) bool { return !s.isWrapper(path) })
 	leavesGlobals := r.path[0] == chartutil.GlobalKey && len(r.target) == 1
@@ -145,20 +151,23 @@ func (s *unknownFinder) mayLeave(r relocation, path values.Path) bool {
 		return false
 	}
 
-	holdsMap := isMap(r.value) || len(r.path) > r.knownDepth+1
-	if holdsMap && s.isMeantForItsSection(r) {
+	if s.isMeantForItsSection(r) {
 		return false
 	}
 
 	// A single word, such as host or service, occurs in many features by chance.
 	isFeature := s.hasDefault(join(path, "enabled"))
-	return hasSeveralWords(unknownKey) || holdsMap && !isFeature
+	return hasSeveralWords(unknownKey) || r.holdsMap() && !isFeature
 }
 
 // isMeantForItsSection reports whether an unknown map looks like an exception for the section that it is in, and not
 // like wrong indentation: it turns something off, or the user has written the map that it would move onto too.
 // For example, "global.shell.ingress.enabled: false" would remove every Ingress as global.ingress.enabled.
 func (s *unknownFinder) isMeantForItsSection(r relocation) bool {
+	if !r.holdsMap() || r.mayLeaveSection {
+		return false
+	}
+
 	unknownMap := slices.Clone(r.path[:r.knownDepth+1]) // values.Any appends to its path.
 	turnsOff := values.Any(values.At(s.written, unknownMap...), unknownMap, func(path values.Path, value any) bool {
 		_, key := splitPath(path)

@@ -27,6 +27,13 @@ type wrongKey struct {
 	value any
 	// knownDepth is the number of leading keys of the path that the chart knows.
 	knownDepth int
+	// mayLeaveSection lets a map move although it looks like an exception for its section.
+	mayLeaveSection bool
+}
+
+// holdsMap reports whether the unknown key has a map, of which the value may be an entry.
+func (w wrongKey) holdsMap() bool {
+	return isMap(w.value) || len(w.path) > w.knownDepth+1
 }
 
 // isSingleWord reports whether only one word, such as "timeout", says what the value means.
@@ -70,6 +77,26 @@ func (s *unknownFinder) findMoves(path values.Path) []move {
 	return moves[:min(len(moves), maxMoves)]
 }
 
+// findWithheldPlace returns where the chart reads an unknown map that findMoves keeps in its section, or nil.
+func (s *unknownFinder) findWithheldPlace(path values.Path) values.Path {
+	value, _ := s.effective.Lookup(path)
+	if !isMap(value) {
+		return nil
+	}
+
+	// This repeats a search, and must not use up those of later keys.
+	searches := s.searches
+	moves := s.applyRules(wrongKey{path: path, value: value, knownDepth: len(path) - 1, mayLeaveSection: true})
+	s.searches = searches
+	if len(moves) == 0 {
+		return nil
+	}
+
+	target := moves[0].targets[0]
+	entryDepth := len(moves[0].path) - len(path)
+	return target[:max(1, len(target)-entryDepth)]
+}
+
 // applyRules returns the move of the first rule that knows a place for the whole value.
 // If a map has no such place, each of its entries is placed separately.
 func (s *unknownFinder) applyRules(wrong wrongKey) []move {
@@ -85,7 +112,7 @@ func (s *unknownFinder) applyRules(wrong wrongKey) []move {
 		}
 
 		targets = slices.DeleteFunc(targets, func(target values.Path) bool {
-			return s.needsUnnamedSubchart(wrong, target)
+			return s.needsUnnamedSubchart(wrong, target) || s.isRemoved(target)
 		})
 		if len(targets) == 0 || len(targets) > maxTargets {
 			return nil // A later rule could only find a less likely key.
@@ -101,7 +128,8 @@ func (s *unknownFinder) applyRules(wrong wrongKey) []move {
 	var moves []move
 	entries, _ := wrong.value.(map[string]any)
 	for _, key := range sortedKeys(entries) {
-		entry := wrongKey{path: join(wrong.path, key), value: entries[key], knownDepth: wrong.knownDepth}
+		entry := wrong
+		entry.path, entry.value = join(wrong.path, key), entries[key]
 		moves = append(moves, s.applyRules(entry)...)
 	}
 	return moves

@@ -177,7 +177,7 @@ func TestAWrongKeyNamesTheKeyThatDoesTheJob(t *testing.T) {
 		},
 		{
 			name:     "a global under a subchart",
-			values:   "group: {ingress: {enabled: false}}",
+			values:   "group: {ingress: {enabled: true}}",
 			wantKeys: []string{"global.ingress"},
 		},
 		{
@@ -213,6 +213,8 @@ func TestAWrongKeyNamesTheKeyThatDoesTheJob(t *testing.T) {
 		{name: "a global switch under an unknown key", values: "other: {ingress: {enabled: false}}"},
 		{name: "an exception that turns a global map off", values: "global: {app: {ingress: {enabled: false}}}"},
 		{name: "an exception from the user's map", values: "global: {app: {smtp: {address: b}}, smtp: {address: c}}"},
+		{name: "an exception for a group that turns a global map off", values: "group: {ingress: {enabled: false}}"},
+		{name: "an exception for a group", values: "{group: {smtp: {address: b}}, global: {smtp: {address: c}}}"},
 		{name: "a switch for a map that has none", values: "smtp: {install: false}"},
 		{name: "a boolean where a map is read", values: "smtp: false"},
 		{name: "an undeclared switch", values: "removed: {enabled: false}"},
@@ -257,6 +259,16 @@ func TestTheAdviceForAWrongKeyIsComplete(t *testing.T) {
 			name:     "says that the right key is set too",
 			values:   "{issuer: {install: false}, installIssuer: true}",
 			wantText: "installIssuer, is set too, so replace its value",
+		},
+		{
+			name:     "says where the chart reads a map that stays in its section",
+			values:   "global: {app: {smtp: {address: b}}, smtp: {address: c}}",
+			wantText: "the chart reads such a map at global.smtp, but not for this section alone",
+		},
+		{
+			name:     "says where the chart reads a part of a map that stays in its section",
+			values:   "global: {app: {smtp: {address: b, flavour: a}}, smtp: {address: c}}",
+			wantText: "the chart reads such a map at global.smtp, but",
 		},
 		{
 			name:     "advises removal if no key is similar",

@@ -80,6 +80,10 @@ func (s *unknownFinder) reportNullWithoutEffect(path values.Path) {
 
 func (s *unknownFinder) newWarningWithoutSuggestion(path values.Path, message string) finding.Fault {
 	warning := s.newWarning(finding.UnknownValue, path, message, "")
+	if place := s.findWithheldPlace(path); place != nil {
+		warning = warning.WithNote("the chart reads such a map at " + place.String() + ", but not for this section alone")
+	}
+
 	mapPath, key := splitPath(path)
 	return warning.WithNote(s.keysReadAt(mapPath).note(key)).WithFix(removeKeyFix())
 }

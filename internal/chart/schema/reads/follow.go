@@ -95,7 +95,7 @@ func (r *reader) walk(f *frame, node parse.Node) {
 	case *parse.TextNode:
 		f.noteSection(n.Text)
 	case *parse.TemplateNode:
-		f.out = f.out.and(r.call(n.Name, r.pipe(f, n.Pipe)))
+		f.out = f.out.and(r.inBlock(f, r.call(n.Name, r.pipe(f, n.Pipe))))
 	case *parse.IfNode:
 		r.block(f, f.dot, &n.BranchNode, func(value) {})
 	case *parse.WithNode:
@@ -113,8 +113,8 @@ func (r *reader) block(f *frame, dot value, n *parse.BranchNode, enter func(valu
 	v.markTested()
 	outerRequirements := len(f.requirements)
 	if n.NodeType != parse.NodeRange {
-		f.requirements = append(f.requirements, r.requirementsOf(f, n.Pipe, v)...)
-		f.noteRefusal(n.List, v)
+		f.requirements = append(f.requirements, r.requirementsOf(f, n.Pipe)...)
+		r.noteRefusal(f, n.List, v)
 	}
 	enter(v)
 	r.walk(f, n.List)
@@ -122,8 +122,9 @@ func (r *reader) block(f *frame, dot value, n *parse.BranchNode, enter func(valu
 		r.walk(f, n.List)
 	}
 	f.dot = dot
-	f.requirements = f.requirements[:outerRequirements]
+	f.requirements = append(f.requirements[:outerRequirements], value{}) // No setting makes the condition false.
 	r.walk(f, n.ElseList)
+	f.requirements = f.requirements[:outerRequirements]
 	f.vars = f.vars[:vars]
 }
 
@@ -198,7 +199,17 @@ func (r *reader) command(f *frame, command *parse.CommandNode, piped []value) va
 	for _, argument := range command.Args[1:] {
 		args = append(args, r.operand(f, argument))
 	}
-	return r.function(command, name.Ident, append(args, piped...))
+	args = append(args, piped...)
+
+	result := r.function(command, name.Ident, args)
+	switch name.Ident {
+	case "include":
+		result = r.inBlock(f, result)
+		result.isOutput = true
+	case "fail":
+		markRefused(r.inBlock(f, nth(args, 0)).triggers)
+	}
+	return result
 }
 
 func (r *reader) operand(f *frame, node parse.Node) value {

@@ -24,8 +24,6 @@ func (r *reader) function(node parse.Node, name string, args []value) value {
 		return r.partOf(name, args)
 	case "merge", "mergeOverwrite", "mustMerge", "mustMergeOverwrite":
 		return r.merge(args)
-	case "fail":
-		nth(args, 0).markRefused()
 	case "not":
 		nth(args, 0).markTested()
 	case "int", "int64", "float64", "atoi":
@@ -207,7 +205,7 @@ func printed(name string, args []value) value {
 	var all value
 	known := true
 	for _, argument := range args {
-		all = all.and(value{places: argument.places, triggers: argument.triggers})
+		all = all.and(value{places: argument.places, triggers: argument.triggers, isOutput: argument.isOutput})
 		known = known && len(argument.texts) > 0
 	}
 	if !known {

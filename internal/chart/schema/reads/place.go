@@ -30,6 +30,8 @@ type place struct {
 	tested bool
 	// refused says that a template fails if it is set.
 	refused bool
+	// switches are the conditions in Chart.yaml, if the place holds the values of a subchart.
+	switches []*place
 	// numeric says that a template converts it, or something made of it, to a number.
 	numeric bool
 	// reparsed says that a template reads it back from a printed YAML document.
@@ -58,10 +60,15 @@ type value struct {
 	texts  []string
 	// triggers are the places, sorted by id, that make a named template print this text if they are set.
 	triggers []*place
+	// isOutput says that a named template printed this text, which is therefore more than its places.
+	isOutput bool
 }
 
 // maxTexts bounds how many texts are told apart.
 const maxTexts = 64
+
+// maxTriggers bounds how many triggers a text has, and with it the cost of joining two texts.
+const maxTriggers = 512
 
 func textValue(text string) value { return value{texts: []string{text}} }
 
@@ -76,6 +83,10 @@ func (v value) and(more value) value {
 		places:   union(v.places, more.places, compareIDs),
 		triggers: union(v.triggers, more.triggers, compareIDs),
 		texts:    union(v.texts, more.texts, cmp.Compare[string]),
+		isOutput: v.isOutput || more.isOutput,
+	}
+	if len(out.triggers) > maxTriggers {
+		out.triggers = nil
 	}
 	if len(out.texts) > maxTexts {
 		out.texts = nil
@@ -236,10 +247,10 @@ func (r *reader) place(depth int) *place {
 	return &place{id: r.places, depth: depth}
 }
 
-// within reports whether a place of the values is one of some others, or lies below one.
+// within reports whether a place of the values is one of some others, sorted by id, or lies below one.
 func (p *place) within(others []*place) bool {
 	for ; p != nil && !p.made; p = p.parent {
-		if p.depth > 0 && slices.Contains(others, p) {
+		if _, found := slices.BinarySearchFunc(others, p, compareIDs); found && p.depth > 0 {
 			return true
 		}
 	}

@@ -2,6 +2,7 @@ package reads
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -223,7 +224,11 @@ func (r *reader) chart(c *helmchart.Chart, fullName string, position chartPositi
 	for _, wanted := range c.Metadata.Dependencies {
 		if wanted != nil && wanted.Condition != "" {
 			for condition := range strings.SplitSeq(wanted.Condition, ",") {
-				r.fields(value{places: []*place{at}}, strings.Split(strings.TrimSpace(condition), ".")).markTested()
+				tested := r.fields(value{places: []*place{at}}, strings.Split(strings.TrimSpace(condition), "."))
+				tested.markTested()
+				if sub := at.keys[cmp.Or(wanted.Alias, wanted.Name)]; sub != nil {
+					sub.switches = append(sub.switches, tested.places...)
+				}
 			}
 		}
 	}

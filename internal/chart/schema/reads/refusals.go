@@ -22,46 +22,89 @@ func (t *Tree) Refuses(path []string) bool {
 }
 
 // requirementsOf returns the values that must all be set for a condition to hold: the operands of "and", or else the
-// condition's own value. A negation or a comparison is a value without places, so no setting alone fulfils it.
-func (r *reader) requirementsOf(f *frame, condition *parse.PipeNode, result value) []value {
-	command := condition.Cmds[0]
-	if len(condition.Cmds) > 1 || functionOf(command) != "and" {
-		return []value{result}
+// condition's own value. A negation, a comparison or a template's output is a value without places, so no setting alone
+// fulfils it.
+func (r *reader) requirementsOf(f *frame, condition parse.Node) []value {
+	if pipe, isPipe := condition.(*parse.PipeNode); isPipe && len(pipe.Cmds) == 1 {
+		command := pipe.Cmds[0]
+		if len(command.Args) == 1 {
+			return r.requirementsOf(f, command.Args[0])
+		}
+		if functionOf(command) == "and" {
+			var operands []value
+			for _, argument := range command.Args[1:] {
+				operands = append(operands, r.requirementsOf(f, argument)...)
+			}
+			return operands
+		}
 	}
 
-	var operands []value
-	for _, argument := range command.Args[1:] {
-		operands = append(operands, r.operand(f, argument))
+	if required := r.operand(f, condition); !required.isOutput {
+		return []value{required}
 	}
-	return operands
+	return []value{{}}
 }
 
 // noteRefusal records what the body of an if or a with does for the places of its condition that need no other setting.
 // A chart that fails for "and .Values.tls .Values.starttls" refuses neither.
-func (f *frame) noteRefusal(body *parse.ListNode, condition value) {
-	var message value
-	for _, candidate := range condition.places {
-		isUnmet := func(required value) bool { return !candidate.within(required.places) }
-		if !slices.ContainsFunc(f.requirements, isUnmet) {
-			message.triggers = append(message.triggers, candidate)
-		}
-	}
-	if len(message.triggers) == 0 {
+func (r *reader) noteRefusal(f *frame, body *parse.ListNode, condition value) {
+	triggers := r.fulfillingAll(condition.places, f.requirements)
+	if len(triggers) == 0 {
 		return
 	}
 
-	for _, node := range body.Nodes {
-		switch n := node.(type) {
-		case *parse.TextNode:
-			if len(bytes.TrimSpace(n.Text)) > 0 {
-				f.out = f.out.and(message)
-			}
-		case *parse.ActionNode:
-			if functionOf(n.Pipe.Cmds[len(n.Pipe.Cmds)-1]) == "fail" {
-				message.markRefused()
-			}
+	if slices.ContainsFunc(body.Nodes, isText) {
+		f.out = f.out.and(value{triggers: triggers})
+	}
+	if slices.ContainsFunc(body.Nodes, callsFail) {
+		markRefused(triggers)
+	}
+}
+
+// inBlock returns a message without the triggers that need another setting for the current block to run.
+// A requirement without places does not count, because it usually asks whether there is a message.
+func (r *reader) inBlock(f *frame, message value) value {
+	if len(message.triggers) == 0 {
+		return message
+	}
+
+	r.steps += len(f.requirements)
+	settings := slices.DeleteFunc(slices.Clone(f.requirements), func(v value) bool { return len(v.places) == 0 })
+	message.triggers = r.fulfillingAll(message.triggers, settings)
+	return message
+}
+
+// fulfillingAll returns the candidates that each fulfil all requirements.
+func (r *reader) fulfillingAll(candidates []*place, requirements []value) []*place {
+	if r.steps += len(candidates) * len(requirements); r.steps > maxSteps {
+		return nil
+	}
+
+	return slices.DeleteFunc(slices.Clone(candidates), func(candidate *place) bool {
+		return slices.ContainsFunc(requirements, func(required value) bool { return !candidate.fulfils(required) })
+	})
+}
+
+// fulfils reports whether a requirement holds once a place is set. Whoever sets a value of a subchart wants that
+// subchart, so its condition counts as set too.
+func (p *place) fulfils(required value) bool {
+	isRequired := func(set *place) bool { return set.within(required.places) }
+	for above := p; above != nil; above = above.parent {
+		if slices.ContainsFunc(above.switches, isRequired) {
+			return true
 		}
 	}
+	return isRequired(p)
+}
+
+func isText(node parse.Node) bool {
+	text, ok := node.(*parse.TextNode)
+	return ok && len(bytes.TrimSpace(text.Text)) > 0
+}
+
+func callsFail(node parse.Node) bool {
+	action, ok := node.(*parse.ActionNode)
+	return ok && functionOf(action.Pipe.Cmds[len(action.Pipe.Cmds)-1]) == "fail"
 }
 
 // functionOf returns the name of the function that a command calls, or "".
@@ -72,9 +115,9 @@ func functionOf(command *parse.CommandNode) string {
 	return ""
 }
 
-// markRefused records, for Refuses, that a text is the message of a failure.
-func (v value) markRefused() {
-	for _, trigger := range v.triggers {
+// markRefused records, for Refuses, that each of some places leads to a failure.
+func markRefused(triggers []*place) {
+	for _, trigger := range triggers {
 		trigger.refused = true
 	}
 }
