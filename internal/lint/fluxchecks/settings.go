@@ -41,6 +41,9 @@ func reportInvalidSettings(cluster *lint.Cluster, resource lint.Object) {
 	if kind == flux.KindKustomization || kind == flux.KindHelmRelease {
 		problems = slices.Concat(problems, checkNameLength(resource), checkCommonMetadata(resource))
 	}
+	if kind == flux.KindHelmRelease {
+		problems = append(problems, checkOCIChartFields(resource)...)
+	}
 
 	for _, problem := range problems {
 		resource.Report(lowerIfSuspended(cluster.Owners.DeclaredByObject(resource), problem))
@@ -69,6 +72,42 @@ func checkRepositoryType(resource lint.Object) []objectcheck.Problem {
 	}
 
 	return []objectcheck.Problem{problem}
+}
+
+// checkOCIChartFields warns about the fields of an OCIRepository in a chart template of another kind.
+// The CRD of Flux 2.10 accepts them, but helm-controller drops them. An older CRD has reported them already.
+func checkOCIChartFields(release lint.Object) []objectcheck.Problem {
+	kind := values.StringAt(release.Object, "spec", "chart", "kind")
+	if kind == "OCIRepository" || values.Unknown(kind) {
+		return nil
+	}
+
+	fields := []string{
+		"certSecretRef", "ignore", "insecure", "layerSelector", "provider", "proxySecretRef", "ref", "secretRef",
+		"serviceAccountName", "suspend", "timeout",
+	}
+
+	var problems []objectcheck.Problem
+	for _, field := range fields {
+		path := values.Path{"spec", "chart", "spec", field}
+		isReported := slices.ContainsFunc(release.Entry.Findings, func(f lint.Finding) bool {
+			return f.Code == finding.FieldUnknown && f.Field == path.String()
+		})
+		if isReported || values.At(release.Object, path...) == nil {
+			continue
+		}
+
+		problems = append(problems, objectcheck.Problem{
+			Severity: finding.Warning,
+			Code:     finding.FieldUnknown,
+			Path:     path,
+			Local:    true,
+			Rule:     "is read only if spec.chart.kind is OCIRepository, which needs Flux 2.10",
+			Remedy:   "remove it",
+		})
+	}
+
+	return problems
 }
 
 // checkNameLength checks that the name of a Kustomization or HelmRelease fits into the label that marks its objects.
