@@ -248,7 +248,7 @@ func (u *fileUses) isReadByChart(folder, file string) bool {
 	}
 
 	patterns := u.patternCache.Get(folder, func() []string {
-		return append(literalGlobs(templates), u.filesNamedByValues(folder, templates)...)
+		return slices.Concat(literalGlobs(templates), formattedNames(templates), u.filesNamedByValues(folder, templates))
 	})
 
 	return slices.ContainsFunc(patterns, func(pattern string) bool { return matchesHelmGlob(pattern, file) })
@@ -279,6 +279,26 @@ func literalGlobs(templates []byte) []string {
 	return patterns
 }
 
+var (
+	// formattedName matches a template that passes the result of printf to .Files, and captures the format.
+	formattedName = regexp.MustCompile(
+		`\.Files\.(?:Get|GetBytes|Glob|Lines)[\s(]+printf\s+"([^"]+)` + // .Files.Glob (printf "%s/*" .Release.Name)
+			`|printf\s+"([^"]+)"[^|{}]*\|\s*\$?\w*\.Files\.`, // printf "%s.json" .Release.Name | .Files.Get
+	)
+	// formatVerb matches a verb of printf, such as %s.
+	formatVerb = regexp.MustCompile(`%[a-z]`)
+)
+
+// formattedNames returns a pattern for each name or pattern that templates compute with printf and pass to .Files.
+func formattedNames(templates []byte) []string {
+	var patterns []string
+	for _, call := range formattedName.FindAllStringSubmatch(string(templates), -1) {
+		patterns = append(patterns, formatVerb.ReplaceAllString(cmp.Or(call[1], call[2]), "*"))
+	}
+
+	return patterns
+}
+
 // fileFromValue matches a template that takes a file name from a value, and captures the path of that value.
 var fileFromValue = regexp.MustCompile(
 	`\.Files\.(?:Get|GetBytes|Glob|Lines)[\s(]+\$?\w*\.Values\.([\w.]+)` + // .Files.Get .Values.settings
@@ -286,7 +306,7 @@ var fileFromValue = regexp.MustCompile(
 )
 
 // filesNamedByValues returns the file names and patterns that the releases of a chart pass from their values directly
-// to .Files. It misses a name that a template computes, so such a file is reported as unread.
+// to .Files. A file whose name reaches .Files through a variable is missed, and reported as unread.
 func (u *fileUses) filesNamedByValues(folder string, templates []byte) []string {
 	calls := fileFromValue.FindAllStringSubmatch(string(templates), -1)
 	if len(calls) == 0 {
