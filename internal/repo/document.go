@@ -37,6 +37,7 @@ type Document struct {
 	// Problem says why there is no resource.
 	Problem *Located
 	// FailedBuild is the build that has the Problem, as in Built.BuiltBy, and Suspects are the files that may cause it.
+	// For a HelmRelease, Suspects are the files that its generated chart may hold.
 	FailedBuild string
 	Suspects    []string
 	// ofEnvFile says that one of the Suspects is an env file that is not UTF-8.

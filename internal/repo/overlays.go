@@ -157,6 +157,7 @@ func (r *Snapshot) builtDocuments() []*Document {
 			Unstructured: unstructured.Unstructured{Object: resource.Object},
 			Built:        resource,
 			Cluster:      resource.Cluster,
+			Suspects:     resource.ChartArtifact.Files,
 			snapshot:     r,
 		})
 	}

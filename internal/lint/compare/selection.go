@@ -66,6 +66,7 @@ func isSameDocument(before, after *lint.Entry) bool {
 		bytes.Equal(before.Document.FileText(), after.Document.FileText()) &&
 		reflect.DeepEqual(before.Document.Object, after.Document.Object) &&
 		reflect.DeepEqual(before.Applier(), after.Applier()) &&
+		slices.Equal(before.Document.Suspects, after.Document.Suspects) &&
 		slices.EqualFunc(before.Findings, after.Findings, isSameFinding)
 }
 

@@ -122,6 +122,11 @@ func (r Revision) digestUnreadInputs(entry *lint.Entry) memo.Digest {
 		}
 	}
 
+	if built := entry.Document.Built; built != nil && built.ChartArtifact.Digest != (memo.Digest{}) {
+		artifact := built.ChartArtifact
+		inputs = append(inputs, artifact.Digest, readChartsAndFiles(r.Snapshot.Files, artifact.Files))
+	}
+
 	// With ByName, the loaded chart only stands in for the real chart.
 	if release.Chart == nil || release.GitOps.Chart.ByName {
 		inputs = append(inputs, r.chartSelection(entry)...)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -18,18 +19,25 @@ import (
 // placeholder matches a capture of a pathPattern, such as {app}.
 var placeholder = regexp.MustCompile(`\{[A-Za-z_]\w*\}`)
 
-// generatedArtifact is an ExternalArtifact that an ArtifactGenerator creates.
-type generatedArtifact struct {
-	generator map[string]any
-	steps     []copyStep
-	// isPlain is true if the generator has no pathPattern, and the artifact no namespace of its own.
-	isPlain bool
+// generatedArtifact is an ExternalArtifact that an ArtifactGenerator creates, given by its copy steps.
+type generatedArtifact []copyStep
+
+// ArtifactInputs stand in for the content of a generated ExternalArtifact that is not assembled.
+type ArtifactInputs struct {
+	// Files are the files of this repository that the artifact may hold, apart from documentation.
+	Files []string
+	// Digest covers the copy steps and the names of the Files. It is zero if no generator is known.
+	Digest memo.Digest
 }
 
 // copyStep is an entry of an artifact's "copy", with its placeholders replaced.
 type copyStep struct {
-	// alias names the source, such as "repo" in "@repo/apps/**".
-	alias string
+	// written is the entry as the generator has it.
+	written map[string]any
+	// source is the entry of spec.sources that the step copies from.
+	source map[string]any
+	// isLocal is true if the source may hold the files of this repository.
+	isLocal bool
 	// from is the glob pattern within the source.
 	from string
 	// to is the path within the artifact.
@@ -48,6 +56,8 @@ func (c captures) fill(text string) string {
 func (r *run) findArtifacts(cluster, namespace, name string) []generatedArtifact {
 	var found []generatedArtifact
 	for _, generator := range r.objects.all(cluster, "ArtifactGenerator", anyNamespace) {
+		// The cluster's own version of the generator wins over that of any file.
+		generator = r.objects.find(keyIn(cluster, generator))
 		ownNamespace := cmp.Or(values.StringAt(generator, "metadata", "namespace"), namespace)
 		pattern := values.StringAt(generator, "spec", "pathPattern")
 		artifacts := values.MapsAt(generator, "spec", "artifacts")
@@ -63,26 +73,26 @@ func (r *run) findArtifacts(cluster, namespace, name string) []generatedArtifact
 					continue
 				}
 
-				found = append(found, generatedArtifact{
-					generator: generator,
-					steps:     readCopySteps(artifact, match),
-					isPlain:   pattern == "" && target == "",
-				})
+				found = append(found, r.readCopySteps(cluster, generator, artifact, match))
 			}
 		}
 	}
 	return found
 }
 
-func readCopySteps(artifact map[string]any, match captures) []copyStep {
+func (r *run) readCopySteps(cluster string, generator, artifact map[string]any, match captures) []copyStep {
 	var steps []copyStep
 	for _, step := range values.MapsAt(artifact, "copy") {
 		// Both ends start with an alias, such as "@repo/".
 		alias, from, hasFrom := strings.Cut(match.fill(values.StringAt(step, "from")), "/")
 		_, to, hasTo := strings.Cut(match.fill(values.StringAt(step, "to")), "/")
-		if hasFrom && hasTo {
-			steps = append(steps, copyStep{alias: strings.TrimPrefix(alias, "@"), from: from, to: to})
+		if !hasFrom || !hasTo {
+			continue
 		}
+
+		source := findAliasedSource(generator, strings.TrimPrefix(alias, "@"))
+		isLocal := r.mayBeThisRepository(cluster, generator, source)
+		steps = append(steps, copyStep{written: step, source: source, isLocal: isLocal, from: from, to: to})
 	}
 	return steps
 }
@@ -127,23 +137,29 @@ func (r *repository) captureFolders(pattern string) []captures {
 }
 
 // resolveArtifactPath translates a path in an ExternalArtifact to a path in this repository, by undoing a copy step.
-// If several steps fill that folder, the first stands for all in a plain artifact, and any other is not followed.
+// That needs a single step which fills the folder from this repository. A filter stops it in any step, because
+// the folder may have its bases elsewhere in the artifact.
 func resolveArtifactPath(artifacts []generatedArtifact, pathInArtifact string) (string, bool) {
 	for _, artifact := range artifacts {
-		steps := slices.DeleteFunc(slices.Clone(artifact.steps), func(step copyStep) bool {
+		steps := slices.DeleteFunc(slices.Clone(artifact), func(step copyStep) bool {
 			return !step.mayWriteTo(pathInArtifact)
 		})
-		if len(steps) > 1 && !artifact.isPlain {
+		if len(steps) != 1 || !steps[0].isLocal || slices.ContainsFunc(artifact, copyStep.isFiltered) {
 			continue
 		}
 
-		for _, step := range steps {
-			if original, ok := step.pathBeforeCopy(pathInArtifact); ok {
-				return original, true
-			}
+		if original, ok := steps[0].pathBeforeCopy(pathInArtifact); ok {
+			return original, true
 		}
 	}
 	return "", false
+}
+
+// isFiltered reports whether the step leaves out, merges or unpacks files of this repository.
+func (s copyStep) isFiltered() bool {
+	exclude, _ := s.written["exclude"].([]any)
+	strategy := values.StringAt(s.written, "strategy")
+	return s.isLocal && (len(exclude) > 0 || strategy != "" && strategy != "Overwrite")
 }
 
 // mayWriteTo reports whether the step's destination contains a folder of the artifact, or lies in that folder.
@@ -179,43 +195,78 @@ func folderPrefix(dir string) string {
 	return strings.TrimSuffix(path.Join("/", dir), "/") + "/"
 }
 
-// copiedFiles returns the files of this repository that the artifacts may hold, apart from documentation.
-// While their Kustomization is not built, an edit of such a file is not checked.
-func (r *run) copiedFiles(cluster string, artifacts []generatedArtifact) []string {
-	var copied []string
-	for _, artifact := range artifacts {
-		for _, step := range artifact.steps {
-			if !r.isThisRepository(cluster, artifact.generator, step.alias) {
-				continue
-			}
-
-			// The pattern may name files or folders. A malformed pattern copies nothing.
-			from := path.Join(".", step.from)
-			for _, pattern := range []string{from, from + "/**"} {
-				files, _ := doublestar.Glob(r.repository.files, pattern,
-					doublestar.WithFilesOnly(), doublestar.WithNoFollow())
-				copied = append(copied, files...)
-			}
-		}
+// inputsOf returns what decides the content of the artifacts. A change of it is not checked.
+func (r *run) inputsOf(artifacts []generatedArtifact) ArtifactInputs {
+	if len(artifacts) == 0 {
+		return ArtifactInputs{}
 	}
 
-	slices.Sort(copied)
-	return slices.DeleteFunc(slices.Compact(copied), convention.IsHarmless)
+	var files []string
+	var settings []any
+	for _, step := range slices.Concat(artifacts...) {
+		settings = append(settings, step.written, step.source, step.from)
+		files = append(files, r.copiedFiles(step)...)
+	}
+
+	slices.Sort(files)
+	files = slices.DeleteFunc(slices.Compact(files), convention.IsHarmless)
+	return ArtifactInputs{Files: files, Digest: memo.Sum(settings, files)}
 }
 
-// isThisRepository reports whether an alias of a generator names a GitRepository for the checked repository.
-func (r *run) isThisRepository(cluster string, generator map[string]any, alias string) bool {
-	for _, source := range values.MapsAt(generator, "spec", "sources") {
-		if source["alias"] != alias || source["kind"] != "GitRepository" {
+// copiedFiles returns the files of this repository that a step may copy.
+func (r *run) copiedFiles(step copyStep) []string {
+	from := path.Join(".", step.from)
+
+	// Every repository matches "**", so that only counts for a Git source.
+	isConclusive := step.source["kind"] == "GitRepository" || from != "." && !strings.HasPrefix(from, "*")
+	if !step.isLocal || !isConclusive {
+		return nil
+	}
+
+	// The pattern may name files or folders. A malformed pattern copies nothing.
+	var copied []string
+	for _, pattern := range []string{from, path.Join(from, "**")} {
+		files, _ := doublestar.Glob(r.repository.files, pattern, doublestar.WithFilesOnly(), doublestar.WithNoFollow())
+		copied = append(copied, files...)
+	}
+	return copied
+}
+
+// addChartArtifacts sets the ChartArtifact of each HelmRelease that takes its chart from an ExternalArtifact.
+func (r *run) addChartArtifacts() {
+	for i := range r.result.Resources {
+		release := &r.result.Resources[i]
+		ref := values.At(release.Object, "spec", "chartRef")
+		if values.StringAt(ref, "kind") != "ExternalArtifact" {
 			continue
 		}
 
-		name := values.StringAt(source, "name")
-		namespace := cmp.Or(values.StringAt(source, "namespace"), values.StringAt(generator, "metadata", "namespace"))
-		key := objectKey{cluster: cluster, kind: "GitRepository", namespace: namespace, name: name}
-		url := remote.ReadGitRepository(r.objects.find(key)).URL
-
-		return name == remote.Bootstrap || url != "" && r.repository.files.resolver.Is(url)
+		namespace := cmp.Or(values.StringAt(ref, "namespace"), values.StringAt(release.Object, "metadata", "namespace"))
+		release.ChartArtifact = r.inputsOf(r.findArtifacts(release.Cluster, namespace, values.StringAt(ref, "name")))
 	}
-	return false
+}
+
+// findAliasedSource returns the entry of a generator's spec.sources that has an alias, or nil.
+func findAliasedSource(generator map[string]any, alias string) map[string]any {
+	for _, source := range values.MapsAt(generator, "spec", "sources") {
+		if source["alias"] == alias {
+			return source
+		}
+	}
+	return nil
+}
+
+// mayBeThisRepository reports whether a source of a generator may hold the files of the checked repository.
+// As for a Kustomization, a source other than a GitRepository is assumed to be made from them.
+func (r *run) mayBeThisRepository(cluster string, generator, source map[string]any) bool {
+	name := values.StringAt(source, "name")
+	if source["kind"] != "GitRepository" || name == remote.Bootstrap {
+		return source != nil
+	}
+
+	namespace := cmp.Or(values.StringAt(source, "namespace"), values.StringAt(generator, "metadata", "namespace"))
+	key := objectKey{cluster: cluster, kind: "GitRepository", namespace: namespace, name: name}
+	url := remote.ReadGitRepository(r.objects.find(key)).URL
+
+	return url == "" || values.Unknown(url) || !r.repository.files.resolver.IsElsewhere(url)
 }

@@ -32,6 +32,8 @@ type obstacle struct {
 	certain bool
 	// inputs are the files whose content may be the cause.
 	inputs []string
+	// digest changes with anything else that a skipped build is made from. It is zero if that is not known.
+	digest memo.Digest
 
 	// cause groups a skipped build with others in the summary.
 	cause string
@@ -62,14 +64,14 @@ func (r *run) reportObstacle(position Position, buildName string, failure obstac
 	r.result.Suspects[line] = append(r.result.Suspects[line], failure.inputs...)
 
 	if !failure.certain {
-		r.reportSkipped(Skipped{
+		r.reportSkippedPart(Skipped{
 			File:   position.File,
 			Line:   position.Line,
 			Name:   buildName,
 			Reason: failure.reason,
 			Cause:  failure.cause,
 			Remedy: failure.remedy,
-		})
+		}, failure.digest)
 		return
 	}
 

@@ -49,6 +49,8 @@ type Resource struct {
 
 	// Inflation is set for a kustomization file with charts, unless its build cannot be prepared.
 	Inflation *Inflation
+	// ChartArtifact is set for a HelmRelease whose chart an ArtifactGenerator assembles.
+	ChartArtifact ArtifactInputs
 	// Inputs are the files that the build read. The resources of a build share the slice.
 	Inputs []string
 

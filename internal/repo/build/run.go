@@ -298,6 +298,7 @@ func (r *run) completeResult() {
 
 	r.addChartKustomizations()
 	r.dropUnownedDuplicates()
+	r.addChartArtifacts()
 
 	result.SecretVariables = slices.Sorted(maps.Keys(r.objects.secrets))
 	result.Guesses = r.guesses

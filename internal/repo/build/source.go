@@ -11,10 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const (
-	causeFluxSource = "Flux source not available"
-	remedyCopy      = "copy the folder in one step, as in from: \"@repo/apps/web/**\""
-)
+const causeFluxSource = "Flux source not available"
 
 // location is the folder that a Flux Kustomization applies, with the rules by which its source leaves out files.
 type location struct {
@@ -61,15 +58,14 @@ func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (l
 		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore}, nil
 	}
 
-	if copied := r.copiedFiles(cluster, artifacts); len(copied) > 0 {
-		const format = "the copy steps of %s %s/%s do not take folder %q from one folder of this repository"
-		reason := fmt.Sprintf(format, ref.Kind, ref.Namespace, ref.Name, path.Clean(specPath))
-		return location{}, &obstacle{reason: reason, cause: causeFluxSource, remedy: remedyCopy, inputs: copied}
+	format := "folder %[1]q of %[2]s %[3]s/%[4]s is not in this repository"
+	copied := r.inputsOf(artifacts)
+	if len(copied.Files) > 0 {
+		format = "the copy steps of %[2]s %[3]s/%[4]s do not take folder %[1]q whole from one folder of this repository"
 	}
 
-	const format = "folder %q of %s %s/%s is not in this repository"
 	reason := fmt.Sprintf(format, path.Clean(specPath), ref.Kind, ref.Namespace, ref.Name)
-	return location{}, &obstacle{reason: reason, cause: causeFluxSource}
+	return location{}, &obstacle{reason: reason, cause: causeFluxSource, inputs: copied.Files, digest: copied.Digest}
 }
 
 // followIncludes returns the GitRepository that really holds a folder, and the folder's path in it.
