@@ -62,6 +62,12 @@ func TestSiphonWithAnotherDatabaseGetsAdviceThatLeadsToGitLabs(t *testing.T) {
 			core:  "chart: {values: {global: {clickhouse: {main: {database: lake}}}}}",
 			value: sink, wantDatabase: "lake",
 		},
+		{
+			name: "a sink that no Secret can replace",
+			core: `
+chart: {valuesFrom: [{kind: Secret, name: more}], values: {global: {clickhouse: {main: {database: lake}}}}}`,
+			value: sink, wantDatabase: "lake",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -101,7 +107,14 @@ func TestSiphonThatMayHaveGitLabsDatabaseGetsNoWarning(t *testing.T) {
 		},
 		"values in a Secret":  {core: "chart: {valuesFrom: [{kind: Secret, name: more}]}", siphon: otherSource},
 		"a missing ConfigMap": {core: "chart: {valuesFrom: [{kind: ConfigMap, name: more}]}", siphon: otherSource},
-		"no ClickHouse yet":   {core: "clickhouse: null", siphon: "sink: {database: other}"},
+		"a Secret that may set psql.main": {
+			core: "chart: {valuesFrom: [{kind: Secret, name: more}], values: {global: {psql: {database: old}}}}",
+		},
+		"a Secret that may replace the sink": {
+			core:   "chart: {valuesFrom: [{kind: Secret, name: more}]}",
+			siphon: "sink: {database: other}",
+		},
+		"no ClickHouse yet": {core: "clickhouse: null", siphon: "sink: {database: other}"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			core, siphon := gitLab(nil), events(nil)
@@ -202,6 +215,36 @@ func TestPortOfTheOtherProtocolGetsAdviceThatLeadsToAServedPort(t *testing.T) {
 				})
 			}
 		}
+	}
+}
+
+func TestGitLabOnANativePortGetsAdviceThatLeadsToAnHTTPPortAndKeepsTLS(t *testing.T) {
+	advisedURL := regexp.MustCompile(`use (\w+://) with port (\d+)`)
+
+	for wrong, want := range map[string]string{
+		"http://lake:9000":  "http://lake:8123",
+		"http://lake:9440":  "https://lake:8443",
+		"https://lake:9000": "https://lake:8443",
+		"https://lake:9440": "https://lake:8443",
+	} {
+		t.Run(wrong, func(t *testing.T) {
+			core := gitLab(func(c *v2alpha1.GitLabCore) { c.Spec.ClickHouse.URL = wrong })
+
+			warnings := settingWarnings(planFor(t, plan.FileOwner, nil, plan.OfGitLabCore(core)))
+			if len(warnings) != 1 || warnings[0].Field != "spec.clickhouse.url" {
+				t.Fatalf("warnings = %v, want one at spec.clickhouse.url", warnings)
+			}
+			advice := advisedURL.FindStringSubmatch(warnings[0].Remedy)
+			core.Spec.ClickHouse.URL = advice[1] + "lake:" + advice[2]
+
+			fixed := planFor(t, plan.FileOwner, nil, plan.OfGitLabCore(core))
+			if got := valueAt(fixed, "global.clickhouse.main.url"); got != want {
+				t.Errorf("URL after %q = %q, want %q", warnings[0].Remedy, got, want)
+			}
+			if left := settingWarnings(fixed); len(left) > 0 {
+				t.Errorf("warnings after the fix = %v, want none", left)
+			}
+		})
 	}
 }
 

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -129,11 +130,38 @@ func (c clickHouseConnection) otherProtocolWarning(port string) finding.Fault {
 		}
 	}
 
-	message := fmt.Sprintf("ClickHouse serves %s on port %s by default, but this connection uses %s",
-		c.otherProtocol.name, port, c.protocol.name)
 	remedy := fmt.Sprintf("set %s to %s, or to your server's port for %s", edit, wanted, c.protocol.name)
-	fault := chartcheck.Fault(finding.Warning, finding.SettingInvalid, c.portField(), message)
-	return fault.Advise(remedy).WithSource("ClickHouse documentation, Network ports")
+	return wrongProtocolWarning(c.portField(), port, c.otherProtocol, c.protocol).Advise(remedy)
+}
+
+func wrongProtocolWarning(field, port string, served, used clickHouseProtocol) finding.Fault {
+	message := fmt.Sprintf("ClickHouse serves %s on port %s by default, but this connection uses %s",
+		served.name, port, used.name)
+	fault := chartcheck.Fault(finding.Warning, finding.SettingInvalid, field, message)
+	return fault.WithSource("ClickHouse documentation, Network ports")
+}
+
+// gitLabPortWarnings reports a port of the native protocol in the URL at which GitLab reaches ClickHouse over HTTP.
+func gitLabPortWarnings(core values.Effective) []finding.Fault {
+	path := values.Path{"global", "clickhouse", "main", "url"}
+	origin := core.Origin(path)
+	address, err := url.Parse(textIn(core, path))
+	if err != nil || origin.Sensitive || !derive.ClickHouseConfigured(core) {
+		return nil
+	}
+
+	native, http := nativeProtocol(), httpProtocol()
+	port := address.Port()
+	if port != native.plainPort && port != native.tlsPort {
+		return nil
+	}
+
+	scheme, wanted := "http", http.plainPort
+	if address.Scheme == "https" || port == native.tlsPort {
+		scheme, wanted = "https", http.tlsPort
+	}
+	remedy := fmt.Sprintf("use %s:// with port %s, or with your server's port for %s", scheme, wanted, http.name)
+	return []finding.Fault{wrongProtocolWarning(origin.Field, port, native, http).Advise(remedy).At(origin)}
 }
 
 // orbitPortWarnings reports the wrong ports of an Orbit, once for each place that needs an edit.

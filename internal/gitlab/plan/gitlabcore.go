@@ -51,7 +51,8 @@ func (r gitlabCore) spec() any                       { return r.Spec }
 func (gitlabCore) placeholders(Inputs) []placeholder { return nil }
 
 func (r gitlabCore) check(e values.Effective, _ func() map[string]any) []finding.Fault {
-	return append(rules.BackupNeedsToolbox(r.Spec.Upgrade, e), shadowFaults(derive.MainDatabaseShadows(e))...)
+	faults := append(rules.BackupNeedsToolbox(r.Spec.Upgrade, e), shadowFaults(derive.MainDatabaseShadows(e))...)
+	return append(faults, gitLabPortWarnings(e)...)
 }
 
 func (r gitlabCore) running() version.Running { return version.RunningOf(&r.Status) }

@@ -101,7 +101,7 @@ func (d sharedDatabase) warning(field, name, core string, audience Audience) fin
 		Advise("set " + field + " to " + wanted)
 	if field == fieldSourceDatabase {
 		fault = fault.WithFix(finding.Fix{
-			When: "if the Siphon exists, as this field cannot change",
+			When: "if Siphon copies nothing, as this field cannot change",
 			Do:   "delete the Siphon, drop its replication slot, and create it with that database",
 		})
 	}
@@ -116,12 +116,12 @@ func (i Instance) postgreSQLDatabases() []string {
 		return nil
 	}
 
-	mainName := i.psqlSetting("database")
-	if mainName == "" && i.Partial {
+	// Unread values can replace even a name in spec.chart.values, with a more specific key such as psql.main.database.
+	if i.Partial {
 		return nil
 	}
 
-	names := []string{cmp.Or(mainName, v2alpha1.DefaultSourceDatabase)}
+	names := []string{cmp.Or(i.psqlSetting("database"), v2alpha1.DefaultSourceDatabase)}
 	for _, database := range []string{"ci", "sec"} {
 		if name := textIn(i.Effective, values.Path{"global", "psql", database, "database"}); name != "" {
 			names = append(names, name)
@@ -148,12 +148,17 @@ func (i Instance) hasDatabaseURL() bool {
 	})
 }
 
-// clickHouseDatabases returns the name of the instance's database in ClickHouse, if it has one.
+// clickHouseDatabases returns the name of the instance's database in ClickHouse, if it has one that is known.
 func (i Instance) clickHouseDatabases() []string {
 	if !derive.ClickHouseConfigured(i.Effective) {
 		return nil
 	}
-	return []string{textIn(i.Effective, values.Path{"global", "clickhouse", "main", "database"})}
+
+	path := values.Path{"global", "clickhouse", "main", "database"}
+	if i.Partial && i.Origin(path).Kind != values.FreeForm {
+		return nil // Only spec.chart.values is certain to win over the unread values.
+	}
+	return []string{textIn(i.Effective, path)}
 }
 
 // textIn returns a scalar value as text, or "" if there is none.
