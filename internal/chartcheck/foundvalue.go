@@ -39,7 +39,7 @@ func holdsText(value any, text string) bool {
 }
 
 // findDefault returns the path of the chart's default that the problem shows, or nil. That default has the field's
-// value and last keys, and lies in one of the maps around the cause.
+// value and last keys, lies in one of the maps around the cause, and is visible to the object's template.
 func (r Release) findDefault(tools Tools, p objectProblem) values.Path {
 	// The error is ignored, because CheckValues reports a chart that does not load.
 	defaults, _ := tools.Schemas.Defaults(r.Chart)
@@ -49,10 +49,18 @@ func (r Release) findDefault(tools Tools, p objectProblem) values.Path {
 			path := slices.Concat(p.cause[:depth], p.Path[start:])
 			_, isWritten := r.Effective.Lookup(path)
 			text := scalarText(values.At(defaults, path...))
-			if !isWritten && text != "" && text == p.foundText() {
+			if !isWritten && text != "" && text == p.foundText() && isVisibleTo(p.template, path) {
 				return path
 			}
 		}
 	}
 	return nil
+}
+
+// isVisibleTo reports whether a template can read a value. The template "app/charts/worker/templates/hpa.yaml" reads
+// only the globals and the values below "worker".
+func isVisibleTo(template string, path values.Path) bool {
+	chartFolder, _, _ := strings.Cut(template, "/templates/")
+	subcharts := strings.Split(chartFolder, "/charts/")[1:]
+	return slices.Contains(path, "global") || path.Within(subcharts)
 }
