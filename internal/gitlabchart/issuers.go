@@ -36,9 +36,22 @@ func checkTwoIssuers(r *review, certs []certificateRef) []finding.Fault {
 				"so cert-manager creates no certificate for it",
 			remedy: remedy,
 		})
+		if kind == "Gateway" && len(switches) > 0 {
+			fault = fault.WithNote(plainListenerNote(r))
+		}
 		faults = append(faults, fault.WithSource("cert-manager, certificate-shim/sync.go"))
 	}
 	return faults
+}
+
+// plainListenerNote returns a note if the chart's Gateway listens on port 80 only for the chart's Issuer, or else "".
+func plainListenerNote(r *review) string {
+	const redirect = "global.gatewayApi.httpToHttpsRedirect"
+	if r.Settings.Value(redirect) != false {
+		return ""
+	}
+	return "without the chart's Issuer the Gateway has no listener on port 80, " +
+		"so a ClusterIssuer that uses HTTP-01 also needs " + redirect + ": true"
 }
 
 // findOwnersWithTwoIssuers returns the objects of a kind that need a certificate and have both annotations.

@@ -172,7 +172,7 @@ func setValue(tree map[string]any, keys []string, value any) {
 	tree[keys[len(keys)-1]] = value
 }
 
-var advisedSwitch = regexp.MustCompile(`^set (\S+\.enabled) to true`)
+var advisedSwitch = regexp.MustCompile(`(?:^|Ingresses, )set (\S+\.enabled) to true`)
 
 // advisedSwitches returns the switches that the product tells the user to turn on for some settings.
 func (b *switchBench) advisedSwitches(changed ...changedSetting) []string {
@@ -181,7 +181,7 @@ func (b *switchBench) advisedSwitches(changed ...changedSetting) []string {
 
 	var switches []string
 	for _, fault := range gitlabchart.Check(gitlabchart.Input{Current: revision}, gitlabchart.OfValues) {
-		if match := advisedSwitch.FindStringSubmatch(fault.Remedy); match != nil {
+		if match := advisedSwitch.FindStringSubmatch(fault.RemedyText()); match != nil {
 			switches = append(switches, match[1])
 		}
 	}

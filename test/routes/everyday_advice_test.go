@@ -14,6 +14,9 @@ func TestAnEverydayMistakeGetsOneWarningWhoseAdviceWorks(t *testing.T) {
 	const (
 		ldap = `global: {appConfig: {ldap: {servers: {main: {base: dc=example, uid: uid}}}}}`
 		smtp = `global: {smtp: {enabled: true, user_name: git, starttls_auto: true, password: {secret: mail}}}`
+
+		mailbox = `
+global: {appConfig: {incomingEmail: {enabled: true, address: "git+%{key}@example.com", password: {secret: mail}}}}`
 	)
 
 	tests := []struct {
@@ -28,18 +31,49 @@ func TestAnEverydayMistakeGetsOneWarningWhoseAdviceWorks(t *testing.T) {
 			name:       "a URL as the host of LDAP",
 			baseValues: ldap,
 			mistake:    `global: {appConfig: {ldap: {servers: {main: {host: "ldaps://reader:Hunter2@ad"}}}}}`,
-			wantAdvice: "write only the host, and set port and encryption beside it",
+			wantAdvice: "set port beside it; in place of ldaps://, set encryption: simple_tls, usually with port 636",
 			corrected: `
 global: {appConfig: {ldap: {servers: {main: {host: ad, port: 636, encryption: simple_tls}}}}}`,
-			wantRendered: "host: ad\n",
+			wantRendered: "encryption: simple_tls\n",
 		},
 		{
 			name:         "a port in the address of SMTP",
 			baseValues:   smtp,
 			mistake:      `global: {smtp: {address: "mail:587"}}`,
-			wantAdvice:   "write only the host, and set port and tls beside it",
-			corrected:    `global: {smtp: {address: mail, port: 587, tls: false}}`,
+			wantAdvice:   "write only the host, and set port beside it (",
+			corrected:    `global: {smtp: {address: mail, port: 587}}`,
 			wantRendered: "address: \"mail\",\n  port: 587,",
+		},
+		{
+			name:         "a URL with TLS as the address of SMTP",
+			baseValues:   smtp,
+			mistake:      `global: {smtp: {address: "smtps://mail"}}`,
+			wantAdvice:   "in place of smtps://, set tls: true and starttls_auto: false, usually with port 465",
+			corrected:    `global: {smtp: {address: mail, port: 465, tls: true, starttls_auto: false}}`,
+			wantRendered: "tls: true,",
+		},
+		{
+			name:         "a URL with TLS as the host of a mailbox",
+			baseValues:   mailbox,
+			mistake:      `global: {appConfig: {incomingEmail: {host: "imaps://mail"}}}`,
+			wantAdvice:   "in place of imaps://, set ssl: true and startTls: false, usually with port 993",
+			corrected:    `global: {appConfig: {incomingEmail: {host: mail, port: 993, ssl: true, startTls: false}}}`,
+			wantRendered: ":ssl: true\n",
+		},
+		{
+			name:         "a URL as a component's host of the registry",
+			mistake:      `gitlab: {webservice: {registry: {host: "https://images.example.net"}}}`,
+			wantAdvice:   "write only the host",
+			corrected:    `gitlab: {webservice: {registry: {host: images.example.net}}}`,
+			wantRendered: "host: images.example.net\n",
+		},
+		{
+			name:         "a port in the host of a replica",
+			baseValues:   `postgresql: {install: false}`,
+			mistake:      `global: {psql: {load_balancing: {hosts: ["replica:5432"]}}}`,
+			wantAdvice:   "write only the host, and serve the replica on the primary's port",
+			corrected:    `global: {psql: {load_balancing: {hosts: [replica]}}}`,
+			wantRendered: "- replica\n",
 		},
 		{
 			name:         "a URL as the host of Gitaly",
@@ -157,6 +191,27 @@ gatewayApiResources: {class: {name: envoy}}`
 	})
 }
 
+func TestTheAdviceOnTwoIssuersKeepsTheGatewaysPortForHTTP01(t *testing.T) {
+	const noRedirect = `
+certmanager-issuer: {email: admin@example.com},
+global: {gatewayApi: {enabled: true, configureCertmanager: true, httpToHttpsRedirect: false}},
+gatewayApiResources: {class: {name: envoy}, gateway: {annotations: {cert-manager.io/cluster-issuer: company}}}`
+
+	reviewer := asWebhook(newReviewer(t, publishedCharts(t)))
+	spec := []string{backupStorage, chartValues(noRedirect)}
+	mistaken := reviewCreate(t, reviewer, gitLabCore(t, "10.3.0", spec...))
+	warning := []finding.Fault{findingWithText(t, mistaken, "beside this ClusterIssuer")}
+
+	spec = append(spec,
+		withChartValue(advisedPath(warning, "set"), "false"),
+		withChartValue(advisedPath(warning, "HTTP-01 also needs"), "true"),
+	)
+	corrected := reviewCreate(t, reviewer, gitLabCore(t, "10.3.0", spec...))
+
+	expectOnGateway(t, corrected, `{.spec.listeners[?(@.port==80)].protocol}`, "HTTP")
+	expectNoFindingText(t, corrected.Verdict.Faults, "ClusterIssuer")
+}
+
 func TestTheAdviceOnASharedBucketSeparatesTheDataAndAsksForACopyFirst(t *testing.T) {
 	const shared = `global: {appConfig: {
   artifacts: {bucket: acme}, lfs: {bucket: acme}, uploads: {bucket: acme},
@@ -189,23 +244,83 @@ func TestTheAdviceOnASharedBucketSeparatesTheDataAndAsksForACopyFirst(t *testing
 	})
 }
 
-func TestTheAdviceOnAnAllowListWithoutIngressesBringsItIntoTheIngress(t *testing.T) {
+func TestTheAdviceOnAnAllowListBesideTheGatewayLeavesNoOpenRoute(t *testing.T) {
+	const (
+		allowList  = "{allow: 10.0.0.0/8}"
+		gatewayOff = "turn off enabled, installEnvoy and configureCertmanager in global.gatewayApi"
+		turnedOff  = `global: {gatewayApi: {enabled: false, installEnvoy: false, configureCertmanager: false}}`
+	)
+	ofWebservice := withChartValue("gitlab.webservice.ingress.annotations", allowList)
+
+	tests := []struct {
+		name      string
+		mistake   []string
+		wantField string
+		wantText  string
+	}{
+		{
+			name:      "a component's list",
+			mistake:   []string{ofWebservice},
+			wantField: "gitlab.webservice.ingress",
+			wantText:  `"annotations" has no effect`,
+		},
+		{
+			name:      "a global list",
+			mistake:   []string{withChartValue("global.ingress.annotations", allowList)},
+			wantField: "global.ingress",
+			wantText:  `"annotations" has no effect`,
+		},
+		{
+			name:      "a component's list beside a leftover class",
+			mistake:   []string{ofWebservice, withChartValue("global.ingress.class", "nginx")},
+			wantField: "global.ingress",
+			wantText:  "gitlab.webservice.ingress has no effect either",
+		},
+	}
+	gateways := []struct {
+		name, before, advice, after string
+	}{
+		{name: "chart", before: chartGateway, advice: gatewayOff, after: chartValues(turnedOff)},
+		{name: "shared", before: sharedGateway, advice: "remove spec.networking.gateway", after: "chart: {}"},
+	}
+
 	reviewer := asWebhook(newReviewer(t, publishedCharts(t)))
-	allowList := withChartValue("gitlab.webservice.ingress.annotations", "{allow: 10.0.0.0/8}")
-	spec := []string{sharedGateway, backupStorage, allowList}
+	for _, gateway := range gateways {
+		for _, tt := range tests {
+			t.Run(gateway.name+"/"+tt.name, func(t *testing.T) {
+				spec := func(more ...string) []string {
+					return slices.Concat([]string{backupStorage, sshLoadBalancer}, tt.mistake, more)
+				}
+				stored := runningCore(t, "10.3.0", spec(gateway.before)...)
+				update := func(more ...string) admit.Review {
+					return reviewUpdate(t, reviewer, stored, gitLabCore(t, "10.3.0", spec(more...)...))
+				}
 
-	mistaken := reviewCreate(t, reviewer, gitLabCore(t, "10.3.0", spec...))
-	warning := onlyFinding(t, mistaken, finding.SettingInvalid)
-	expectMessage(t, []finding.Fault{warning}, "never applies to the Gateway's routes")
+				mistaken := reviewCreate(t, reviewer, gitLabCore(t, "10.3.0", spec(gateway.before)...))
+				warning := onlyFinding(t, mistaken, finding.SettingInvalid)
+				if want := "spec.chart.values." + tt.wantField; warning.Field != want {
+					t.Errorf("the warning is at %s, want %s", warning.Field, want)
+				}
+				for _, text := range []string{tt.wantText, "never applies to the Gateway's routes", gateway.advice} {
+					expectMessage(t, []finding.Fault{warning}, text)
+				}
 
-	path := advisedPath([]finding.Fault{warning}, "set")
-	for value, wantAllowed := range map[string]bool{"true": true, "false": false} {
-		corrected := reviewCreate(t, reviewer, gitLabCore(t, "10.3.0", append(spec, withChartValue(path, value))...))
+				kept := update(gateway.before, withChartValue("global.ingress.enabled", "false"))
+				expectAdmitted(t, kept)
+				expectFindings(t, withCode(kept.Verdict.Faults, finding.SettingInvalid))
 
-		expectFindings(t, withCode(corrected.Verdict.Faults, finding.SettingInvalid))
-		allowed := renderedField(t, corrected, "Ingress", "{.metadata.annotations.allow}")
-		if slices.Contains(allowed, "10.0.0.0/8") != wantAllowed {
-			t.Errorf("with %s: %s, the Ingresses allow %q", path, value, allowed)
+				expectAdmitted(t, update(gateway.before, nginxIngress)) // DNS moves while both serve GitLab.
+				moved := update(gateway.after, nginxIngress)
+				expectAdmitted(t, moved)
+				expectFindings(t, withCode(moved.Verdict.Faults, finding.SettingInvalid))
+				if open := renderedField(t, moved, "HTTPRoute", "{.metadata.name}"); len(open) > 0 {
+					t.Errorf("the HTTPRoutes %q still bypass the allow-list", open)
+				}
+				allowed := renderedField(t, moved, "Ingress", "{.metadata.annotations.allow}")
+				if !slices.Contains(allowed, "10.0.0.0/8") {
+					t.Errorf("the Ingresses allow %q, want 10.0.0.0/8", allowed)
+				}
+			})
 		}
 	}
 }

@@ -29,15 +29,23 @@ type hostValue struct {
 	isUsed func(section setting) bool
 	// allowsPort marks a host that only becomes a part of URLs, where a port behind it works.
 	allowsPort bool
-	// rest says where the other parts of a URL belong.
-	rest   string
+	// rest says what to do with the other parts of a URL.
+	rest string
+	// tls optionally keeps the encryption that a scheme asks for.
+	tls    tlsScheme
 	source string
+}
+
+// tlsScheme is the scheme of a URL that asks for TLS, with the settings that take its place.
+type tlsScheme struct {
+	prefix   string
+	settings string
 }
 
 // hostRules report a URL or a port in place of a host, such as "ldaps://ad.example.com". The findings never repeat
 // the value, because a URL can hold a password.
 //
-// The hosts of databases and the names in global.hosts are left out, because they get the error HostInvalid.
+// The main hosts of databases and the names in global.hosts are left out, because they get the error HostInvalid.
 func hostRules() []rule {
 	hosts := hostValues()
 
@@ -48,7 +56,8 @@ func hostRules() []rule {
 			severity:   finding.Warning,
 			violatedBy: host.isInvalid,
 			problem:    "is used as a host name, so an address with a scheme, port or path reaches no server",
-			remedy:     "write only the host, and set " + host.rest,
+			remedy:     host.remedy(host.tls.prefix != ""),
+			hint:       host.hint,
 			source:     host.source,
 		}
 	}
@@ -62,52 +71,90 @@ func hostValues() []hostValue {
 		gitalySource    = "chart, _gitaly.tpl"
 		registrySource  = "chart, _registry.tpl"
 		workhorseSource = "chart, _workhorse.tpl"
+		replicaSource   = "GitLab, load_balancing/load_balancer.rb"
+
+		replicaPort = "serve the replica on the primary's port"
 	)
+	ldaps := tlsScheme{prefix: "ldaps://", settings: "encryption: simple_tls, usually with port 636"}
+	smtps := tlsScheme{prefix: "smtps://", settings: "tls: true and starttls_auto: false, usually with port 465"}
+	imaps := tlsScheme{prefix: "imaps://", settings: "ssl: true and startTls: false, usually with port 993"}
+
 	return []hostValue{
 		{
 			path:   ldapServerPath + ".host",
 			isUsed: lacksKey("hosts"),
-			rest:   "port and encryption beside it",
+			rest:   "set port beside it",
+			tls:    ldaps,
 			source: ldapSource,
 		},
 		{
 			path:   ldapServerPath + ".hosts.*.0", // Each item is a pair of host and port.
-			rest:   "the port as the second item, and the server's encryption",
+			rest:   "set the port as the second item",
+			tls:    ldaps,
 			source: ldapSource,
 		},
-		{path: smtpPrefix + "address", isUsed: isEnabled, rest: "port and tls beside it", source: smtpLibrarySource},
+		{
+			path:   smtpPrefix + "address",
+			isUsed: isEnabled,
+			rest:   "set port beside it",
+			tls:    smtps,
+			source: smtpLibrarySource,
+		},
 		{
 			path:   "global.appConfig.incomingEmail.host",
 			isUsed: usesIMAP,
-			rest:   "port and ssl beside it",
+			rest:   "set port beside it",
+			tls:    imaps,
 			source: mailboxSource,
 		},
 		{
 			path:   "global.appConfig.serviceDeskEmail.host",
 			isUsed: usesIMAP,
-			rest:   "port and ssl beside it",
+			rest:   "set port beside it",
+			tls:    imaps,
 			source: mailboxSource,
 		},
+		{path: "global.psql.load_balancing.hosts.*", rest: replicaPort, source: replicaSource},
+		{path: "global.psql.*.load_balancing.hosts.*", rest: replicaPort, source: replicaSource},
 		{
 			path:   "global.gitaly.host",
 			isUsed: lacksKey("address"),
-			rest:   "port and tls.enabled beside it",
+			rest:   "set port and tls.enabled beside it",
 			source: gitalySource,
 		},
 		{
 			path:   "global.gitaly.external.*.hostname",
 			isUsed: lacksKey("address"),
-			rest:   "port and tlsEnabled beside it",
+			rest:   "set port and tlsEnabled beside it",
 			source: gitalySource,
 		},
-		{path: "global.registry.api.host", rest: "port and protocol beside it", source: registrySource},
-		{path: "gitlab.*.registry.api.host", rest: "port and protocol beside it", source: registrySource},
-		{path: "global.workhorse.host", rest: "port beside it", source: workhorseSource},
-		{path: "gitlab.*.workhorse.host", rest: "port beside it", source: workhorseSource},
-		{path: "global.hosts.ssh", rest: "the port in global.shell.port", source: "GitLab, config/gitlab.yml.example"},
-		{path: "global.registry.host", allowsPort: true, rest: "port beside it", source: registrySource},
-		{path: "global.pages.host", allowsPort: true, rest: "port and https beside it", source: "chart, _pages.tpl"},
+		{path: "global.registry.api.host", rest: "set port and protocol beside it", source: registrySource},
+		{path: "gitlab.*.registry.api.host", rest: "set port and protocol beside it", source: registrySource},
+		{path: "global.workhorse.host", rest: "set port beside it", source: workhorseSource},
+		{path: "gitlab.*.workhorse.host", rest: "set port beside it", source: workhorseSource},
+		{path: "global.hosts.ssh", rest: "set global.shell.port", source: "GitLab, config/gitlab.yml.example"},
+		{path: "global.registry.host", allowsPort: true, rest: "set port beside it", source: registrySource},
+		{path: "gitlab.*.registry.host", allowsPort: true, rest: "set port beside it", source: registrySource},
+		{
+			path:       "global.pages.host",
+			allowsPort: true,
+			rest:       "set port and https beside it",
+			source:     "chart, _pages.tpl",
+		},
 	}
+}
+
+func (h hostValue) remedy(withTLS bool) string {
+	remedy := "write only the host, and " + h.rest
+	if withTLS {
+		remedy += "; in place of " + h.tls.prefix + ", set " + h.tls.settings
+	}
+	return remedy
+}
+
+// hint names the settings of TLS only if the scheme asks for TLS. Other rules match the encryption to the port.
+func (h hostValue) hint(host setting) string {
+	return h.remedy(h.tls.prefix != "" && strings.HasPrefix(strings.ToLower(host.text()), h.tls.prefix))
 }
 
 func (h hostValue) isInvalid(host setting) bool {

@@ -244,6 +244,27 @@ var mistakes = []mistake{
 		want:      "warning host",
 	},
 	{
+		name:      "host/URL of the registry for Sidekiq, not its port",
+		context:   inSidekiq,
+		wrong:     "registry: {host: 'https://a'}",
+		corrected: "registry: {host: 'a:5050'}",
+		want:      "warning host",
+	},
+	{
+		name:      "host/port of a replica",
+		context:   "global: {psql: {load_balancing: {hosts: [%s]}}}",
+		wrong:     "'a:5432'",
+		corrected: "a",
+		want:      "warning hosts[0]",
+	},
+	{
+		name:      "host/port of a replica of one database",
+		context:   "global: {psql: {main: {load_balancing: {hosts: [%s]}}}}",
+		wrong:     "'a:5432'",
+		corrected: "a",
+		want:      "warning hosts[0]",
+	},
+	{
 		name:      "host/URL of Pages",
 		context:   inGlobal,
 		wrong:     "pages: {host: 'https://a'}",

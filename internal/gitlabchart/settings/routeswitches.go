@@ -1,9 +1,11 @@
 package settings
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // routeKind is a kind of route that each component configures in a map of its own, but that a global switch turns on.
@@ -38,11 +40,33 @@ func routeKinds() []routeKind {
 	}
 }
 
-// check returns the warning for the first component that configures a route while the global switch is left off.
-func (k routeKind) check(root setting, isUnknown func([]string) bool) (finding.Fault, bool) {
+// addWarning returns the warnings with one for the kind's global switch, if a component needs that switch.
+// A warning that the switch already has stays at its place, because released ignores name that place.
+func (k routeKind) addWarning(faults []finding.Fault, root setting, isUnknown func([]string) bool) []finding.Fault {
 	globalSwitch := root.get(k.switchPath)
-	if !isLeftOff(globalSwitch) {
-		return finding.Fault{}, false
+	digest := finding.Digest(globalSwitch.effectivePath().String())
+	i := slices.IndexFunc(faults, func(fault finding.Fault) bool { return fault.Value == digest })
+
+	unused, found := k.findUnusedRoute(root, isUnknown)
+	switch {
+	case found && i >= 0:
+		faults[i] = faults[i].WithNote(unused.parent().effectivePath().String() + " has no effect either")
+	case found:
+		i = len(faults)
+		faults = append(faults, reportUnusedSetting(unused, globalSwitch, k.subject+" are").WithSource(k.source))
+	}
+
+	gatewayAPI := root.get("global.gatewayApi")
+	if i >= 0 && k.key == "ingress" && isEnabled(gatewayAPI) {
+		faults[i] = adviseBesideGateway(faults[i], globalSwitch, gatewayAPI)
+	}
+	return faults
+}
+
+// findUnusedRoute returns a setting of the first component that configures a route while the global switch is left off.
+func (k routeKind) findUnusedRoute(root setting, isUnknown func([]string) bool) (setting, bool) {
+	if !isLeftOff(root.get(k.switchPath)) {
+		return setting{}, false
 	}
 
 	for _, component := range append(root.child("gitlab").children(), root.child("registry")) {
@@ -57,20 +81,33 @@ func (k routeKind) check(root setting, isUnknown func([]string) bool) (finding.F
 		overrides := component.glob([]string{"deployments", "*", k.key})
 		unused, found := k.findUnusedSetting(append([]setting{section}, overrides...))
 		if found && !isUnknown([]string{k.switchPath, ownSwitch.dottedPath()}) {
-			return k.report(unused, globalSwitch), true
+			return unused, true
 		}
 	}
-	return finding.Fault{}, false
+	return setting{}, false
 }
 
-func (k routeKind) report(unused, globalSwitch setting) finding.Fault {
-	fault := reportUnusedSetting(unused, globalSwitch, k.subject+" are")
-
-	// An allow-list on an Ingress does not restrict the traffic that arrives through the Gateway.
-	if k.key == "ingress" && isEnabled(unused.fromRoot("global.gatewayApi")) {
-		fault.Message += ", and it never applies to the Gateway's routes"
+// adviseBesideGateway replaces the advice to turn Ingresses on. With that switch alone the Gateway would still serve
+// GitLab, and an allow-list on an Ingress does not restrict the traffic that arrives through the Gateway.
+func adviseBesideGateway(fault finding.Fault, ingressSwitch, gatewayAPI setting) finding.Fault {
+	gatewayOff := "turn off enabled, installEnvoy and configureCertmanager in " + gatewayAPI.effectivePath().String()
+	if enabled := gatewayAPI.child(switchKey); enabled.origin().Kind == values.Derived && enabled.hasUserField() {
+		gatewayOff = "remove " + enabled.origin().Field
 	}
-	return fault.WithSource(k.source)
+
+	switchPath := ingressSwitch.effectivePath().String()
+	fault.Message += ", and it never applies to the Gateway's routes"
+	return fault.WithoutFixes().WithFix(
+		finding.Fix{
+			When: "to keep the Gateway",
+			Do: "configure any allow-list or other restriction there, such as in Envoy Gateway's SecurityPolicy, " +
+				"and then set " + switchPath + " to false",
+		},
+		finding.Fix{
+			When: "to move to Ingresses",
+			Do:   fmt.Sprintf("set %s to true, point DNS to their address, and then %s", switchPath, gatewayOff),
+		},
+	)
 }
 
 // findUnusedSetting returns the first entry of the maps that the user has configured, and that only a route reads.

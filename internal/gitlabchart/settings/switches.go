@@ -28,11 +28,7 @@ func (r Release) CheckSwitches(isUnknown func(dottedPaths []string) bool) []find
 	}
 
 	for _, kind := range routeKinds() {
-		fault, found := kind.check(r.root(), isUnknown)
-		hasSameSwitch := func(other finding.Fault) bool { return other.Value == fault.Value }
-		if found && !slices.ContainsFunc(faults, hasSameSwitch) {
-			faults = append(faults, fault)
-		}
+		faults = kind.addWarning(faults, r.root(), isUnknown)
 	}
 	return faults
 }
