@@ -157,9 +157,19 @@ func resolveArtifactPath(artifacts []generatedArtifact, pathInArtifact string) (
 
 // isFiltered reports whether the step leaves out, merges or unpacks files of this repository.
 func (s copyStep) isFiltered() bool {
-	exclude, _ := s.written["exclude"].([]any)
+	if !s.isLocal {
+		return false
+	}
+
+	// A pattern such as "**/*.md" leaves out no manifest.
+	for _, pattern := range values.All[string](s.written["exclude"], nil) {
+		if !convention.IsHarmless(path.Base(pattern)) {
+			return true
+		}
+	}
+
 	strategy := values.StringAt(s.written, "strategy")
-	return s.isLocal && (len(exclude) > 0 || strategy != "" && strategy != "Overwrite")
+	return strategy != "" && strategy != "Overwrite"
 }
 
 // mayWriteTo reports whether the step's destination contains a folder of the artifact, or lies in that folder.
