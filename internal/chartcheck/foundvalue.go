@@ -44,7 +44,7 @@ func (r Release) findDefault(tools Tools, p objectProblem) values.Path {
 	// The error is ignored, because CheckValues reports a chart that does not load.
 	defaults, _ := tools.Schemas.Defaults(r.Chart)
 
-	for depth := len(p.cause) - 1; depth >= 0; depth-- {
+	for depth := range slices.Backward(p.cause) {
 		for start := range p.Path {
 			path := slices.Concat(p.cause[:depth], p.Path[start:])
 			_, isWritten := r.Effective.Lookup(path)

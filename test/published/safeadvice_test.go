@@ -162,10 +162,12 @@ func writeChartWithRemovedKeys(t *testing.T, seed uint64, keys []string) string 
 	}
 
 	random := rand.New(rand.NewPCG(seed, 0))
-	template := "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: app}\ndata:\n  address: {{ .Values.mail.address }}\n"
-	for _, key := range keys {
-		template += strings.ReplaceAll(uses[random.IntN(len(uses))], "KEY", key) + "\n"
+	lines := make([]string, len(keys))
+	for i, key := range keys {
+		lines[i] = strings.ReplaceAll(uses[random.IntN(len(uses))], "KEY", key) + "\n"
 	}
+	const head = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: app}\ndata:\n  address: {{ .Values.mail.address }}\n"
+	template := head + strings.Join(lines, "")
 
 	folder := t.TempDir()
 	writeFile(t, folder, chartutil.ChartfileName, []byte("{apiVersion: v2, name: app, version: 1.0.0}"))

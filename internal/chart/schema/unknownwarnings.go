@@ -81,7 +81,8 @@ func (s *unknownFinder) reportNullWithoutEffect(path values.Path) {
 func (s *unknownFinder) newWarningWithoutSuggestion(path values.Path, message string) finding.Fault {
 	warning := s.newWarning(finding.UnknownValue, path, message, "")
 	if place := s.findWithheldPlace(path); place != nil {
-		warning = warning.WithNote("the chart reads such a map at " + place.String() + ", but not for this section alone")
+		note := "the chart reads such a map at " + place.String() + ", but not for this section alone"
+		warning = warning.WithNote(note)
 	}
 
 	mapPath, key := splitPath(path)

@@ -248,7 +248,9 @@ func (u *fileUses) isReadByChart(folder, file string) bool {
 	}
 
 	patterns := u.patternCache.Get(folder, func() []string {
-		return slices.Concat(literalGlobs(templates), formattedNames(templates), u.filesNamedByValues(folder, templates))
+		namedByValues := u.filesNamedByValues(folder, templates)
+
+		return slices.Concat(literalGlobs(templates), formattedNames(templates), namedByValues)
 	})
 
 	return slices.ContainsFunc(patterns, func(pattern string) bool { return matchesHelmGlob(pattern, file) })
@@ -271,9 +273,11 @@ var literalGlob = regexp.MustCompile(
 
 // literalGlobs returns the patterns that templates pass to .Files.Glob in quotes.
 func literalGlobs(templates []byte) []string {
-	var patterns []string
-	for _, call := range literalGlob.FindAllStringSubmatch(string(templates), -1) {
-		patterns = append(patterns, cmp.Or(call[1], call[2]))
+	calls := literalGlob.FindAllStringSubmatch(string(templates), -1)
+
+	patterns := make([]string, len(calls))
+	for i, call := range calls {
+		patterns[i] = cmp.Or(call[1], call[2])
 	}
 
 	return patterns
@@ -291,9 +295,11 @@ var (
 
 // formattedNames returns a pattern for each name or pattern that templates compute with printf and pass to .Files.
 func formattedNames(templates []byte) []string {
-	var patterns []string
-	for _, call := range formattedName.FindAllStringSubmatch(string(templates), -1) {
-		patterns = append(patterns, formatVerb.ReplaceAllString(cmp.Or(call[1], call[2]), "*"))
+	calls := formattedName.FindAllStringSubmatch(string(templates), -1)
+
+	patterns := make([]string, len(calls))
+	for i, call := range calls {
+		patterns[i] = formatVerb.ReplaceAllString(cmp.Or(call[1], call[2]), "*")
 	}
 
 	return patterns

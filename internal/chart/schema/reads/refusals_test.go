@@ -22,8 +22,16 @@ func TestAKeyIsRefusedOnlyIfSettingItIsEnoughToFail(t *testing.T) {
 		{name: "with another key in parentheses", template: `{{ if (and .Values.sub.key .Values.b) }}` + fail},
 		{name: "in a nested and", template: `{{ if and .Values.sub (and .Values.sub.key .Values.b) }}` + fail},
 		{name: "without another key", template: `{{ if .Values.b }}{{ else if .Values.sub.key }}` + fail},
-		{name: "after an else", template: `{{ if .Values.b }}{{ else }}{{ end }}{{ if .Values.sub.key }}` + fail, want: true},
-		{name: "with its subchart's condition", template: `{{ if and .Values.subs.on .Values.sub.key }}` + fail, want: true},
+		{
+			name:     "after an else",
+			template: `{{ if .Values.b }}{{ else }}{{ end }}{{ if .Values.sub.key }}` + fail,
+			want:     true,
+		},
+		{
+			name:     "with its subchart's condition",
+			template: `{{ if and .Values.subs.on .Values.sub.key }}` + fail,
+			want:     true,
+		},
 		{name: "with another key of its subchart", template: `{{ if and .Values.sub.b .Values.sub.key }}` + fail},
 		{name: "by a message", template: message + report, want: true},
 		{
