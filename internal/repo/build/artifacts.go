@@ -157,19 +157,29 @@ func resolveArtifactPath(artifacts []generatedArtifact, pathInArtifact string) (
 
 // isFiltered reports whether the step leaves out, merges or unpacks files of this repository.
 func (s copyStep) isFiltered() bool {
-	if !s.isLocal {
-		return false
-	}
-
 	// A pattern such as "**/*.md" leaves out no manifest.
-	for _, pattern := range values.All[string](s.written["exclude"], nil) {
-		if !convention.IsHarmless(path.Base(pattern)) {
+	for _, name := range excludedNames(s) {
+		if !convention.IsHarmless(name) {
 			return true
 		}
 	}
 
 	strategy := values.StringAt(s.written, "strategy")
-	return strategy != "" && strategy != "Overwrite"
+	return s.isLocal && strategy != "" && strategy != "Overwrite"
+}
+
+// excludedNames returns the last part of each pattern with which the steps leave out files of this repository.
+func excludedNames(steps ...copyStep) []string {
+	var names []string
+	for _, step := range steps {
+		if !step.isLocal {
+			continue
+		}
+		for _, pattern := range values.All[string](step.written["exclude"], nil) {
+			names = append(names, path.Base(pattern))
+		}
+	}
+	return names
 }
 
 // mayWriteTo reports whether the step's destination contains a folder of the artifact, or lies in that folder.

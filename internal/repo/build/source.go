@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -20,6 +21,8 @@ type location struct {
 	ignore remote.Filter
 	// hasGitRepository is true if the manifest of the GitRepository was found, so that ignore is complete.
 	hasGitRepository bool
+	// uncopied has one line for each name that an ArtifactGenerator excludes, such as "*.md".
+	uncopied string
 }
 
 // resolveSource finds the folder that spec.sourceRef and spec.path of a Flux Kustomization refer to.
@@ -55,7 +58,8 @@ func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (l
 	// Every repository has a top folder, so that only counts for the source from which Flux was installed.
 	isConclusive := dir != "." || ref.Name == remote.Bootstrap
 	if isPathKnown && exists && isConclusive {
-		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore}, nil
+		uncopied := strings.Join(excludedNames(slices.Concat(artifacts...)...), "\n")
+		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore, uncopied: uncopied}, nil
 	}
 
 	format := "folder %[1]q of %[2]s %[3]s/%[4]s is not in this repository"

@@ -5,7 +5,11 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
+	"github.com/bmatcuk/doublestar/v4"
+
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -24,6 +28,7 @@ func (r *run) checkFluxRestrictions(build folderBuild, source location, kustomiz
 
 	r.reportHelmCharts(build, kustomization)
 	r.skipKSOPS(build)
+	r.skipUncopiedInput(build, source, kustomization)
 
 	// The exact content of an OCI artifact or a bucket is not known.
 	if kustomization.Spec.SourceRef.Kind != "GitRepository" {
@@ -35,6 +40,32 @@ func (r *run) checkFluxRestrictions(build folderBuild, source location, kustomiz
 		r.reportStrayFiles(build.folders[0], kustomization)
 	}
 	r.reportExcludedInput(build, source, kustomization)
+}
+
+// skipUncopiedInput counts a build as not checked if it needs a file that a copy step may exclude, as when a
+// configMapGenerator reads help.md.
+func (r *run) skipUncopiedInput(build folderBuild, source location, kustomization *fluxKustomization) {
+	if source.uncopied == "" {
+		return
+	}
+
+	for name := range strings.SplitSeq(source.uncopied, "\n") {
+		// The name may also be that of a folder.
+		needed := slices.IndexFunc(build.inputs, func(file string) bool {
+			return doublestar.MatchUnvalidated(path.Join("**", name, "**"), file)
+		})
+		if needed < 0 {
+			continue
+		}
+
+		r.reportObstacle(kustomization.position("spec", "path"), kustomization.name(), obstacle{
+			reason: fmt.Sprintf("the build needs %q, which a copy step may exclude from the source", build.inputs[needed]),
+			cause:  causeFluxSource,
+			inputs: build.inputs,
+			digest: memo.Sum(source.uncopied, build.inputs),
+		})
+		return
+	}
 }
 
 // reportHelmCharts reports each kustomization file with charts, which Flux never renders.
