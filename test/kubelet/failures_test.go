@@ -27,7 +27,7 @@ func TestFailures(t *testing.T) {
 		steps []step
 	}{
 		{name: "pods", steps: []step{failFirstMigrations, failReadinessProbe, evictSidekiq}},
-		{name: "upgrade", steps: []step{install, evictBackup, exceedMigrationsDeadline}},
+		{name: "upgrade", steps: []step{installWithShortDeadline, evictBackup, exceedMigrationsDeadline}},
 		{name: "postponed", steps: []step{install, fixBackupWhileValuesArePostponed}},
 		{name: "secrets", steps: []step{install, mountMissingSecret, removeMountedKey}},
 		{name: "kept", steps: []step{install, mountMissingConfigMap, restartKeptPods, upgradeWithKeptPods}},

@@ -29,6 +29,16 @@ func evictBackup(gitlab instance) {
 	gitlab.Expect(volume).To(MatchRegexp("persistentVolumeClaim|volumeClaimTemplate"))
 }
 
+// installWithShortDeadline brings up an instance whose migrations may not hang for the default hour.
+// The other scenarios keep that default, because a pod's wait for a missing Secret counts against its deadline.
+func installWithShortDeadline(gitlab instance) {
+	gitlab.create(oldVersion, manifestEdit{
+		from: "  migrations:\n",
+		to:   "  migrations:\n          activeDeadlineSeconds: 150\n",
+	})
+	gitlab.awaitReady(oldVersion)
+}
+
 // exceedMigrationsDeadline lets the pre-migrations hang. The status must name the value that raises their deadline.
 func exceedMigrationsDeadline(gitlab instance) {
 	gitlab.setFault("migrate", `[ -z "$SKIP_POST_DEPLOYMENT_MIGRATIONS" ] || sleep 1000`)

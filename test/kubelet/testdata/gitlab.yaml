@@ -38,9 +38,8 @@ spec:
         migrations:
           init: *init
           resources: *small
-          # By default, a Job that fails retries for ten minutes, and a pod that hangs runs for an hour.
+          # By default, a Job that fails retries for ten minutes.
           backoffLimit: 1
-          activeDeadlineSeconds: 150
         sidekiq:
           init: *init
           resources: &limited
