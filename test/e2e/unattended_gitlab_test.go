@@ -15,12 +15,14 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/status"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/testing/credentials"
 	"github.com/portcullis-operator/portcullis/internal/testing/promtool"
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 )
@@ -68,6 +70,7 @@ func installUnattended(ctx context.Context, postgresqlPort int, windowOpens time
 	flags := append(controllerFlags(gitlab.ns), "--metrics-bind-address", gitlab.metricsAddress)
 	DeferCleanup(kill, managerWith(flags, "HELM_CHARTS="+chartsFrom9()))
 	serverSecrets(ctx, gitlab.ns)
+	provideIngress(ctx, gitlab.ns)
 
 	core := instance(gitlab.ns)
 	core.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 9}
@@ -80,6 +83,23 @@ func installUnattended(ctx context.Context, postgresqlPort int, windowOpens time
 	}
 	Expect(cluster.Create(ctx, core)).To(Succeed())
 	return gitlab
+}
+
+// provideIngress creates the IngressClass and the TLS Secret that unattendedValues name. Without them, alerts fire.
+func provideIngress(ctx context.Context, namespace string) {
+	GinkgoHelper()
+	class := &networkingv1.IngressClass{
+		ObjectMeta: metav1.ObjectMeta{Name: "nginx"},
+		Spec:       networkingv1.IngressClassSpec{Controller: "k8s.io/ingress-nginx"},
+	}
+	Expect(cluster.Create(ctx, class)).To(Succeed())
+	DeferCleanup(func(ctx context.Context) { Expect(cluster.Delete(ctx, class)).To(Succeed()) })
+
+	certificate := credentials.Certificate(GinkgoTB(), time.Now(), time.Now().AddDate(1, 0, 0), "*.example.com")
+	Expect(cluster.Create(ctx, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "tls"},
+		StringData: map[string]string{corev1.TLSCertKey: certificate},
+	})).To(Succeed())
 }
 
 // awaitStatus runs the pods until a condition has a reason, and returns the report of portcullis status.
