@@ -59,7 +59,7 @@ func (r *run) skipUncopiedInput(build folderBuild, source location, kustomizatio
 		}
 
 		r.reportObstacle(kustomization.position("spec", "path"), kustomization.name(), obstacle{
-			reason: fmt.Sprintf("the build needs %q, which a copy step may exclude from the source", build.inputs[needed]),
+			reason: fmt.Sprintf("the build needs %q, which a copy step may exclude", build.inputs[needed]),
 			cause:  causeFluxSource,
 			inputs: build.inputs,
 			digest: memo.Sum(source.uncopied, build.inputs),
