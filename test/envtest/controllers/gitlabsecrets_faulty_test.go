@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -28,11 +29,13 @@ type crash struct{}
 func (p *play) faulty(cached bool) client.WithWatch {
 	return world.Through(server.Live, func(ctx context.Context, call world.Call, send func() error) error {
 		p.turns.take()
+		// A manager's client takes an unstructured object from the API server, not from its cache.
+		_, isLive := call.Object.(*unstructured.Unstructured)
 		switch {
-		case call.Verb == "get":
+		case call.Verb == "get" && !isLive:
 			return p.read(call, cached, send)
 		case call.Reads():
-			if !cached && p.one(25) {
+			if (isLive || !cached) && p.one(25) {
 				return world.ErrNoAnswer
 			}
 			return send()
