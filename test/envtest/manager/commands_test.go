@@ -17,6 +17,7 @@ import (
 	. "github.com/onsi/gomega"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 	"github.com/portcullis-operator/portcullis/internal/testing/sourcetext"
@@ -63,6 +64,12 @@ func TestEveryPrintedCommandRuns(t *testing.T) {
 		if err != nil || foundNothing {
 			t.Errorf("%s prints: %s\n$ %s\n%s%v", command.File, command.Template, script, output, err)
 		}
+	}
+
+	// These commands are assembled from parts, so the search does not find them.
+	for _, arguments := range layout.SecretsJobRole().AccountCommands("gitlab", "secrets-job") {
+		output, err := shell.run(t.Context(), "kubectl "+arguments)
+		g.Expect(err).NotTo(HaveOccurred(), output)
 	}
 
 	t.Logf("ran %d commands", len(ran))

@@ -17,6 +17,8 @@ notRun:
   - ^kubectl .* describe certificates$
   # A spec of test/envtest/gitlabcore runs this one beside the CronJob controller.
   - ^kubectl .* --from=cronjob/
+  # The test takes these from Role.AccountCommands.
+  - ^kubectl ‹arguments›$
 
 # Each pattern is replaced, in this order. setup.sh creates the files and the objects.
 fill:
@@ -36,6 +38,8 @@ fill:
   - {pattern: '‹\w*[pP]atch›', with: '{}'}
   - {pattern: ‹flag›, with: ' --previous'}
   - {pattern: ‹role›, with: web-leader}
+  - {pattern: ‹rights\.Verbs›, with: 'get,patch'}
+  - {pattern: ‹rights\.Resource›, with: pods}
   - {pattern: ‹subject›, with: 'gitlab:web'}
   - {pattern: ‹objects›, with: gitlabcore/gitlab configmap/web}
   - {pattern: ‹chartFlag›, with: --pull}
