@@ -158,8 +158,8 @@ func resolveArtifactPath(artifacts []generatedArtifact, pathInArtifact string) (
 // isFiltered reports whether the step leaves out, merges or unpacks files of this repository.
 func (s copyStep) isFiltered() bool {
 	// A pattern such as "**/*.md" leaves out no manifest.
-	for _, name := range excludedNames(s) {
-		if !convention.IsHarmless(name) {
+	for _, pattern := range excludePatterns(s) {
+		if !convention.IsHarmless(path.Base(pattern)) {
 			return true
 		}
 	}
@@ -168,18 +168,19 @@ func (s copyStep) isFiltered() bool {
 	return s.isLocal && strategy != "" && strategy != "Overwrite"
 }
 
-// excludedNames returns the last part of each pattern with which the steps leave out files of this repository.
-func excludedNames(steps ...copyStep) []string {
-	var names []string
+// excludePatterns returns the patterns with which the steps leave out files of this repository.
+// A placeholder becomes a wildcard.
+func excludePatterns(steps ...copyStep) []string {
+	var patterns []string
 	for _, step := range steps {
 		if !step.isLocal {
 			continue
 		}
 		for _, pattern := range values.All[string](step.written["exclude"], nil) {
-			names = append(names, path.Base(pattern))
+			patterns = append(patterns, placeholder.ReplaceAllString(pattern, "*"))
 		}
 	}
-	return names
+	return patterns
 }
 
 // mayWriteTo reports whether the step's destination contains a folder of the artifact, or lies in that folder.

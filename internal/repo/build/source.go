@@ -21,7 +21,7 @@ type location struct {
 	ignore remote.Filter
 	// hasGitRepository is true if the manifest of the GitRepository was found, so that ignore is complete.
 	hasGitRepository bool
-	// uncopied has one line for each name that an ArtifactGenerator excludes, such as "*.md".
+	// uncopied has one line for each pattern that an ArtifactGenerator excludes, such as "*.md".
 	uncopied string
 }
 
@@ -58,7 +58,7 @@ func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (l
 	// Every repository has a top folder, so that only counts for the source from which Flux was installed.
 	isConclusive := dir != "." || ref.Name == remote.Bootstrap
 	if isPathKnown && exists && isConclusive {
-		uncopied := strings.Join(excludedNames(slices.Concat(artifacts...)...), "\n")
+		uncopied := strings.Join(excludePatterns(slices.Concat(artifacts...)...), "\n")
 		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore, uncopied: uncopied}, nil
 	}
 

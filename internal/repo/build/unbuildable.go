@@ -49,10 +49,10 @@ func (r *run) skipUncopiedInput(build folderBuild, source location, kustomizatio
 		return
 	}
 
-	for name := range strings.SplitSeq(source.uncopied, "\n") {
-		// The name may also be that of a folder.
+	for pattern := range strings.SplitSeq(source.uncopied, "\n") {
+		// The pattern may start in any folder, and may name a folder.
 		needed := slices.IndexFunc(build.inputs, func(file string) bool {
-			return doublestar.MatchUnvalidated(path.Join("**", name, "**"), file)
+			return doublestar.MatchUnvalidated(path.Join("**", pattern, "**"), file)
 		})
 		if needed < 0 {
 			continue
