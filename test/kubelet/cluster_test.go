@@ -33,7 +33,7 @@ func connect(t *testing.T) cluster {
 	}
 
 	c := cluster{WithT: NewWithT(t), t: t, kubeconfig: kubeconfig}
-	c.SetDefaultEventuallyTimeout(10 * time.Minute)
+	c.SetDefaultEventuallyTimeout(20 * time.Minute) // One wait may cover a whole upgrade on a busy node.
 	c.SetDefaultEventuallyPollingInterval(5 * time.Second)
 
 	// With a missing or empty file, the programs would fall back to a default address.

@@ -159,11 +159,10 @@ func (i instance) logStatus() {
 	i.t.Log(output)
 }
 
-// awaitReady waits until the instance is Ready at a chart version. On a busy node, a whole upgrade takes longer
-// than the default limit.
+// awaitReady waits until the instance is Ready at a chart version.
 func (i instance) awaitReady(version string) {
 	i.t.Helper()
-	i.Eventually(i.status, "20m").Should(And(HaveField("Ready", true), HaveField("Version", version)))
+	i.Eventually(i.status).Should(And(HaveField("Ready", true), HaveField("Version", version)))
 }
 
 // awaitCause waits until the first problem has a cause that matches a regular expression, and returns that problem.
