@@ -34,14 +34,25 @@ type ArtifactInputs struct {
 type copyStep struct {
 	// written is the entry as the generator has it.
 	written map[string]any
-	// source is the entry of spec.sources that the step copies from.
+	// alias names the source that the step copies from.
+	alias string
+	// source is that entry of spec.sources.
 	source map[string]any
+	// gitRepository is the manifest of the source. It is nil for another kind, or if it was not found.
+	gitRepository map[string]any
 	// isLocal is true if the source may hold the files of this repository.
 	isLocal bool
 	// from is the glob pattern within the source.
 	from string
 	// to is the path within the artifact.
 	to string
+}
+
+// folderCopy says how a folder of this repository gets into a generated artifact.
+type folderCopy struct {
+	artifact generatedArtifact
+	// step is the step of the artifact that copies the folder.
+	step copyStep
 }
 
 // captures maps each placeholder of a pathPattern to its text in one matching folder, such as "{app}" to "web".
@@ -91,8 +102,16 @@ func (r *run) readCopySteps(cluster string, generator, artifact map[string]any, 
 		}
 
 		source := findAliasedSource(generator, strings.TrimPrefix(alias, "@"))
-		isLocal := r.mayBeThisRepository(cluster, generator, source)
-		steps = append(steps, copyStep{written: step, source: source, isLocal: isLocal, from: from, to: to})
+		gitRepository := r.findGitRepository(cluster, generator, source)
+		steps = append(steps, copyStep{
+			written:       step,
+			alias:         alias,
+			source:        source,
+			gitRepository: gitRepository,
+			isLocal:       source != nil && r.mayBeThisRepository(gitRepository),
+			from:          from,
+			to:            to,
+		})
 	}
 	return steps
 }
@@ -138,8 +157,8 @@ func (r *repository) captureFolders(pattern string) []captures {
 
 // resolveArtifactPath translates a path in an ExternalArtifact to a path in this repository, by undoing a copy step.
 // That needs a single step which fills the folder from this repository. A filter stops it in any step, because
-// the folder may have its bases elsewhere in the artifact.
-func resolveArtifactPath(artifacts []generatedArtifact, pathInArtifact string) (string, bool) {
+// the folder may have its bases elsewhere in the artifact. The folderCopy is nil if the path cannot be translated.
+func resolveArtifactPath(artifacts []generatedArtifact, pathInArtifact string) (string, *folderCopy) {
 	for _, artifact := range artifacts {
 		steps := slices.DeleteFunc(slices.Clone(artifact), func(step copyStep) bool {
 			return !step.mayWriteTo(pathInArtifact)
@@ -149,36 +168,34 @@ func resolveArtifactPath(artifacts []generatedArtifact, pathInArtifact string) (
 		}
 
 		if original, ok := steps[0].pathBeforeCopy(pathInArtifact); ok {
-			return original, true
+			return original, &folderCopy{artifact: artifact, step: steps[0]}
 		}
 	}
-	return "", false
+	return "", nil
 }
 
 // isFiltered reports whether the step leaves out, merges or unpacks files of this repository.
 func (s copyStep) isFiltered() bool {
+	if !s.isLocal {
+		return false
+	}
+
 	// A pattern such as "**/*.md" leaves out no manifest.
-	for _, pattern := range excludePatterns(s) {
+	for _, pattern := range s.excludePatterns() {
 		if !convention.IsHarmless(path.Base(pattern)) {
 			return true
 		}
 	}
 
 	strategy := values.StringAt(s.written, "strategy")
-	return s.isLocal && strategy != "" && strategy != "Overwrite"
+	return strategy != "" && strategy != "Overwrite"
 }
 
-// excludePatterns returns the patterns with which the steps leave out files of this repository.
-// A placeholder becomes a wildcard.
-func excludePatterns(steps ...copyStep) []string {
+// excludePatterns returns the patterns with which the step leaves out files. Flux replaces no placeholder in them.
+func (s copyStep) excludePatterns() []string {
 	var patterns []string
-	for _, step := range steps {
-		if !step.isLocal {
-			continue
-		}
-		for _, pattern := range values.All[string](step.written["exclude"], nil) {
-			patterns = append(patterns, placeholder.ReplaceAllString(pattern, "*"))
-		}
+	for _, pattern := range values.All[string](s.written["exclude"], nil) {
+		patterns = append(patterns, pattern)
 	}
 	return patterns
 }
@@ -277,17 +294,21 @@ func findAliasedSource(generator map[string]any, alias string) map[string]any {
 	return nil
 }
 
-// mayBeThisRepository reports whether a source of a generator may hold the files of the checked repository.
-// As for a Kustomization, a source other than a GitRepository is assumed to be made from them.
-func (r *run) mayBeThisRepository(cluster string, generator, source map[string]any) bool {
-	name := values.StringAt(source, "name")
-	if source["kind"] != "GitRepository" || name == remote.Bootstrap {
-		return source != nil
+// findGitRepository returns the GitRepository that an entry of a generator's spec.sources names, or nil.
+func (r *run) findGitRepository(cluster string, generator, source map[string]any) map[string]any {
+	if source["kind"] != "GitRepository" {
+		return nil
 	}
 
 	namespace := cmp.Or(values.StringAt(source, "namespace"), values.StringAt(generator, "metadata", "namespace"))
-	key := objectKey{cluster: cluster, kind: "GitRepository", namespace: namespace, name: name}
-	url := remote.ReadGitRepository(r.objects.find(key)).URL
+	name := values.StringAt(source, "name")
+	return r.objects.find(objectKey{cluster: cluster, kind: "GitRepository", namespace: namespace, name: name})
+}
 
-	return url == "" || values.Unknown(url) || !r.repository.files.resolver.IsElsewhere(url)
+// mayBeThisRepository reports whether the source of a copy step may hold the files of the checked repository.
+// As for a Kustomization, a source without a known GitRepository is assumed to be made from them.
+func (r *run) mayBeThisRepository(gitRepository map[string]any) bool {
+	git := remote.ReadGitRepository(gitRepository)
+
+	return git.Bootstrap || git.URL == "" || values.Unknown(git.URL) || !r.repository.files.resolver.IsElsewhere(git.URL)
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -21,8 +20,8 @@ type location struct {
 	ignore remote.Filter
 	// hasGitRepository is true if the manifest of the GitRepository was found, so that ignore is complete.
 	hasGitRepository bool
-	// uncopied has one line for each pattern that an ArtifactGenerator excludes, such as "*.md".
-	uncopied string
+	// copiedBy is set if an ArtifactGenerator copies the folder.
+	copiedBy *folderCopy
 }
 
 // resolveSource finds the folder that spec.sourceRef and spec.path of a Flux Kustomization refer to.
@@ -49,17 +48,21 @@ func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (l
 	localPath := specPath
 	isPathKnown := true
 	var artifacts []generatedArtifact
+	var copiedBy *folderCopy
 	if ref.Kind == "ExternalArtifact" {
 		artifacts = r.findArtifacts(cluster, ref.Namespace, ref.Name)
-		localPath, isPathKnown = resolveArtifactPath(artifacts, specPath)
+		localPath, copiedBy = resolveArtifactPath(artifacts, specPath)
+		isPathKnown = copiedBy != nil
 	}
 	dir, exists := r.findLocalFolder(kustomization, localPath)
 
 	// Every repository has a top folder, so that only counts for the source from which Flux was installed.
 	isConclusive := dir != "." || ref.Name == remote.Bootstrap
 	if isPathKnown && exists && isConclusive {
-		uncopied := strings.Join(excludePatterns(slices.Concat(artifacts...)...), "\n")
-		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore, uncopied: uncopied}, nil
+		if copiedBy != nil {
+			return r.resolveCopiedFolder(dir, copiedBy)
+		}
+		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore}, nil
 	}
 
 	format := "folder %[1]q of %[2]s %[3]s/%[4]s is not in this repository"
@@ -70,6 +73,18 @@ func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (l
 
 	reason := fmt.Sprintf(format, path.Clean(specPath), ref.Kind, ref.Namespace, ref.Name)
 	return location{}, &obstacle{reason: reason, cause: causeFluxSource, inputs: copied.Files, digest: copied.Digest}
+}
+
+// resolveCopiedFolder returns the location of a folder that an ArtifactGenerator copies.
+// The revision and the ignore rules of a GitRepository apply as they do without the generator.
+func (r *run) resolveCopiedFolder(dir string, copiedBy *folderCopy) (location, *obstacle) {
+	if copiedBy.step.gitRepository == nil {
+		return location{dir: dir, copiedBy: copiedBy}, nil
+	}
+
+	folder, failure := r.resolveGitFolder(copiedBy.step.gitRepository, dir)
+	folder.copiedBy = copiedBy
+	return folder, failure
 }
 
 // followIncludes returns the GitRepository that really holds a folder, and the folder's path in it.

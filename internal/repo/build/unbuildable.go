@@ -5,11 +5,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
-	"github.com/bmatcuk/doublestar/v4"
-
-	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -28,7 +24,7 @@ func (r *run) checkFluxRestrictions(build folderBuild, source location, kustomiz
 
 	r.reportHelmCharts(build, kustomization)
 	r.skipKSOPS(build)
-	r.skipUncopiedInput(build, source, kustomization)
+	r.skipIncompleteArtifact(build, source, kustomization)
 
 	// The exact content of an OCI artifact or a bucket is not known.
 	if kustomization.Spec.SourceRef.Kind != "GitRepository" {
@@ -40,32 +36,6 @@ func (r *run) checkFluxRestrictions(build folderBuild, source location, kustomiz
 		r.reportStrayFiles(build.folders[0], kustomization)
 	}
 	r.reportExcludedInput(build, source, kustomization)
-}
-
-// skipUncopiedInput counts a build as not checked if it needs a file that a copy step may exclude, as when a
-// configMapGenerator reads help.md.
-func (r *run) skipUncopiedInput(build folderBuild, source location, kustomization *fluxKustomization) {
-	if source.uncopied == "" {
-		return
-	}
-
-	for pattern := range strings.SplitSeq(source.uncopied, "\n") {
-		// The pattern may start in any folder, and may name a folder.
-		needed := slices.IndexFunc(build.inputs, func(file string) bool {
-			return doublestar.MatchUnvalidated(path.Join("**", pattern, "**"), file)
-		})
-		if needed < 0 {
-			continue
-		}
-
-		r.reportObstacle(kustomization.position("spec", "path"), kustomization.name(), obstacle{
-			reason: fmt.Sprintf("the build needs %q, which a copy step may exclude", build.inputs[needed]),
-			cause:  causeFluxSource,
-			inputs: build.inputs,
-			digest: memo.Sum(source.uncopied, build.inputs),
-		})
-		return
-	}
 }
 
 // reportHelmCharts reports each kustomization file with charts, which Flux never renders.
@@ -140,13 +110,7 @@ func lineOfStrayDocument(source *file) int {
 
 // reportExcludedInput reports the first file that a build needs and that its GitRepository leaves out.
 func (r *run) reportExcludedInput(build folderBuild, source location, kustomization *fluxKustomization) {
-	for _, name := range build.inputs {
-		// Remote bases and files do not come from the source, and Flux can generate the top kustomization file.
-		isFromSource := mountOf(name) == mountOf(source.dir) && fs.ValidPath(name)
-		if !isFromSource || name == build.folders[0].file {
-			continue
-		}
-
+	for _, name := range build.inputsFrom(source) {
 		reason, fix := r.explainExclusion(name, source)
 		if reason == "" {
 			continue
@@ -159,6 +123,15 @@ func (r *run) reportExcludedInput(build folderBuild, source location, kustomizat
 		r.reportObstacle(kustomization.position("spec", "path"), kustomization.name(), failure)
 		return
 	}
+}
+
+// inputsFrom returns the files that a build needs from its Flux source.
+// Remote bases and files do not come from the source, and Flux can generate the top kustomization file.
+func (b folderBuild) inputsFrom(source location) []string {
+	return slices.DeleteFunc(slices.Clone(b.inputs), func(name string) bool {
+		isFromSource := mountOf(name) == mountOf(source.dir) && fs.ValidPath(name)
+		return !isFromSource || name == b.folders[0].file
+	})
 }
 
 // explainExclusion says which rule keeps a file out of a source. The reason is empty if the source has the file.

@@ -1,0 +1,117 @@
+package build
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+func TestBuildIsNotCheckedIfAGeneratedArtifactMayBeIncomplete(t *testing.T) {
+	const (
+		copyApps = `{from: "@repo/apps/**", to: "@artifact/apps/"}`
+		copyDocs = `{from: "@repo/docs/**", to: "@artifact/docs/"}`
+	)
+	excluding := func(step, pattern string) string {
+		return strings.TrimSuffix(step, "}") + `, exclude: ["` + pattern + `"]}`
+	}
+
+	tests := []struct {
+		name  string
+		steps []string
+		// needed is the file in the folder apps that the build reads.
+		needed       string
+		sourceignore string
+		want         []string
+	}{
+		{
+			name:   "every step copies files, and the needed one among them",
+			steps:  []string{excluding(copyApps, "README.md"), copyDocs},
+			needed: "help.md",
+		},
+		{
+			name:   "a step excludes the file",
+			steps:  []string{excluding(copyApps, "*.md")},
+			needed: "help.md",
+			want:   []string{`the build needs "apps/help.md", which a copy step may exclude`},
+		},
+		{
+			name:   "braces are no placeholder",
+			steps:  []string{excluding(copyApps, "{notes}.md")},
+			needed: "help.md",
+		},
+		{
+			name:         ".sourceignore excludes the file",
+			steps:        []string{copyApps},
+			needed:       "help.md",
+			sourceignore: "*.md",
+			want:         []string{`the build needs "apps/help.md", which .sourceignore or spec.ignore leaves out of the source`},
+		},
+		{
+			name:         "only the source has an image",
+			steps:        []string{copyApps},
+			needed:       "logo.png",
+			sourceignore: "!logo.png",
+			want:         []string{`the build needs "apps/logo.png", which Flux leaves out of every generated artifact`},
+		},
+		{
+			name:   "a pattern is malformed",
+			steps:  []string{excluding(copyApps, "[docs/*.md")},
+			needed: "help.txt",
+			want:   []string{`a copy step has the malformed exclude pattern "[docs/*.md"`},
+		},
+		{
+			name:   "another step excludes all its files",
+			steps:  []string{copyApps, excluding(copyDocs, "*.md")},
+			needed: "help.txt",
+			want:   []string{`the copy step from "docs/**" finds no file to copy`},
+		},
+		{
+			name:   "the folder of another step is missing",
+			steps:  []string{copyApps, `{from: "@repo/gone/**", to: "@artifact/gone/"}`},
+			needed: "help.txt",
+			want:   []string{`the copy step from "gone/**" finds no file to copy`},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			files := withGenerator(tt.steps)
+			files[".sourceignore"] = tt.sourceignore
+			files["docs/guide.md"] = "Read this first."
+			files["apps/"+tt.needed] = "Ask the shop team."
+			files["apps/kustomization.yaml"] = "configMapGenerator: [{name: help, files: [" + tt.needed + "]}]"
+
+			result := buildOf(t, files, "clusters")
+
+			var reasons []string
+			for _, skipped := range result.Skipped {
+				reasons = append(reasons, skipped.Reason)
+			}
+			if diff := cmp.Diff(tt.want, reasons); diff != "" {
+				t.Errorf("reasons (-want +got):\n%s", diff)
+			}
+			if len(result.Problems) > 0 {
+				t.Errorf("problems = %v, want none", result.Problems)
+			}
+		})
+	}
+}
+
+// withGenerator returns a cluster that applies the folder apps of an artifact with the given copy steps.
+func withGenerator(steps []string) map[string]string {
+	fromArtifact := strings.NewReplacer("GitRepository", "ExternalArtifact", "name: flux-system", "name: copied")
+
+	return withFluxCluster(map[string]string{
+		"clusters/a/apps.yaml": fromArtifact.Replace(apps),
+		"clusters/a/generator.yaml": `
+apiVersion: source.extensions.fluxcd.io/v1beta1
+kind: ArtifactGenerator
+metadata: {name: any, namespace: flux-system}
+spec:
+  sources: [{alias: repo, kind: GitRepository, name: flux-system}]
+  artifacts:
+    - name: copied
+      copy: [` + strings.Join(steps, ", ") + `]
+`,
+	})
+}
