@@ -215,9 +215,11 @@ func (s copyStep) pathBeforeCopy(pathInArtifact string) (string, bool) {
 		return "", false
 	}
 
-	// Without a trailing slash, the folder itself is copied, and keeps its name.
+	// Without "/**", the folder itself is copied, and keeps its name.
+	// A Kustomization of the destination finds it there as its only subfolder.
 	toDir := s.to
-	if fromDir != "" && !strings.HasSuffix(fromDir, "/") {
+	keepsName := fromDir != "" && !strings.HasSuffix(s.from, "/**")
+	if keepsName && folderPrefix(pathInArtifact) != folderPrefix(toDir) {
 		toDir = path.Join(toDir, path.Base(fromDir))
 	}
 

@@ -198,6 +198,7 @@ func TestAnArtifactOfCopiedFoldersIsFollowed(t *testing.T) {
 		"the content of a folder": {"@repo/deploy/apps/**", "@artifact/", "./web"},
 		"below another folder":    {"@repo/deploy/apps/**", "@artifact/x/", "./x/web"},
 		"with a slash":            {"@repo/deploy/apps/web/", "@artifact/y/", "./y"},
+		"a slash keeps the name":  {"@repo/deploy/apps/", "@artifact/", "apps/web"},
 		"the folder itself":       {"@repo/deploy/apps", "@artifact/", "apps/web"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -60,7 +61,7 @@ func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (l
 	isConclusive := dir != "." || ref.Name == remote.Bootstrap
 	if isPathKnown && exists && isConclusive {
 		if copiedBy != nil {
-			return r.resolveCopiedFolder(dir, copiedBy)
+			return r.resolveCopiedFolder(cluster, dir, copiedBy)
 		}
 		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore}, nil
 	}
@@ -75,14 +76,18 @@ func (r *run) resolveSource(cluster string, kustomization *fluxKustomization) (l
 	return location{}, &obstacle{reason: reason, cause: causeFluxSource, inputs: copied.Files, digest: copied.Digest}
 }
 
-// resolveCopiedFolder returns the location of a folder that an ArtifactGenerator copies.
-// The revision and the ignore rules of a GitRepository apply as they do without the generator.
-func (r *run) resolveCopiedFolder(dir string, copiedBy *folderCopy) (location, *obstacle) {
-	if copiedBy.step.gitRepository == nil {
+// resolveCopiedFolder returns the location of a folder that an ArtifactGenerator copies. If the files of this
+// repository come from one GitRepository, its revision and ignore rules apply as they do without the generator.
+// A build cannot read several revisions, so the work tree stands in for several sources.
+func (r *run) resolveCopiedFolder(cluster, dir string, copiedBy *folderCopy) (location, *obstacle) {
+	hasSeveralSources := slices.ContainsFunc(copiedBy.artifact, func(step copyStep) bool {
+		return step.isLocal && step.alias != copiedBy.step.alias
+	})
+	if copiedBy.step.gitRepository == nil || hasSeveralSources {
 		return location{dir: dir, copiedBy: copiedBy}, nil
 	}
 
-	folder, failure := r.resolveGitFolder(copiedBy.step.gitRepository, dir)
+	folder, failure := r.resolveGitFolder(r.followIncludes(cluster, copiedBy.step.gitRepository, dir))
 	folder.copiedBy = copiedBy
 	return folder, failure
 }

@@ -2,12 +2,16 @@ package build
 
 import (
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // skipIncompleteArtifact counts a build as not checked if the generated artifact may lack a file that the build needs,
@@ -20,13 +24,14 @@ func (r *run) skipIncompleteArtifact(build folderBuild, source location, kustomi
 	var settings []any
 	var reasons, inputs []string
 	for _, step := range source.copiedBy.artifact {
-		settings = append(settings, step.written, step.source, step.from)
+		filter := remote.ReadGitRepository(step.gitRepository).Ignore
+		settings = append(settings, step.written, step.source, step.from, filter.Patterns, filter.Sparse)
 		if reason := r.explainFailingStep(step, source); reason != "" {
 			reasons = append(reasons, reason)
 		}
 	}
 	for _, name := range build.inputsFrom(source) {
-		if reason := r.explainUncopied(name, source, source.copiedBy.artifact...); reason != "" {
+		if reason := r.explainUncopied(name, source); reason != "" {
 			reasons = append(reasons, reason)
 			inputs = build.inputs
 		}
@@ -35,51 +40,117 @@ func (r *run) skipIncompleteArtifact(build folderBuild, source location, kustomi
 		return
 	}
 
-	// A reason may be a false alarm, so the digest has to show each change that could make it a real one.
+	// A reason may be a false alarm, which a change of the steps or of their sources can turn into a real one.
 	r.reportObstacle(kustomization.position("spec", "path"), kustomization.name(), obstacle{
 		reason: reasons[0],
 		cause:  causeFluxSource,
 		inputs: inputs,
-		digest: memo.Sum(settings, source.ignore.Patterns, source.ignore.Sparse, inputs, len(reasons)),
+		digest: memo.Sum(settings, inputs, len(reasons)),
 	})
 }
 
 // explainFailingStep says why source-watcher may fail at a step. It returns "" if it knows of no reason.
 func (r *run) explainFailingStep(step copyStep, source location) string {
+	if step.source == nil {
+		return fmt.Sprintf("a copy step names %q, which is not in spec.sources", step.alias)
+	}
 	for _, pattern := range step.excludePatterns() {
 		if !doublestar.ValidatePattern(pattern) {
 			return fmt.Sprintf("a copy step has the malformed exclude pattern %q", pattern)
 		}
 	}
 
-	// The build has shown what the step of its own folder copies. The files of another source are not known.
-	ofFolder := source.copiedBy.step
-	if !source.hasGitRepository || step.alias != ofFolder.alias || step.from == ofFolder.from {
-		return ""
-	}
-
-	isCopied := func(name string) bool { return r.explainUncopied(name, source, step) == "" }
-	if slices.ContainsFunc(r.copiedFiles(step), isCopied) {
+	// Only the files of the one GitRepository that the build has read are known.
+	isKnown := step.isLocal && source.hasGitRepository && values.At(step.gitRepository, "spec", "include") == nil
+	if !isKnown || r.findsFiles(step, source) {
 		return ""
 	}
 	return fmt.Sprintf("the copy step from %q finds no file to copy", step.from)
 }
 
-// explainUncopied says which rule may keep a needed file out of an artifact. It returns "" if there is none.
-func (r *run) explainUncopied(name string, source location, steps ...copyStep) string {
+// findsFiles reports whether source-watcher finds something for a step to copy. It uses fs.Glob, in which "**" means
+// "*", and fails if the step excludes all matches of a pattern.
+func (r *run) findsFiles(step copyStep, source location) bool {
+	isPattern := strings.ContainsAny(step.from, "*?[]")
+	matches, _ := fs.Glob(r.repository.files, path.Join(mountOf(source.dir), step.from)) // Nothing matches a bad pattern.
+
+	return slices.ContainsFunc(matches, func(match string) bool {
+		isExcluded := isPattern && step.mayExclude(match)
+		return !isExcluded && r.hasFileInSource(match, source)
+	})
+}
+
+// hasFileInSource reports whether a path is a file of the source, or a folder with such a file.
+func (r *run) hasFileInSource(root string, source location) bool {
+	found := false
+
+	// The walk cannot fail: what cannot be read counts as a file.
+	_ = fs.WalkDir(r.repository.files, root, func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() {
+			return nil
+		}
+		if reason, _ := r.explainExclusion(name, source); reason != "" {
+			return nil
+		}
+
+		found = true
+		return fs.SkipAll
+	})
+	return found
+}
+
+// explainUncopied says why an artifact may lack a needed file. It returns "" if a step copies the file.
+func (r *run) explainUncopied(name string, source location) string {
 	// source-watcher applies the defaults to every artifact, also if .sourceignore has let the file into the source.
 	if r.isExcludedByDefault(name) {
 		return fmt.Sprintf("the build needs %q, which Flux leaves out of every generated artifact", name)
 	}
-	if slices.ContainsFunc(steps, func(step copyStep) bool { return step.isLocal && step.mayExclude(name) }) {
+
+	_, pathInSource := r.repository.files.split(name)
+	isInFolder := strings.HasPrefix(folderPrefix(name), folderPrefix(source.dir))
+
+	reason := fmt.Sprintf("the build needs %q, which no copy step copies", name)
+	for _, step := range source.copiedBy.artifact {
+		// Only one step writes to the folder of the build.
+		isItsStep := step.from == source.copiedBy.step.from && step.alias == source.copiedBy.step.alias
+		if isInFolder && !isItsStep || !isInFolder && !step.maySelect(pathInSource) {
+			continue
+		}
+
+		if reason = r.explainLeftOutBy(step, name); reason == "" {
+			break
+		}
+	}
+	return reason
+}
+
+// explainLeftOutBy says which rule of a step or its source may leave out a file. It returns "" if there is none.
+func (r *run) explainLeftOutBy(step copyStep, name string) string {
+	if step.mayExclude(name) {
 		return fmt.Sprintf("the build needs %q, which a copy step may exclude", name)
 	}
-	if source.copiedBy.step.source["kind"] != "GitRepository" {
+	if step.source["kind"] != "GitRepository" {
 		return ""
 	}
 
-	reason, _ := r.explainExclusion(name, source)
+	reason, _ := r.explainExclusion(name, location{ignore: remote.ReadGitRepository(step.gitRepository).Ignore})
 	return reason
+}
+
+// maySelect reports whether the step's "from" may match a file of this repository, or a folder above it.
+func (s copyStep) maySelect(name string) bool {
+	// The paths of any other kind of source may start in any folder of this repository.
+	if s.source["kind"] != "GitRepository" {
+		return true
+	}
+
+	from := path.Join(".", s.from)
+	for ; name != "."; name = path.Dir(name) {
+		if matches, _ := path.Match(from, name); matches {
+			return true
+		}
+	}
+	return from == "."
 }
 
 // mayExclude reports whether an exclude pattern of the step may match a file, or a folder above it.

@@ -72,6 +72,28 @@ func TestBuildIsNotCheckedIfAGeneratedArtifactMayBeIncomplete(t *testing.T) {
 			needed: "help.txt",
 			want:   []string{`the copy step from "gone/**" finds no file to copy`},
 		},
+		{
+			name:   "two stars match exactly one folder",
+			steps:  []string{copyApps, `{from: "@repo/docs/**/*.md", to: "@artifact/docs/"}`},
+			needed: "help.txt",
+			want:   []string{`the copy step from "docs/**/*.md" finds no file to copy`},
+		},
+		{
+			name:   "a folder that is named without a pattern may end up empty",
+			steps:  []string{copyApps, excluding(`{from: "@repo/docs", to: "@artifact/x/"}`, "*.md")},
+			needed: "help.txt",
+		},
+		{
+			name:   "the exclude of another step leaves the file alone",
+			steps:  []string{copyApps, excluding(copyDocs, "help.md")},
+			needed: "help.md",
+		},
+		{
+			name:   "a step names an unknown source",
+			steps:  []string{copyApps, `{from: "@typo/docs/**", to: "@artifact/docs/"}`},
+			needed: "help.txt",
+			want:   []string{`a copy step names "@typo", which is not in spec.sources`},
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
