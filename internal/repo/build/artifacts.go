@@ -311,6 +311,9 @@ func (r *run) findGitRepository(cluster string, generator, source map[string]any
 // As for a Kustomization, a source without a known GitRepository is assumed to be made from them.
 func (r *run) mayBeThisRepository(gitRepository map[string]any) bool {
 	git := remote.ReadGitRepository(gitRepository)
+	if git.Bootstrap || git.URL == "" || values.Unknown(git.URL) {
+		return true
+	}
 
-	return git.Bootstrap || git.URL == "" || values.Unknown(git.URL) || !r.repository.files.resolver.IsElsewhere(git.URL)
+	return !r.repository.files.resolver.IsElsewhere(git.URL)
 }

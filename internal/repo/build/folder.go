@@ -67,6 +67,8 @@ type folder struct {
 	reordered bool
 	// hasMergePatches is true if the kustomization file has patchesStrategicMerge.
 	hasMergePatches bool
+	// hasRemoteBase is true if Kustomize clones one of its bases or components.
+	hasRemoteBase bool
 	// inflators are its HelmChartInflationGenerators.
 	inflators []built
 	skipped   []Skipped

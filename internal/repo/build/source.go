@@ -84,7 +84,8 @@ func (r *run) resolveCopiedFolder(cluster, dir string, copiedBy *folderCopy) (lo
 		return step.isLocal && step.alias != copiedBy.step.alias
 	})
 	if copiedBy.step.gitRepository == nil || hasSeveralSources {
-		return location{dir: dir, copiedBy: copiedBy}, nil
+		ignore := remote.ReadGitRepository(copiedBy.step.gitRepository).Ignore
+		return location{dir: dir, ignore: ignore, copiedBy: copiedBy}, nil
 	}
 
 	folder, failure := r.resolveGitFolder(r.followIncludes(cluster, copiedBy.step.gitRepository, dir))

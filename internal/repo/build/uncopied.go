@@ -31,7 +31,7 @@ func (r *run) skipIncompleteArtifact(build folderBuild, source location, kustomi
 		}
 	}
 	for _, name := range build.inputsFrom(source) {
-		if reason := r.explainUncopied(name, source); reason != "" {
+		if reason := r.explainUncopied(name, build, source); reason != "" {
 			reasons = append(reasons, reason)
 			inputs = build.inputs
 		}
@@ -60,20 +60,32 @@ func (r *run) explainFailingStep(step copyStep, source location) string {
 		}
 	}
 
-	// Only the files of the one GitRepository that the build has read are known.
-	isKnown := step.isLocal && source.hasGitRepository && values.At(step.gitRepository, "spec", "include") == nil
-	if !isKnown || r.findsFiles(step, source) {
+	if !r.knowsFilesOf(step, source) || r.findsFiles(step, source) {
 		return ""
 	}
 	return fmt.Sprintf("the copy step from %q finds no file to copy", step.from)
+}
+
+// knowsFilesOf reports whether a step copies from a known place in the one GitRepository that the build has read.
+func (r *run) knowsFilesOf(step copyStep, source location) bool {
+	if !step.isLocal || !source.hasGitRepository || values.Unknown(step.from) {
+		return false
+	}
+
+	tree, _ := r.repository.files.split(source.dir)
+	hasIncludes := values.At(step.gitRepository, "spec", "include") != nil
+	return !hasIncludes && remote.EmptySubmodule(tree.Files, step.from) == ""
 }
 
 // findsFiles reports whether source-watcher finds something for a step to copy. It uses fs.Glob, in which "**" means
 // "*", and fails if the step excludes all matches of a pattern.
 func (r *run) findsFiles(step copyStep, source location) bool {
 	isPattern := strings.ContainsAny(step.from, "*?[]")
-	matches, _ := fs.Glob(r.repository.files, path.Join(mountOf(source.dir), step.from)) // Nothing matches a bad pattern.
+	if isPattern && !fs.ValidPath(step.from) {
+		return false // A pattern is not cleaned, so "./apps/**" matches nothing.
+	}
 
+	matches, _ := fs.Glob(r.repository.files, path.Join(mountOf(source.dir), step.from)) // Nothing matches a bad pattern.
 	return slices.ContainsFunc(matches, func(match string) bool {
 		isExcluded := isPattern && step.mayExclude(match)
 		return !isExcluded && r.hasFileInSource(match, source)
@@ -99,33 +111,39 @@ func (r *run) hasFileInSource(root string, source location) bool {
 	return found
 }
 
-// explainUncopied says why an artifact may lack a needed file. It returns "" if a step copies the file.
-func (r *run) explainUncopied(name string, source location) string {
-	// source-watcher applies the defaults to every artifact, also if .sourceignore has let the file into the source.
-	if r.isExcludedByDefault(name) {
-		return fmt.Sprintf("the build needs %q, which Flux leaves out of every generated artifact", name)
+// explainUncopied says why an artifact may lack a file that a build needs. It returns "" if it knows of no reason.
+func (r *run) explainUncopied(name string, build folderBuild, source location) string {
+	// Only one step writes to the folder of the build.
+	if strings.HasPrefix(folderPrefix(name), folderPrefix(source.dir)) {
+		return r.explainLeftOutBy(source.copiedBy.step, name)
 	}
 
 	_, pathInSource := r.repository.files.split(name)
-	isInFolder := strings.HasPrefix(folderPrefix(name), folderPrefix(source.dir))
-
-	reason := fmt.Sprintf("the build needs %q, which no copy step copies", name)
+	isSelected := false
 	for _, step := range source.copiedBy.artifact {
-		// Only one step writes to the folder of the build.
-		isItsStep := step.from == source.copiedBy.step.from && step.alias == source.copiedBy.step.alias
-		if isInFolder && !isItsStep || !isInFolder && !step.maySelect(pathInSource) {
+		if !step.isLocal || !step.maySelect(pathInSource) {
 			continue
 		}
 
-		if reason = r.explainLeftOutBy(step, name); reason == "" {
-			break
+		isSelected = true
+		if reason := r.explainLeftOutBy(step, name); reason != "" {
+			return reason
 		}
 	}
-	return reason
+
+	// A remote base may name this repository, and does not come from the artifact.
+	if isSelected || slices.ContainsFunc(build.folders, func(f *folder) bool { return f.hasRemoteBase }) {
+		return ""
+	}
+	return fmt.Sprintf("the build needs %q, which no copy step copies", name)
 }
 
-// explainLeftOutBy says which rule of a step or its source may leave out a file. It returns "" if there is none.
+// explainLeftOutBy says which rule may keep a file out when a step copies it. It returns "" if there is none.
 func (r *run) explainLeftOutBy(step copyStep, name string) string {
+	// source-watcher applies the defaults to every artifact, also if .sourceignore has let the file into the source.
+	if r.isExcludedByDefault(path.Base(name)) {
+		return fmt.Sprintf("the build needs %q, which Flux leaves out of every generated artifact", name)
+	}
 	if step.mayExclude(name) {
 		return fmt.Sprintf("the build needs %q, which a copy step may exclude", name)
 	}
@@ -133,14 +151,15 @@ func (r *run) explainLeftOutBy(step copyStep, name string) string {
 		return ""
 	}
 
-	reason, _ := r.explainExclusion(name, location{ignore: remote.ReadGitRepository(step.gitRepository).Ignore})
+	ignore := remote.ReadGitRepository(step.gitRepository).Ignore
+	reason, _ := r.explainExclusion(name, location{ignore: ignore, hasGitRepository: step.gitRepository != nil})
 	return reason
 }
 
 // maySelect reports whether the step's "from" may match a file of this repository, or a folder above it.
 func (s copyStep) maySelect(name string) bool {
 	// The paths of any other kind of source may start in any folder of this repository.
-	if s.source["kind"] != "GitRepository" {
+	if s.source["kind"] != "GitRepository" || values.Unknown(s.from) {
 		return true
 	}
 

@@ -89,6 +89,23 @@ func TestBuildIsNotCheckedIfAGeneratedArtifactMayBeIncomplete(t *testing.T) {
 			needed: "help.md",
 		},
 		{
+			name:   "another step copies the excluded file elsewhere",
+			steps:  []string{excluding(copyApps, "*.md"), `{from: "@repo/apps/**", to: "@artifact/docs/"}`},
+			needed: "help.md",
+			want:   []string{`the build needs "apps/help.md", which a copy step may exclude`},
+		},
+		{
+			name:   "a pattern starts with a dot",
+			steps:  []string{copyApps, `{from: "@repo/./docs/**", to: "@artifact/docs/"}`},
+			needed: "help.txt",
+			want:   []string{`the copy step from "./docs/**" finds no file to copy`},
+		},
+		{
+			name:   "the folder of another step has a variable",
+			steps:  []string{copyApps, `{from: "@repo/config/${env}/**", to: "@artifact/config/"}`},
+			needed: "help.txt",
+		},
+		{
 			name:   "a step names an unknown source",
 			steps:  []string{copyApps, `{from: "@typo/docs/**", to: "@artifact/docs/"}`},
 			needed: "help.txt",
@@ -116,6 +133,19 @@ func TestBuildIsNotCheckedIfAGeneratedArtifactMayBeIncomplete(t *testing.T) {
 				t.Errorf("problems = %v, want none", result.Problems)
 			}
 		})
+	}
+}
+
+func TestARemoteBaseNeedsNoCopyStep(t *testing.T) {
+	files := withGenerator([]string{`{from: "@repo/apps/**", to: "@artifact/apps/"}`})
+	files["apps/kustomization.yaml"] = "resources: ['https://github.com/acme/fleet.git//base']"
+	files["base/kustomization.yaml"] = "resources: [web.yaml]"
+	files["base/web.yaml"] = base
+
+	got := describeResult(buildOf(t, files, "clusters"))
+
+	if want := "base/web.yaml:10 in a by Kustomization flux-system/apps"; got != want {
+		t.Errorf("result = %q, want %q", got, want)
 	}
 }
 
