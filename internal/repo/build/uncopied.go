@@ -85,7 +85,8 @@ func (r *run) findsFiles(step copyStep, source location) bool {
 		return false // A pattern is not cleaned, so "./apps/**" matches nothing.
 	}
 
-	matches, _ := fs.Glob(r.repository.files, path.Join(mountOf(source.dir), step.from)) // Nothing matches a bad pattern.
+	// A malformed pattern matches nothing.
+	matches, _ := fs.Glob(r.repository.files, path.Join(mountOf(source.dir), step.from))
 	return slices.ContainsFunc(matches, func(match string) bool {
 		isExcluded := isPattern && step.mayExclude(match)
 		return !isExcluded && r.hasFileInSource(match, source)

@@ -45,7 +45,9 @@ func TestBuildIsNotCheckedIfAGeneratedArtifactMayBeIncomplete(t *testing.T) {
 			steps:        []string{copyApps},
 			needed:       "help.md",
 			sourceignore: "*.md",
-			want:         []string{`the build needs "apps/help.md", which .sourceignore or spec.ignore leaves out of the source`},
+			want: []string{
+				`the build needs "apps/help.md", which .sourceignore or spec.ignore leaves out of the source`,
+			},
 		},
 		{
 			name:         "only the source has an image",
