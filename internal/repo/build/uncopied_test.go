@@ -54,7 +54,9 @@ func TestBuildIsNotCheckedIfAGeneratedArtifactMayBeIncomplete(t *testing.T) {
 			steps:        []string{copyApps},
 			needed:       "logo.png",
 			sourceignore: "!logo.png",
-			want:         []string{`the build needs "apps/logo.png", which Flux leaves out of every generated artifact`},
+			want: []string{
+				`the build needs "apps/logo.png", which Flux leaves out of every generated artifact`,
+			},
 		},
 		{
 			name:   "a pattern is malformed",
