@@ -67,8 +67,8 @@ type folder struct {
 	reordered bool
 	// hasMergePatches is true if the kustomization file has patchesStrategicMerge.
 	hasMergePatches bool
-	// hasRemoteBase is true if Kustomize clones one of its bases or components.
-	hasRemoteBase bool
+	// remoteBases are those of its bases that Kustomize clones.
+	remoteBases []string
 	// inflators are its HelmChartInflationGenerators.
 	inflators []built
 	skipped   []Skipped
@@ -216,7 +216,7 @@ func (f *folder) clone() *folder {
 	out.copied = maps.Clone(f.copied)
 	out.bases, out.reads, out.skipped = slices.Clone(f.bases), slices.Clone(f.reads), slices.Clone(f.skipped)
 	out.problems, out.patchFiles = slices.Clone(f.problems), slices.Clone(f.patchFiles)
-	out.unread = slices.Clone(f.unread)
+	out.unread, out.remoteBases = slices.Clone(f.unread), slices.Clone(f.remoteBases)
 	k := &out.kustomization
 	k.Patches, k.Images, k.Components = slices.Clone(k.Patches), slices.Clone(k.Images), slices.Clone(k.Components)
 	k.Replicas, k.Labels, k.CommonAnnotations = slices.Clone(k.Replicas), slices.Clone(k.Labels), maps.Clone(k.CommonAnnotations)

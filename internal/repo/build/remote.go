@@ -81,7 +81,7 @@ func (w *rewriter) remoteFolder(url string, add func(dir string), field ...strin
 
 	switch {
 	case isInRepository && w.repository.kustomizationFile(dir) != "":
-		w.folder.hasRemoteBase = true
+		w.folder.remoteBases = append(w.folder.remoteBases, dir)
 		add(dir)
 	case isInRepository && !w.complete(dir):
 		w.skip(Skipped{

@@ -85,6 +85,9 @@ func (r *run) resolveCopiedFolder(cluster, dir string, copiedBy *folderCopy) (lo
 	})
 	if copiedBy.step.gitRepository == nil || hasSeveralSources {
 		ignore := remote.ReadGitRepository(copiedBy.step.gitRepository).Ignore
+		if !ignore.ChecksOutPartOf(dir) {
+			return location{}, outsideSparseCheckout(dir)
+		}
 		return location{dir: dir, ignore: ignore, copiedBy: copiedBy}, nil
 	}
 
@@ -143,10 +146,13 @@ func (r *run) resolveGitFolder(source map[string]any, pathInSource string) (loca
 	}
 
 	if !git.Ignore.ChecksOutPartOf(pathInSource) {
-		reason := fmt.Sprintf("sparseCheckout leaves folder %q out of the source", pathInSource)
-		return location{}, &obstacle{reason: reason, certain: true}
+		return location{}, outsideSparseCheckout(pathInSource)
 	}
 	return location{dir: dir, ignore: git.Ignore, hasGitRepository: true}, nil
+}
+
+func outsideSparseCheckout(dir string) *obstacle {
+	return &obstacle{reason: fmt.Sprintf("sparseCheckout leaves folder %q out of the source", dir), certain: true}
 }
 
 // openGitRepository returns the files of a GitRepository. The resolver may guess that the URL is the checked

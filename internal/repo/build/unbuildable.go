@@ -128,10 +128,51 @@ func (r *run) reportExcludedInput(build folderBuild, source location, kustomizat
 // inputsFrom returns the files that a build needs from its Flux source.
 // Remote bases and files do not come from the source, and Flux can generate the top kustomization file.
 func (b folderBuild) inputsFrom(source location) []string {
+	cloned := b.clonedInputs()
+
 	return slices.DeleteFunc(slices.Clone(b.inputs), func(name string) bool {
-		isFromSource := mountOf(name) == mountOf(source.dir) && fs.ValidPath(name)
+		isFromSource := mountOf(name) == mountOf(source.dir) && fs.ValidPath(name) && !cloned[name]
 		return !isFromSource || name == b.folders[0].file
 	})
+}
+
+// clonedInputs returns the files that a build reads only through remote bases, which may name its own repository.
+func (b folderBuild) clonedInputs() map[string]bool {
+	var remoteBases []string
+	for _, f := range b.folders {
+		remoteBases = append(remoteBases, f.remoteBases...)
+	}
+	if len(remoteBases) == 0 {
+		return nil
+	}
+
+	cloned := b.inputsOfFolders(remoteBases)
+	for name := range b.inputsOfFolders([]string{b.folders[0].dir}) {
+		delete(cloned, name)
+	}
+	return cloned
+}
+
+// inputsOfFolders returns the files that some folders of a build read, with those of their local bases.
+func (b folderBuild) inputsOfFolders(dirs []string) map[string]bool {
+	inputs := map[string]bool{}
+	for i := 0; i < len(dirs); i++ {
+		for _, f := range b.folders {
+			if f.dir != dirs[i] {
+				continue
+			}
+
+			for _, name := range f.reads {
+				inputs[name] = true
+			}
+			for _, base := range f.bases {
+				if !slices.Contains(f.remoteBases, base) && !slices.Contains(dirs, base) {
+					dirs = append(dirs, base)
+				}
+			}
+		}
+	}
+	return inputs
 }
 
 // explainExclusion says which rule keeps a file out of a source. The reason is empty if the source has the file.

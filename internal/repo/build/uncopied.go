@@ -31,7 +31,7 @@ func (r *run) skipIncompleteArtifact(build folderBuild, source location, kustomi
 		}
 	}
 	for _, name := range build.inputsFrom(source) {
-		if reason := r.explainUncopied(name, build, source); reason != "" {
+		if reason := r.explainUncopied(name, source); reason != "" {
 			reasons = append(reasons, reason)
 			inputs = build.inputs
 		}
@@ -113,7 +113,7 @@ func (r *run) hasFileInSource(root string, source location) bool {
 }
 
 // explainUncopied says why an artifact may lack a file that a build needs. It returns "" if it knows of no reason.
-func (r *run) explainUncopied(name string, build folderBuild, source location) string {
+func (r *run) explainUncopied(name string, source location) string {
 	// Only one step writes to the folder of the build.
 	if strings.HasPrefix(folderPrefix(name), folderPrefix(source.dir)) {
 		return r.explainLeftOutBy(source.copiedBy.step, name)
@@ -132,8 +132,7 @@ func (r *run) explainUncopied(name string, build folderBuild, source location) s
 		}
 	}
 
-	// A remote base may name this repository, and does not come from the artifact.
-	if isSelected || slices.ContainsFunc(build.folders, func(f *folder) bool { return f.hasRemoteBase }) {
+	if isSelected {
 		return ""
 	}
 	return fmt.Sprintf("the build needs %q, which no copy step copies", name)
@@ -141,8 +140,11 @@ func (r *run) explainUncopied(name string, build folderBuild, source location) s
 
 // explainLeftOutBy says which rule may keep a file out when a step copies it. It returns "" if there is none.
 func (r *run) explainLeftOutBy(step copyStep, name string) string {
+	_, pathInSource := r.repository.files.split(name)
+	pathInArtifact := path.Join(".", step.to, strings.TrimPrefix(pathInSource, step.fixedFolder()+"/"))
+
 	// source-watcher applies the defaults to every artifact, also if .sourceignore has let the file into the source.
-	if r.isExcludedByDefault(path.Base(name)) {
+	if r.isExcludedByDefault(pathInArtifact) {
 		return fmt.Sprintf("the build needs %q, which Flux leaves out of every generated artifact", name)
 	}
 	if step.mayExclude(name) {
@@ -160,17 +162,29 @@ func (r *run) explainLeftOutBy(step copyStep, name string) string {
 // maySelect reports whether the step's "from" may match a file of this repository, or a folder above it.
 func (s copyStep) maySelect(name string) bool {
 	// The paths of any other kind of source may start in any folder of this repository.
-	if s.source["kind"] != "GitRepository" || values.Unknown(s.from) {
+	if s.source["kind"] != "GitRepository" {
 		return true
 	}
 
 	from := path.Join(".", s.from)
+	if values.Unknown(from) {
+		from = s.fixedFolder()
+	}
 	for ; name != "."; name = path.Dir(name) {
 		if matches, _ := path.Match(from, name); matches {
 			return true
 		}
 	}
 	return from == "."
+}
+
+// fixedFolder returns the innermost folder above the step's "from" that has neither a pattern nor a variable.
+func (s copyStep) fixedFolder() string {
+	dir := path.Dir(path.Join(".", s.from))
+	for values.Unknown(dir) || strings.ContainsAny(dir, "*?[") {
+		dir = path.Dir(dir)
+	}
+	return dir
 }
 
 // mayExclude reports whether an exclude pattern of the step may match a file, or a folder above it.

@@ -59,6 +59,15 @@ func TestBuildIsNotCheckedIfAGeneratedArtifactMayBeIncomplete(t *testing.T) {
 			},
 		},
 		{
+			name:         "only the source has a folder for CI",
+			steps:        []string{copyApps},
+			needed:       ".github/labels.txt",
+			sourceignore: "*.bak",
+			want: []string{
+				`the build needs "apps/.github/labels.txt", which Flux leaves out of every generated artifact`,
+			},
+		},
+		{
 			name:   "a pattern is malformed",
 			steps:  []string{excluding(copyApps, "[docs/*.md")},
 			needed: "help.txt",
@@ -126,16 +135,73 @@ func TestBuildIsNotCheckedIfAGeneratedArtifactMayBeIncomplete(t *testing.T) {
 
 			result := buildOf(t, files, "clusters")
 
-			var reasons []string
-			for _, skipped := range result.Skipped {
-				reasons = append(reasons, skipped.Reason)
-			}
-			if diff := cmp.Diff(tt.want, reasons); diff != "" {
-				t.Errorf("reasons (-want +got):\n%s", diff)
-			}
-			if len(result.Problems) > 0 {
-				t.Errorf("problems = %v, want none", result.Problems)
-			}
+			assertSkippedFor(t, result, tt.want)
+		})
+	}
+}
+
+func TestALocalBaseNeedsACopyStep(t *testing.T) {
+	const (
+		copyApps     = `{from: "@repo/apps/**", to: "@artifact/apps/"}`
+		copyBase     = `{from: "@repo/base/**", to: "@artifact/base/"}`
+		copyConfig   = `{from: "@repo/config/${env}/**", to: "@artifact/config/", exclude: ["*.md"]}`
+		remoteBase   = "'https://github.com/acme/fleet.git//other'"
+		notCopied    = `the build needs "base/kustomization.yaml", which no copy step copies`
+		maybeOmitted = `the build needs "base/help.md", which a copy step may exclude`
+	)
+
+	tests := []struct {
+		name      string
+		steps     []string
+		resources string
+		want      []string
+	}{
+		{
+			name:      "a step copies it, beside a remote base",
+			steps:     []string{copyApps, copyBase},
+			resources: "../base, " + remoteBase,
+		},
+		{
+			name:      "no step copies it, beside a remote base",
+			steps:     []string{copyApps},
+			resources: "../base, " + remoteBase,
+			want:      []string{notCopied},
+		},
+		{
+			name:      "a step with a variable copies another folder",
+			steps:     []string{copyApps, copyConfig},
+			resources: "../base",
+			want:      []string{notCopied},
+		},
+		{
+			name:      "a step with a variable excludes files of another folder",
+			steps:     []string{copyApps, copyBase, copyConfig},
+			resources: "../base",
+		},
+		{
+			name:      "a step with a variable may copy any folder",
+			steps:     []string{copyApps, `{from: "@repo/${dir}/**", to: "@artifact/base/"}`},
+			resources: "../base",
+		},
+		{
+			name:      "one of two steps that select it excludes a file",
+			steps:     []string{copyApps, `{from: "@repo/base/**", to: "@artifact/x/", exclude: ["*.md"]}`, copyBase},
+			resources: "../base",
+			want:      []string{maybeOmitted},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			files := withGenerator(tt.steps)
+			files["apps/kustomization.yaml"] = "resources: [" + tt.resources + "]"
+			files["base/kustomization.yaml"] = "configMapGenerator: [{name: help, files: [help.md]}]"
+			files["base/help.md"] = "Ask the shop team."
+			files["other/kustomization.yaml"] = "resources: [web.yaml]"
+			files["other/web.yaml"] = base
+
+			result := buildOf(t, files, "clusters")
+
+			assertSkippedFor(t, result, tt.want)
 		})
 	}
 }
@@ -150,6 +216,22 @@ func TestARemoteBaseNeedsNoCopyStep(t *testing.T) {
 
 	if want := "base/web.yaml:10 in a by Kustomization flux-system/apps"; got != want {
 		t.Errorf("result = %q, want %q", got, want)
+	}
+}
+
+// assertSkippedFor checks the reasons for which parts of a build were not checked, and that it has no problem.
+func assertSkippedFor(t *testing.T, result *Result, want []string) {
+	t.Helper()
+
+	var reasons []string
+	for _, skipped := range result.Skipped {
+		reasons = append(reasons, skipped.Reason)
+	}
+	if diff := cmp.Diff(want, reasons); diff != "" {
+		t.Errorf("reasons (-want +got):\n%s", diff)
+	}
+	if len(result.Problems) > 0 {
+		t.Errorf("problems = %v, want none", result.Problems)
 	}
 }
 
