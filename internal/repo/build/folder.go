@@ -190,6 +190,17 @@ func (f *folder) absent() string {
 	return f.unknown
 }
 
+// localBases returns the bases that are named by a path. A folder may be named by a URL as well.
+func (f *folder) localBases() []string {
+	local := slices.Clone(f.bases)
+	for _, dir := range f.remoteBases {
+		if i := slices.Index(local, dir); i >= 0 {
+			local = slices.Delete(local, i, i+1)
+		}
+	}
+	return local
+}
+
 func lacksPart(folders []*folder) bool {
 	return slices.ContainsFunc(folders, func(f *folder) bool { return f.absent() != "" })
 }

@@ -86,7 +86,14 @@ func (r *run) resolveCopiedFolder(cluster, dir string, copiedBy *folderCopy) (lo
 	if copiedBy.step.gitRepository == nil || hasSeveralSources {
 		ignore := remote.ReadGitRepository(copiedBy.step.gitRepository).Ignore
 		if !ignore.ChecksOutPartOf(dir) {
-			return location{}, outsideSparseCheckout(dir)
+			// This is not certain, because spec.include may bring the folder.
+			copied := r.inputsOf([]generatedArtifact{copiedBy.artifact})
+			return location{}, &obstacle{
+				reason: fmt.Sprintf("sparseCheckout may leave folder %q out of the source", dir),
+				cause:  causeFluxSource,
+				inputs: copied.Files,
+				digest: copied.Digest,
+			}
 		}
 		return location{dir: dir, ignore: ignore, copiedBy: copiedBy}, nil
 	}
@@ -146,13 +153,10 @@ func (r *run) resolveGitFolder(source map[string]any, pathInSource string) (loca
 	}
 
 	if !git.Ignore.ChecksOutPartOf(pathInSource) {
-		return location{}, outsideSparseCheckout(pathInSource)
+		reason := fmt.Sprintf("sparseCheckout leaves folder %q out of the source", pathInSource)
+		return location{}, &obstacle{reason: reason, certain: true}
 	}
 	return location{dir: dir, ignore: git.Ignore, hasGitRepository: true}, nil
-}
-
-func outsideSparseCheckout(dir string) *obstacle {
-	return &obstacle{reason: fmt.Sprintf("sparseCheckout leaves folder %q out of the source", dir), certain: true}
 }
 
 // openGitRepository returns the files of a GitRepository. The resolver may guess that the URL is the checked

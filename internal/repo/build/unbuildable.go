@@ -165,8 +165,8 @@ func (b folderBuild) inputsOfFolders(dirs []string) map[string]bool {
 			for _, name := range f.reads {
 				inputs[name] = true
 			}
-			for _, base := range f.bases {
-				if !slices.Contains(f.remoteBases, base) && !slices.Contains(dirs, base) {
+			for _, base := range f.localBases() {
+				if !slices.Contains(dirs, base) {
 					dirs = append(dirs, base)
 				}
 			}

@@ -219,6 +219,20 @@ func TestARemoteBaseNeedsNoCopyStep(t *testing.T) {
 	}
 }
 
+func TestAComponentNeedsACopyStepIfItIsAlsoNamedByAPath(t *testing.T) {
+	files := withGenerator([]string{`{from: "@repo/apps/**", to: "@artifact/apps/"}`})
+	files["apps/kustomization.yaml"] = `
+resources: [web.yaml]
+components: [../team, "https://github.com/acme/fleet.git//team"]
+`
+	files["apps/web.yaml"] = base
+	files["team/kustomization.yaml"] = "{kind: Component, commonAnnotations: {team: shop}}"
+
+	result := buildOf(t, files, "clusters")
+
+	assertSkippedFor(t, result, []string{`the build needs "team/kustomization.yaml", which no copy step copies`})
+}
+
 // assertSkippedFor checks the reasons for which parts of a build were not checked, and that it has no problem.
 func assertSkippedFor(t *testing.T, result *Result, want []string) {
 	t.Helper()
