@@ -38,8 +38,8 @@ func checkPausedPods(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if begun := core.Status.BegunHop(); begun != nil && begun.Step == v2alpha1.UpgradePreMigrations {
 		deploymentFix := finding.Fix{Do: "revert the edit, and apply it after the upgrade"}
 		secretFix := finding.Fix{
-			Do: "unless this edit goes back to those Secrets, keep them until then, put the passwords of the users " +
-				"that the values now name into them, and replace the pods one at a time",
+			Do: "unless this edit goes back to those Secrets, keep them until then, with the current passwords of " +
+				"the users from before the upgrade, and replace the pods one at a time",
 		}
 		return s.additionsDuringPause(ctx).warnings(deploymentFix, secretFix), nil
 	}

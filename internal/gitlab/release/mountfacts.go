@@ -29,6 +29,8 @@ type mountFacts struct {
 	// retiring holds the live Deployments of webservice and Sidekiq that are no longer rendered, if the apply pauses
 	// Deployments. Their pods serve in place of the paused ones.
 	retiring []*unstructured.Unstructured
+	// paused holds the rendered Deployments that are paused.
+	paused []*unstructured.Unstructured
 	// unpaused holds the rendered objects other than paused Deployments.
 	unpaused []*unstructured.Unstructured
 	// configMaps holds the keys of the live ConfigMaps that the new pods require and the apply does not bring, by name.
@@ -54,12 +56,18 @@ func (r Reader) readMountFacts(
 		unpaused:           slices.DeleteFunc(slices.Clone(objects), readiness.Paused),
 	}
 
+	for _, obj := range objects {
+		if readiness.Paused(obj) {
+			facts.paused = append(facts.paused, obj)
+		}
+	}
+
 	workloads, err := r.ListOwn(ctx, inst, nil, Deployments, StatefulSets)
 	if err != nil || len(workloads) == 0 {
 		return facts, err
 	}
 
-	if slices.ContainsFunc(objects, readiness.Paused) {
+	if len(facts.paused) > 0 {
 		facts.retiring = upgrade.NewHandover(objects, workloads).Retiring()
 	}
 

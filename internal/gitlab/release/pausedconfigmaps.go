@@ -26,6 +26,11 @@ func (u workloadUpdate) pauses() bool { return readiness.Paused(u.rendered) }
 func (h configMapHistory) keepForPausedPods(
 	ctx context.Context, facts mountFacts, kept map[string]*unstructured.Unstructured,
 ) (originals []*unstructured.Unstructured, err error) {
+	oldPods, err := h.reader.listPods(ctx, h.inst)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, name := range h.namesForPausedPods(facts) {
 		rendered := facts.renderedConfigMaps[name]
 		original, err := h.original(ctx, name, rendered)
@@ -36,7 +41,14 @@ func (h configMapHistory) keepForPausedPods(
 			continue
 		}
 
-		kept[name] = withServerAddresses(original, cmp.Or(rendered, facts.successorOf(original)))
+		kept[name] = original
+		if newer := cmp.Or(rendered, facts.successorOf(original)); newer != nil {
+			secrets := podSecrets{
+				oldPods: podSpecsReading(name, oldPods),
+				newPods: podSpecsReading(newer.GetName(), facts.paused),
+			}
+			kept[name] = withServerAddresses(original, newer, secrets)
+		}
 		if !haveSameContent(kept[name], original) {
 			originals = append(originals, original)
 		}
@@ -95,17 +107,16 @@ func (f mountFacts) successorOf(configMap *unstructured.Unstructured) *unstructu
 	return nil
 }
 
-// withServerAddresses returns a ConfigMap with the addresses from its rendered version, which may be nil.
-func withServerAddresses(configMap, rendered *unstructured.Unstructured) *unstructured.Unstructured {
-	if rendered == nil {
-		return configMap
-	}
-
+// withServerAddresses returns a ConfigMap with the addresses from its rendered version.
+func withServerAddresses(
+	configMap, rendered *unstructured.Unstructured, secrets podSecrets,
+) *unstructured.Unstructured {
 	result := configMap.DeepCopy()
 	files, _ := result.Object["data"].(map[string]any)
 	for name, content := range files {
 		if text, isText := content.(string); isText {
-			files[name] = layout.WithServerAddresses(name, text, values.StringAt(rendered.Object, "data", name))
+			newerText := values.StringAt(rendered.Object, "data", name)
+			files[name] = layout.WithServerAddresses(name, text, newerText, secrets.mayDifferAt)
 		}
 	}
 	return result

@@ -17,19 +17,23 @@ var (
 	redisURL = regexp.MustCompile(`^( *(?:url:|URL =) "?rediss?://(?:.*@)?)(.*)$`)
 	// absolutePath matches a path such as /etc/gitlab/redis/redis-password, with the quote or space before it.
 	absolutePath = regexp.MustCompile(`["' ]/[\w.-]+/[\w./-]+`)
-	// connectionSetting matches the settings without which an address does not work: TLS, Sentinel and the user.
-	connectionSetting = regexp.MustCompile(
-		`rediss?://[\w-]*:[<{]|rediss?://|sentinels:|Sentinel =|username: .*|sslmode: .*`)
+	// protocolSetting matches the settings without which an address does not work: TLS, Sentinel, and whether the URL
+	// of Redis has a password.
+	protocolSetting = regexp.MustCompile(`rediss?://|:[<{]|sentinels:|Sentinel =|sslmode: .*`)
+	// userSetting matches the user of PostgreSQL, and the user in a URL of Redis.
+	userSetting = regexp.MustCompile(`username: .*|://[\w.-]+(?::[<{]|@)`)
 	// workhorseRedis matches the section [redis] of Workhorse, with the sections for its TLS such as [Sentinel.tls].
 	workhorseRedis = regexp.MustCompile(`(?m)^\[redis\](?:\s*\n *(?:\w+ = .*|\[(?:redis|Sentinel)\.\w+\]))*`)
 )
 
 // WithServerAddresses returns a configuration file that reaches the PostgreSQL and Redis of a newer version of that
 // file, and needs no further mount. The file stays as it is if it names neither server, or if that is not possible.
-func WithServerAddresses(fileName, text, newerText string) string {
+//
+// The function hasOtherSecret reports whether the old pods fill a path from another Secret or key than the new pods.
+func WithServerAddresses(fileName, text, newerText string, hasOtherSecret func(path string) bool) string {
 	// Workhorse has all its settings in one file, and the others, such as its port, must suit the old pod.
 	if section := workhorseRedis.FindString(text); section != "" {
-		updated := withNewerConnection(section, workhorseRedis.FindString(newerText))
+		updated := withNewerConnection(section, workhorseRedis.FindString(newerText), hasOtherSecret)
 		return strings.Replace(text, section, updated, 1)
 	}
 
@@ -37,34 +41,48 @@ func WithServerAddresses(fileName, text, newerText string) string {
 	if fileName != DatabaseSettings && !namesRedis {
 		return text
 	}
-	return withNewerConnection(text, newerText)
+	return withNewerConnection(text, newerText, hasOtherSecret)
 }
 
 // withNewerConnection takes as much of a connection's newer settings as works with the old mounts.
-func withNewerConnection(text, newerText string) string {
+func withNewerConnection(text, newerText string, hasOtherSecret func(path string) bool) string {
+	if newerText == "" {
+		return text
+	}
+
+	oldPaths, newPaths := findPaths(text), findPaths(newerText)
+	needsOtherPath := slices.ContainsFunc(newPaths, func(path string) bool { return !slices.Contains(oldPaths, path) })
+
+	sameProtocol := haveSameMatches(protocolSetting, text, newerText)
+	sameUsers := haveSameMatches(userSetting, text, newerText)
+	userLacksPassword := !sameUsers && slices.ContainsFunc(newPaths, hasOtherSecret)
+
 	switch {
-	case newerText == "":
-		return text
-	case !namesOtherPath(text, newerText):
+	case !needsOtherPath && !userLacksPassword:
 		return newerText
-	case slices.Equal(connectionSettings(text), connectionSettings(newerText)):
-		return copyAddresses(text, newerText)
-	default:
+	case !sameProtocol || needsOtherPath && !sameUsers:
 		return text
+	default:
+		return copyAddresses(text, newerText)
 	}
 }
 
-func namesOtherPath(text, newerText string) bool {
-	known := absolutePath.FindAllString(text, -1)
-	return slices.ContainsFunc(absolutePath.FindAllString(newerText, -1), func(path string) bool {
-		return !slices.Contains(known, path)
-	})
+func findPaths(text string) []string {
+	paths := absolutePath.FindAllString(text, -1)
+	for i, match := range paths {
+		paths[i] = strings.TrimLeft(match, `"' `)
+	}
+	return paths
 }
 
-func connectionSettings(text string) []string {
-	settings := connectionSetting.FindAllString(text, -1)
-	slices.Sort(settings)
-	return slices.Compact(settings)
+// haveSameMatches ignores the order and the number of the matches.
+func haveSameMatches(setting *regexp.Regexp, text, newerText string) bool {
+	distinctMatches := func(content string) []string {
+		matches := setting.FindAllString(content, -1)
+		slices.Sort(matches)
+		return slices.Compact(matches)
+	}
+	return slices.Equal(distinctMatches(text), distinctMatches(newerText))
 }
 
 // copyAddresses replaces only the addresses. The template actions that read passwords from mounted files stay.

@@ -10,7 +10,49 @@ import (
 func TestWithServerAddressesTakesNewAddressesThatNeedNoFurtherMount(t *testing.T) {
 	tests := []struct {
 		name, file, older, newer, want string
+		// otherSecretAt is a path that the new pods fill from another Secret.
+		otherSecretAt string
 	}{
+		{
+			name:          "takes only the address if the new user's password is in another Secret",
+			file:          "database.yml.erb",
+			older:         "username: a\npassword: <%= File.read('/etc/a') %>\nhost: old",
+			newer:         "username: b\npassword: <%= File.read('/etc/a') %>\nhost: new",
+			otherSecretAt: "/etc/a",
+			want:          "username: a\npassword: <%= File.read('/etc/a') %>\nhost: new",
+		},
+		{
+			name:          "takes a new user if only another server's Secret has changed",
+			file:          "database.yml.erb",
+			older:         "username: a\npassword: <%= File.read('/etc/a') %>",
+			newer:         "username: b\npassword: <%= File.read('/etc/a') %>",
+			otherSecretAt: "/etc/redis",
+			want:          "username: b\npassword: <%= File.read('/etc/a') %>",
+		},
+		{
+			name:          "takes TLS for the same user although the Secret has changed",
+			file:          "resque.yml.erb",
+			older:         "url: redis://a:<%= File.read('/etc/a') %>@old",
+			newer:         "url: rediss://a:<%= File.read('/etc/a') %>@old",
+			otherSecretAt: "/etc/a",
+			want:          "url: rediss://a:<%= File.read('/etc/a') %>@old",
+		},
+		{
+			name:          "keeps the user of Redis with its Secret",
+			file:          "resque.yml.erb",
+			older:         "url: redis://:<%= File.read('/etc/a') %>@old",
+			newer:         "url: redis://b:<%= File.read('/etc/a') %>@new",
+			otherSecretAt: "/etc/a",
+			want:          "url: redis://:<%= File.read('/etc/a') %>@new",
+		},
+		{
+			name:          "keeps the user of Workhorse with its Secret",
+			file:          "workhorse-config.toml.tpl",
+			older:         "[redis]\nURL = \"redis://a@old:6379\"\nPassword = {% file.Read \"/etc/a\" %}",
+			newer:         "[redis]\nURL = \"redis://b@new:6379\"\nPassword = {% file.Read \"/etc/a\" %}",
+			otherSecretAt: "/etc/a",
+			want:          "[redis]\nURL = \"redis://a@new:6379\"\nPassword = {% file.Read \"/etc/a\" %}",
+		},
 		{
 			name: "takes a new user although the server has not moved",
 			file: "database.yml.erb",
@@ -173,7 +215,9 @@ addr = ":8181"
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := layout.WithServerAddresses(tt.file, tt.older, tt.newer); got != tt.want {
+			hasOtherSecret := func(path string) bool { return path == tt.otherSecretAt }
+
+			if got := layout.WithServerAddresses(tt.file, tt.older, tt.newer, hasOtherSecret); got != tt.want {
 				t.Errorf("WithServerAddresses() = %q, want %q", got, tt.want)
 			}
 		})

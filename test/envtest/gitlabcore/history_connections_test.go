@@ -10,6 +10,8 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
@@ -44,6 +46,28 @@ var _ = Describe("Whatever the order of the edits during a migration", Label("hi
 		})
 	})
 
+	It("a paused pod gets a new user only with the Secret that it mounts", Label("guard"), func(ctx context.Context) {
+		edited := firstConnection()
+		edited.user, edited.passwordSecret = "second", "second"
+		gitlab := migratingWithConnection(ctx, edited)
+		databaseFile := func() string { return gitlab.configMapData(ctx, "connection-default")["database.yml.erb"] }
+		Expect(databaseFile()).To(ContainSubstring("username: gitlab\n"))
+
+		By("following a failover with the old user, after a restart of the operator")
+		edited.databaseHost = "standby"
+		gitlab.setValues(ctx, edited.values("default"))
+		gitlab.restartOperator()
+		gitlab.reconcile(ctx)
+		Expect(databaseFile()).To(ContainSubstring("username: gitlab\n"))
+		Expect(databaseFile()).To(ContainSubstring(`host: "standby"`))
+
+		By("going back to the old Secret")
+		edited.passwordSecret = "first"
+		gitlab.setValues(ctx, edited.values("default"))
+		gitlab.reconcile(ctx)
+		Expect(databaseFile()).To(ContainSubstring("username: second\n"))
+	})
+
 	It("a renamed webservice's old Workhorse follows Redis too", func(ctx context.Context) {
 		gitlab := migratingWithConnection(ctx, firstConnection())
 		moved := firstConnection()
@@ -60,6 +84,8 @@ var _ = Describe("Whatever the order of the edits during a migration", Label("hi
 type connection struct {
 	databaseHost string
 	user         string
+	// passwordSecret has the password of the database. It is mounted at the same path, whatever its name.
+	passwordSecret string
 	// clientCertificate makes the database's file read a path that the old pods do not mount.
 	clientCertificate bool
 	redisHost         string
@@ -72,12 +98,13 @@ type connection struct {
 
 func firstConnection() connection {
 	return connection{
-		databaseHost:  "db",
-		user:          "gitlab",
-		redisHost:     "redis",
-		scheme:        "redis",
-		redisPassword: true,
-		workhorsePort: 8181,
+		databaseHost:   "db",
+		user:           "gitlab",
+		passwordSecret: "first",
+		redisHost:      "redis",
+		scheme:         "redis",
+		redisPassword:  true,
+		workhorsePort:  8181,
 	}
 }
 
@@ -89,6 +116,10 @@ func drawConnectionEdits(random *rand.Rand) []connectionEdit {
 	edits := []connectionEdit{
 		func(c connection) connection { c.databaseHost = toggle(c.databaseHost, "db", "standby"); return c },
 		func(c connection) connection { c.user = toggle(c.user, "gitlab", "gitlap"); return c },
+		func(c connection) connection {
+			c.passwordSecret = toggle(c.passwordSecret, "first", "second")
+			return c
+		},
 		func(c connection) connection { c.clientCertificate = !c.clientCertificate; return c },
 		func(c connection) connection { c.redisHost = toggle(c.redisHost, "redis", "other"); return c },
 		func(c connection) connection { c.scheme = toggle(c.scheme, "redis", "rediss"); return c },
@@ -116,9 +147,13 @@ func toggle[T comparable](current, first, second T) T {
 }
 
 // filesForPausedPods says what the manual promises: the current connections, unless they need a new file.
+// A user whose password is in another Secret needs one.
 func (c connection) filesForPausedPods() map[string]string {
 	first := firstConnection()
 	c.workhorsePort = first.workhorsePort
+	if c.passwordSecret != first.passwordSecret {
+		c.user = first.user
+	}
 
 	files := c.files()
 	if c.clientCertificate {
@@ -181,17 +216,37 @@ func (c connection) values(name string) string {
 	Expect(err).NotTo(HaveOccurred())
 
 	configMap := fmt.Sprintf("{apiVersion: v1, kind: ConfigMap, metadata: {name: connection-%s}, data: %s}", name, data)
-	return extraResources(configMap, railsDeployment("webservice", name, "connection-"+name))
+	volumes := fmt.Sprintf(`
+spec:
+  template:
+    spec:
+      volumes:
+        - {name: config, configMap: {name: connection-%s}}
+        - {name: secrets, secret: {secretName: %s, items: [{key: password, path: postgres/psql-password}]}}
+`, name, c.passwordSecret)
+	deployment := mergeYAML(railsDeployment("webservice", name, "connection-"+name), volumes)
+
+	return extraResources(configMap, string(deployment))
 }
 
-// migratingWithConnection returns an instance whose first migrations are running.
+// migratingWithConnection returns an instance whose first migrations are running. Its pod has the first connection,
+// and the given connection has come with the upgrade.
 func migratingWithConnection(ctx context.Context, c connection) *instance {
 	GinkgoHelper()
 	gitlab := newInstance(ctx, "10.3.0")
-	gitlab.setValues(ctx, c.values("default"))
+	for _, name := range []string{"first", "second"} {
+		passwords := map[string]string{"password": name}
+		mustCreate(ctx, &corev1.Secret{ObjectMeta: objectMeta(gitlab.namespace, name), StringData: passwords})
+	}
+	gitlab.setValues(ctx, firstConnection().values("default"))
 	gitlab.install(ctx)
 
+	deployment := &appsv1.Deployment{}
+	gitlab.mustGet(ctx, deployment, "webservice-default")
+	mustCreate(ctx, gitlab.newPod("web-", deployment.Spec.Template))
+
 	gitlab.setVersion(ctx, "10.4.1")
+	gitlab.setValues(ctx, c.values("default"))
 	gitlab.reconcileUpToMigration(ctx)
 	Expect(gitlab.webservice(ctx).Spec.Paused).To(BeTrue(), "webservice should be paused")
 	return gitlab
