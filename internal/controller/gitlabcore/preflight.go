@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -30,45 +31,51 @@ type preflight struct {
 	digest  string
 	at      time.Time
 	outcome outcome.Outcome
+	// warnings are those of the requested chart with the current values. They are nil if it was not reviewed.
+	warnings *condition.Warnings
 	// unfinished counts the dry runs since then that got no answer.
 	unfinished int
 }
 
 // preflight says whether the running chart may be left. Every chart on the way has to render, and the cluster has to accept the first
 // step in a dry run. It is asked again between two hops, since the target or the values may have changed, and never within one.
-func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs) (*values.Redactor, outcome.Outcome) {
+func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs) (*values.Redactor, preflight) {
 	status := &inst.Core.Status
 	if status.Upgrade != nil && status.RanVersion() != status.Version {
-		return nil, outcome.Continue{}
+		return nil, preflight{outcome: outcome.Continue{}}
 	}
 	digest := in.Digest() + inst.Core.Annotations[accept.Annotation]
 	if known := ob.preflights.Load(inst.UID()); known.digest == digest && inst.Now.Sub(known.at) < preflightInterval {
-		return nil, known.outcome
+		return nil, known
 	}
-	pl, o := ob.tryPlan(ctx, inst, in, "")
-	secrets := secretsOf(pl)
+	review, o := ob.tryPlan(ctx, inst, in, "")
+	secrets := secretsOf(review)
+	warnings := warningsOf(review)
 	for _, hop := range in.Path[:len(in.Path)-1] {
 		if !o.Stops() {
-			pl, o = ob.tryPlan(ctx, inst, in.AtHop(hop), "")
-			secrets = cmp.Or(secretsOf(pl), secrets)
+			review, o = ob.tryPlan(ctx, inst, in.AtHop(hop), "")
+			secrets = cmp.Or(secretsOf(review), secrets)
 		}
 	}
 	if !o.Stops() && decision.Cancelable(status) {
 		first := in.AtHop(in.Path[0])
-		pl, o = ob.tryPlan(ctx, inst, first, "")
-		secrets = cmp.Or(secretsOf(pl), secrets)
+		review, o = ob.tryPlan(ctx, inst, first, "")
+		secrets = cmp.Or(secretsOf(review), secrets)
 		if !o.Stops() {
-			o = ob.tryFirstStep(ctx, inst, first, *pl)
+			o = ob.tryFirstStep(ctx, inst, first, review.Plan)
 		}
 	}
-	if !o.Stops() || isRejection(o) {
-		ob.preflights.Store(inst.UID(), preflight{digest: digest, at: inst.Now, outcome: o})
+	if o.Stops() && !decision.IsRejection(o) {
+		return secrets, preflight{outcome: o}
 	}
-	return secrets, o
+
+	finished := preflight{digest: digest, at: inst.Now, outcome: o, warnings: warnings}
+	ob.preflights.Store(inst.UID(), finished)
+	return secrets, finished
 }
 
-// tryPlan makes a plan for a version that does not run yet, and says why it cannot be gone to. The plan is nil if it could not be made.
-func (ob observer) tryPlan(ctx context.Context, inst instance, in plan.Inputs, part string) (*plan.Plan, outcome.Outcome) {
+// tryPlan reviews a version that does not run yet, and says why it cannot be gone to. The review is nil if it could not be made.
+func (ob observer) tryPlan(ctx context.Context, inst instance, in plan.Inputs, part string) (*admit.Review, outcome.Outcome) {
 	baseline := ob.Baseline(inst.Instance, ob.reviewer.Facts)
 	review, err := ob.reviewer.Review(ctx, admit.Request{Inputs: &in, Baseline: baseline})
 	if err != nil {
@@ -84,22 +91,30 @@ func (ob observer) tryPlan(ctx context.Context, inst instance, in plan.Inputs, p
 	}
 	switch o := o.(type) {
 	case outcome.Wait:
-		return &review.Plan, notChecked(in.Target, o.Message)
+		return &review, notChecked(in.Target, o.Message)
 	case outcome.Refuse:
 		rejection := rejected(in.Target, o.Message)
 		rejection.Codes = o.Codes
-		return &review.Plan, rejection
+		return &review, rejection
 	case outcome.Fail:
-		return &review.Plan, notChecked(in.Target, o.Err.Error())
+		return &review, notChecked(in.Target, o.Err.Error())
 	}
-	return &review.Plan, outcome.Continue{}
+	return &review, outcome.Continue{}
 }
 
-func secretsOf(pl *plan.Plan) *values.Redactor {
-	if pl == nil {
+func secretsOf(review *admit.Review) *values.Redactor {
+	if review == nil {
 		return nil
 	}
-	return new(release.RedactorOf(*pl))
+	return new(release.RedactorOf(review.Plan))
+}
+
+// warningsOf returns the warnings of a review. It returns nil without a render, which most warnings need.
+func warningsOf(review *admit.Review) *condition.Warnings {
+	if review == nil || review.Plan.Rendered == nil {
+		return nil
+	}
+	return new(release.WarningsWhilePostponed(review.Plan, review.Verdict))
 }
 
 // tryFirstStep asks the cluster whether it would accept what the first step to a version applies.
@@ -134,10 +149,4 @@ func notChecked(version, why string) outcome.Outcome {
 func rejected(version, why string) outcome.Refuse {
 	return outcome.Refuse{Reason: v2alpha1.ReasonPreflightRejected, Message: fmt.Sprintf(
 		"chart %s is rejected, what runs is kept, and it is tried again every 10 minutes: %s", version, why)}
-}
-
-// isRejection reports whether the preflight refused the requested version.
-func isRejection(upgradeable outcome.Outcome) bool {
-	refused, ok := upgradeable.(outcome.Refuse)
-	return ok && refused.Reason == v2alpha1.ReasonPreflightRejected
 }

@@ -56,7 +56,7 @@ func (ob observer) planPreparation(ctx context.Context, inst instance, req prepa
 		}}, nil
 	}
 
-	targetPlan, planOutcome := ob.tryPlan(ctx, inst, req.target.Inputs, req.target.Part)
+	review, planOutcome := ob.tryPlan(ctx, inst, req.target.Inputs, req.target.Part)
 
 	var planned plannedJob
 	var err error
@@ -64,13 +64,13 @@ func (ob observer) planPreparation(ctx context.Context, inst instance, req prepa
 	case planOutcome.Stops():
 		planned.notStarted = planOutcome
 	case req.step == v2alpha1.UpgradeBackup:
-		planned, err = ob.planBackup(ctx, inst, req, targetPlan, toolbox)
+		planned, err = ob.planBackup(ctx, inst, req, &review.Plan, toolbox)
 	default:
-		planned, err = ob.planPreflight(ctx, inst, req, targetPlan)
+		planned, err = ob.planPreflight(ctx, inst, req, &review.Plan)
 	}
 
 	// The caller masks its messages with these secrets, even after an error.
-	planned.secrets = secretsOf(targetPlan)
+	planned.secrets = secretsOf(review)
 	return planned, err
 }
 

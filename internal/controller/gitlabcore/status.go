@@ -86,6 +86,8 @@ func newReport(observed observation, done results) report {
 	history, preparationEvents := in.preparedHistory()
 	status.UpgradeHops = in.finishHistory(history, status.Upgrade)
 
+	evidence.Provisional = isRequestProvisional(&in.core.Status, status)
+
 	events := slices.Concat(in.statusEvents(status), preparationEvents, in.pendingUpgradeEvents(status))
 	return report{after: updated, events: events, evidence: evidence, upgradeable: in.upgradeable()}
 }
@@ -97,7 +99,7 @@ func collectEvidence(observed observation, done results) release.Evidence {
 		result.RemainingDrift = done.remainingDrift
 	}
 
-	return release.Evidence{
+	evidence := release.Evidence{
 		Result:        result,
 		Inputs:        observed.target.requested,
 		TargetVersion: observed.target.version,
@@ -105,6 +107,25 @@ func collectEvidence(observed observation, done results) release.Evidence {
 		Restart:       done.restart,
 		TriedSecrets:  cmp.Or(done.upgraded.triedSecrets, observed.target.triedSecrets),
 	}
+
+	waitsForUpgrade := done.upgraded.Holds() && done.upgraded.Upgrade.ValuesHeld
+	if waitsForUpgrade || done.HeldValues != nil {
+		evidence.PostponedWarnings = observed.target.warnings
+	}
+
+	return evidence
+}
+
+// isRequestProvisional reports whether a status records a new request for a version, and no apply.
+//
+// One commit can change a versionRef and the values in two writes. If the second arrives during the reconcile of
+// the first, the request must stay unrecorded, so that the next reconcile finds the values to have come with it.
+// A status that records an apply is always stored, because drift correction depends on it.
+func isRequestProvisional(old, status *v2alpha1.GitLabCoreStatus) bool {
+	recordsRequest := status.RequestedVersion != "" && status.RequestedVersion != old.RequestedVersion
+	recordsApply := status.LastAppliedDigest != old.LastAppliedDigest ||
+		status.EffectiveValuesDigest != old.EffectiveValuesDigest
+	return recordsRequest && !recordsApply
 }
 
 // gitlabConditions returns the conditions and messages that only a GitLabCore has.
@@ -222,7 +243,7 @@ func isAutomaticUpgradeDelayed(core *v2alpha1.GitLabCore, upgradeable outcome.Ou
 	if core.Spec.Version.Type == v2alpha1.VersionStatic {
 		return false
 	}
-	if isRejection(upgradeable) || action.Holds() {
+	if decision.IsRejection(upgradeable) || action.Holds() {
 		return true
 	}
 

@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -38,6 +39,8 @@ type target struct {
 	inputs plan.Inputs
 	// triedSecrets masks the secrets of the preflight's trial renders. It is nil if there were none.
 	triedSecrets *values.Redactor
+	// warnings are those of the requested chart. They are nil if the preflight has not reviewed it.
+	warnings *condition.Warnings
 	// jobPatches stop the sidecars of succeeded migration Jobs. The reconciler sends them later.
 	jobPatches []release.JobPatch
 }
@@ -71,12 +74,12 @@ func (ob observer) resolveRequestedVersion(ctx context.Context, inst instance) (
 
 		goal.upgradeable = admit.Refusal(inputs.GitLabVersionFaults(history.Migrated))
 		if !goal.upgradeable.Stops() {
-			goal.triedSecrets, goal.upgradeable = ob.preflight(ctx, inst, inputs)
+			secrets, tried := ob.preflight(ctx, inst, inputs)
+			goal.triedSecrets, goal.upgradeable, goal.warnings = secrets, tried.outcome, tried.warnings
 		}
 
-		// Between two hops, the upgrade keeps its target and waits instead of falling back.
 		_, preflightPending := goal.upgradeable.(outcome.Wait)
-		if preflightPending && inst.Core.Status.Upgrade != nil {
+		if preflightPending && mustAwaitPreflight(inst.Core, inputs) {
 			return goal, decision.Gathering.End(goal.upgradeable)
 		}
 	}
@@ -86,6 +89,16 @@ func (ob observer) resolveRequestedVersion(ctx context.Context, inst instance) (
 	}
 
 	return goal, decision.Ending{}
+}
+
+// mustAwaitPreflight reports whether a reconcile waits for an unfinished preflight instead of falling back to the
+// running chart. Between two hops, the upgrade keeps its target. After a rejection, only the preflight can tell
+// which chart an edit is for.
+func mustAwaitPreflight(core *v2alpha1.GitLabCore, inputs plan.Inputs) bool {
+	if core.Status.Upgrade != nil {
+		return true
+	}
+	return decision.AwaitsNewValues(&core.Status) && valuesChanged(core, inputs)
 }
 
 // checkVersion checks that the spec resolves to a chart version, that this version is not a downgrade,
@@ -151,8 +164,10 @@ func (ob observer) findPath(ctx context.Context, inst instance, goal target) (ta
 		inputs = fallback
 	}
 
+	// No chart can be tried with incomplete values, so its rejection still stands.
+	staysRejected := inputs.Incomplete() && goal.rejectedVersion == goal.requestedVersion()
 	goal.rejectedVersion = ""
-	if isRejection(goal.upgradeable) {
+	if staysRejected || decision.IsRejection(goal.upgradeable) {
 		goal.rejectedVersion = goal.requestedVersion()
 	}
 

@@ -44,7 +44,7 @@ func checkPausedPods(ctx context.Context, s *subject) ([]finding.Fault, error) {
 		return s.additionsDuringPause(ctx).warnings(deploymentFix, secretFix), nil
 	}
 
-	if !s.valuesComeWithUpgrade() {
+	if !s.valuesComeWithUpgrade(ctx) {
 		return nil, nil
 	}
 
@@ -55,7 +55,7 @@ func checkPausedPods(ctx context.Context, s *subject) ([]finding.Fault, error) {
 }
 
 // valuesComeWithUpgrade reports whether an upgrade is the first to apply the values, instead of the running chart.
-func (s *subject) valuesComeWithUpgrade() bool {
+func (s *subject) valuesComeWithUpgrade(ctx context.Context) bool {
 	core := s.core()
 	status := &core.Status
 	if !decision.Cancelable(status) || !versioning.Older(status.Version, s.plan.Target) {
@@ -71,7 +71,7 @@ func (s *subject) valuesComeWithUpgrade() bool {
 	}
 
 	appliesNoValues := oldCore.Spec.Suspend || decision.ValuesPostponed(status) || runsPreflightOrBackup(status)
-	return appliesNoValues || hasVersionChanged(oldCore, core)
+	return appliesNoValues || hasVersionChanged(oldCore, core) || s.endsRejection(ctx)
 }
 
 func runsPreflightOrBackup(status *v2alpha1.GitLabCoreStatus) bool {

@@ -3,6 +3,7 @@ package admit
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -15,11 +16,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 )
 
 // checkPostponed warns the author of an edit that the new values will not be applied at once, for example because an
 // upgrade is waiting for its maintenance window. The warning says how to apply them sooner.
-func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
+func checkPostponed(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	newCore := s.core()
 	oldCore, isUpdate := s.oldResource.(*v2alpha1.GitLabCore)
 	if newCore == nil || !isUpdate || newCore.Spec.Suspend {
@@ -44,7 +47,7 @@ func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
 		return nil, nil
 	}
 
-	until, fix := postponement(oldCore, newCore, s.plan.Target)
+	until, fix := postponement(s.describeEdit(ctx, oldCore))
 	if until == "" {
 		return nil, nil
 	}
@@ -71,10 +74,57 @@ func comparableValueFields(core *v2alpha1.GitLabCore) (map[string]any, error) {
 	return derive.WithoutDefaults(&unstructured.Unstructured{Object: content}).Object, nil
 }
 
+// valuesEdit holds the facts that decide when an edit of the values is applied.
+type valuesEdit struct {
+	oldCore, newCore *v2alpha1.GitLabCore
+	// targetVersion is the chart version that the new spec selects.
+	targetVersion string
+	// awaitsApproval is true if the first hop to that version waits for an approval.
+	awaitsApproval bool
+	// endsRejection is true if the edit makes that chart accept the values.
+	endsRejection bool
+	// runningChartMissing is true if the operator neither has the running chart nor can pull it.
+	runningChartMissing bool
+}
+
+func (s *subject) describeEdit(ctx context.Context, oldCore *v2alpha1.GitLabCore) valuesEdit {
+	approval := decision.Approval{
+		Core:           s.core(),
+		Version:        s.plan.Target,
+		ExternalGitaly: gitlabchart.HasExternalGitaly(settings.New(s.plan.Merged(), nil)),
+	}
+	if len(s.plan.Path) > 0 {
+		approval.Version = s.plan.Path[0].Version
+	}
+
+	available, err := s.Facts.Versions("gitlab") // After an error, the list may be incomplete.
+
+	return valuesEdit{
+		oldCore:             oldCore,
+		newCore:             s.core(),
+		targetVersion:       s.plan.Target,
+		awaitsApproval:      approval.Awaited(),
+		endsRejection:       s.endsRejection(ctx),
+		runningChartMissing: err == nil && !slices.Contains(available, oldCore.Status.Version),
+	}
+}
+
+// endsRejection reports whether the rejected chart renders the new values, and did not render the stored values.
+// It is false for a rejection by the reconciler's dry run or by another chart on the way, which it cannot judge.
+func (s *subject) endsRejection(ctx context.Context) bool {
+	rendersOnlyHop := s.plan.Rendered != nil && len(s.plan.Path) == 1
+	if !rendersOnlyHop || !decision.AwaitsNewValues(&s.core().Status) {
+		return false
+	}
+
+	stored := s.baseline.Plan(ctx)
+	return stored != nil && stored.Rendered == nil
+}
+
 // postponement returns the event that changed values wait for, worded to follow "until", and a way to end the wait.
 // Both results are empty if the values do not wait, or wait only for an upgrade's preflight check.
-func postponement(oldCore, newCore *v2alpha1.GitLabCore, targetVersion string) (until string, fix finding.Fix) {
-	status := &oldCore.Status
+func postponement(edit valuesEdit) (until string, fix finding.Fix) {
+	status := &edit.oldCore.Status
 
 	keysPresent := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionKeysPresent)
 	if keysPresent != nil && decision.ReportsSecret(keysPresent.Reason) {
@@ -86,7 +136,17 @@ func postponement(oldCore, newCore *v2alpha1.GitLabCore, targetVersion string) (
 		return "the deleted PersistentVolumeClaim is restored", finding.Fix{Do: "see the condition Ready"}
 	}
 
-	until = describeUpgradeWait(oldCore, newCore, targetVersion)
+	upgradePending := decision.Cancelable(status) && edit.targetVersion != status.Version
+	if !upgradePending {
+		return "", finding.Fix{}
+	}
+
+	if edit.runningChartMissing && edit.waitsAtGate() {
+		until = "the running chart " + status.Version + " is available again, or " + edit.describeUpgradeStart()
+		return until, finding.Fix{Do: "put the archive of that chart into the folder of HELM_CHARTS"}
+	}
+
+	until = edit.describeUpgradeWait()
 	if until == "" {
 		return "", finding.Fix{}
 	}
@@ -98,19 +158,15 @@ func postponement(oldCore, newCore *v2alpha1.GitLabCore, targetVersion string) (
 }
 
 // describeUpgradeWait returns the event of a pending upgrade that the values wait for, or "" if they do not wait.
-func describeUpgradeWait(oldCore, newCore *v2alpha1.GitLabCore, targetVersion string) string {
-	status := &oldCore.Status
-	upgradePending := decision.Cancelable(status) && targetVersion != status.Version
-	if !upgradePending {
-		return ""
-	}
+func (e valuesEdit) describeUpgradeWait() string {
+	status := &e.oldCore.Status
 
-	requestsNewUpgrade := hasVersionChanged(oldCore, newCore) && targetVersion != status.TargetVersion
-	if requestsNewUpgrade {
-		if !needsWindowOrApproval(newCore.Spec.Upgrade) {
+	requestsNewUpgrade := hasVersionChanged(e.oldCore, e.newCore) && e.targetVersion != status.TargetVersion
+	if requestsNewUpgrade || e.endsRejection {
+		if !e.waitsAtGate() {
 			return ""
 		}
-		return describeUpgradeStart(oldCore, newCore)
+		return e.describeUpgradeStart()
 	}
 
 	// The upgrade was requested earlier, so the status shows why it waits.
@@ -123,37 +179,36 @@ func describeUpgradeWait(oldCore, newCore *v2alpha1.GitLabCore, targetVersion st
 	case decision.HeldValues(status) != nil:
 		return "the requested version can be deployed (see the condition Upgradeable)"
 	default:
-		return describeUpgradeStart(oldCore, newCore)
+		return e.describeUpgradeStart()
 	}
 }
 
-func needsWindowOrApproval(upgrade *v2alpha1.Upgrade) bool {
-	if upgrade == nil {
-		return false
+// waitsAtGate reports whether the upgrade waits for an approval, or may have to wait for a maintenance window.
+func (e valuesEdit) waitsAtGate() bool { return e.awaitsApproval || e.window() != nil }
+
+func (e valuesEdit) window() *v2alpha1.MaintenanceWindow {
+	if e.newCore.Spec.Upgrade == nil {
+		return nil
 	}
-	return upgrade.Window != nil || upgrade.RequireApproval
+	return e.newCore.Spec.Upgrade.Window
 }
 
 // describeUpgradeStart says when the upgrade begins, as in "the upgrade begins, after its approval".
-func describeUpgradeStart(oldCore, newCore *v2alpha1.GitLabCore) string {
+func (e valuesEdit) describeUpgradeStart() string {
 	description := "the upgrade begins"
-	upgrade := newCore.Spec.Upgrade
-	if upgrade == nil {
-		return description
-	}
 
-	if upgrade.Window != nil {
+	if window := e.window(); window != nil {
 		// The time in the status is valid only while spec.upgrade is unchanged.
-		status := oldCore.Status.Upgrade
+		status := e.oldCore.Status.Upgrade
 		hasNextWindow := status != nil && status.NextWindow != nil
-		if hasNextWindow && apiequality.Semantic.DeepEqual(oldCore.Spec.Upgrade, upgrade) {
+		if hasNextWindow && apiequality.Semantic.DeepEqual(e.oldCore.Spec.Upgrade, e.newCore.Spec.Upgrade) {
 			description += ", in the maintenance window at " + status.NextWindow.UTC().Format(time.RFC3339)
 		} else {
-			description += fmt.Sprintf(", in the maintenance window %q", upgrade.Window.Schedule)
+			description += fmt.Sprintf(", in the maintenance window %q", window.Schedule)
 		}
 	}
 
-	if upgrade.RequireApproval {
+	if e.awaitsApproval {
 		description += ", after its approval"
 	}
 	return description

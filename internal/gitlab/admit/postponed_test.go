@@ -15,13 +15,16 @@ func TestPostponementNamesWhatAnEditWaitsFor(t *testing.T) {
 	nextWindow := metav1.NewTime(time.Date(2026, time.May, 9, 1, 0, 0, 0, time.UTC))
 
 	tests := []struct {
-		name          string
-		oldVersion    string
-		newVersion    string
-		upgradeSpec   *v2alpha1.Upgrade
-		upgradeStatus *v2alpha1.UpgradeStatus
-		condition     metav1.Condition
-		wantUntil     string // Empty if the edit is applied at once.
+		name                string
+		oldVersion          string
+		newVersion          string
+		upgradeSpec         *v2alpha1.Upgrade
+		upgradeStatus       *v2alpha1.UpgradeStatus
+		condition           metav1.Condition
+		awaitsApproval      bool
+		endsRejection       bool
+		runningChartMissing bool
+		wantUntil           string // Empty if the edit is applied at once.
 	}{
 		{
 			name:        "no upgrade",
@@ -42,11 +45,33 @@ func TestPostponementNamesWhatAnEditWaitsFor(t *testing.T) {
 			wantUntil:   `the upgrade begins, in the maintenance window "0 1 * * SAT"`,
 		},
 		{
-			name:        "a new version that needs approval",
-			oldVersion:  running,
-			newVersion:  newer,
-			upgradeSpec: &v2alpha1.Upgrade{RequireApproval: true},
-			wantUntil:   "the upgrade begins, after its approval",
+			name:           "a new version that needs approval",
+			oldVersion:     running,
+			newVersion:     newer,
+			awaitsApproval: true,
+			wantUntil:      "the upgrade begins, after its approval",
+		},
+		{
+			name:           "the edit ends a rejection",
+			oldVersion:     newer,
+			newVersion:     newer,
+			awaitsApproval: true,
+			endsRejection:  true,
+			wantUntil:      "the upgrade begins, after its approval",
+		},
+		{
+			name:                "the running chart is missing while the version waits",
+			oldVersion:          newer,
+			newVersion:          newer,
+			awaitsApproval:      true,
+			runningChartMissing: true,
+			wantUntil:           "the running chart 10.3.0 is available again, or the upgrade begins, after its approval",
+		},
+		{
+			name:                "the running chart is missing, and the upgrade does not wait",
+			oldVersion:          running,
+			newVersion:          newer,
+			runningChartMissing: true,
 		},
 		{
 			name:          "only the version waits for the window",
@@ -116,7 +141,14 @@ func TestPostponementNamesWhatAnEditWaitsFor(t *testing.T) {
 			edited := stored.DeepCopy()
 			edited.Spec.Version.Version = tt.newVersion
 
-			until, fix := postponement(stored, edited, tt.newVersion)
+			until, fix := postponement(valuesEdit{
+				oldCore:             stored,
+				newCore:             edited,
+				targetVersion:       tt.newVersion,
+				awaitsApproval:      tt.awaitsApproval,
+				endsRejection:       tt.endsRejection,
+				runningChartMissing: tt.runningChartMissing,
+			})
 
 			if until != tt.wantUntil {
 				t.Errorf("postponement() = %q, want %q", until, tt.wantUntil)

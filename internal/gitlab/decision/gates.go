@@ -84,18 +84,10 @@ func (d decider) checkGates() (p preparation, invalidWindow outcome.Outcome) {
 }
 
 // isApproved reports whether the hop has the user's approval, or needs none.
-func (d decider) isApproved() bool {
-	if !d.spec.RequireApproval && !d.needsGitalyUpgrade() {
-		return true
-	}
+func (d decider) isApproved() bool { return !d.approval().Awaited() }
 
-	approvedVersions := AnnotationEntries(d.Core, v2alpha1.AnnotationApproveUpgrade)
-	return slices.Contains(approvedVersions, d.hop.Version)
-}
-
-// needsGitalyUpgrade reports whether the user has to upgrade an external Gitaly to the new minor version first.
-func (d decider) needsGitalyUpgrade() bool {
-	return d.ExternalGitaly && !d.spec.ExternalGitalyKeptAhead && !d.isPatchHop()
+func (d decider) approval() Approval {
+	return Approval{Core: d.Core, Version: d.hop.Version, ExternalGitaly: d.ExternalGitaly}
 }
 
 // isPatchHop reports whether the hop leads to a later patch of the running minor version.
@@ -134,7 +126,7 @@ func (p preparation) waitAtClosedGate() Action {
 // approvalMessage explains why the hop needs approval, and how to give it.
 func (p preparation) approvalMessage() string {
 	command := AnnotateCommand(p.Core, v2alpha1.AnnotationApproveUpgrade, p.hop.Version)
-	if !p.needsGitalyUpgrade() {
+	if !p.approval().needsGitalyUpgrade() {
 		return "it waits for approval. To approve it: " + command
 	}
 

@@ -56,6 +56,10 @@ func (p preparation) describePostponement() string {
 	if p.mustPostponeValues() {
 		message += ", and the changed values are postponed (" + applyValuesAdvice(p.Core) + ")"
 	}
+	if p.RunningChartMissing {
+		message += fmt.Sprintf(", and edits are not applied until chart %s is available "+
+			"(unless it is being pulled, put its archive into the folder of HELM_CHARTS)", runningVersion)
+	}
 	if p.needsFirstStart() {
 		message += fmt.Sprintf(
 			" (chart %s starts first; if it does not start, set spec.version to it, with values that suit it)",
@@ -74,7 +78,7 @@ func JobRuns(cause outcome.Outcome) bool {
 // canApplyValues reports whether the running version can be applied with the current values.
 func (d decider) canApplyValues() bool { return !d.mustPostponeValues() && !d.RunningChartMissing }
 
-// mustPostponeValues reports whether the values were changed together with the version.
+// mustPostponeValues reports whether the values were changed together with the version, or have ended its rejection.
 // Such values may suit only the new chart, so they are not applied to the running chart.
 func (d decider) mustPostponeValues() bool {
 	if !d.ValuesChanged {
@@ -82,7 +86,7 @@ func (d decider) mustPostponeValues() bool {
 	}
 
 	status := &d.Core.Status
-	if !d.Request.mayHaveValues(status, d.targetVersion()) {
+	if !AwaitsNewValues(status) && !d.Request.mayHaveValues(status, d.targetVersion()) {
 		return false
 	}
 

@@ -11,7 +11,7 @@ import (
 
 // refusedVersion is a requested chart version that cannot be deployed: it was rejected, is a downgrade, or has no
 // chart. Values that the user changed together with that version may break the running chart, so they are postponed.
-// Values that the user changes only after the refusal are applied as usual.
+// Values that the user changes only after the refusal are applied as usual, for as long as the refusal lasts.
 type refusedVersion struct {
 	// core is the resource, with the status that it had when the reconcile began.
 	core *v2alpha1.GitLabCore

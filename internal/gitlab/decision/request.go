@@ -2,8 +2,13 @@ package decision
 
 import (
 	"fmt"
+	"slices"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // Request is the version that the user asks for, in the form of status.requestedVersion.
@@ -42,11 +47,46 @@ func (r Request) mayHaveValues(status *v2alpha1.GitLabCoreStatus, target string)
 	return !alreadyWaiting && !alreadyRejected
 }
 
+// AwaitsNewValues reports whether the requested chart has rejected values that suit the running chart.
+// The first values that it accepts are then written for it, and may have keys that the running chart ignores.
+//
+// A typo that both charts refuse does not count, because its correction has to reach the running chart.
+func AwaitsNewValues(status *v2alpha1.GitLabCoreStatus) bool {
+	if status.RejectedVersion == "" {
+		return false
+	}
+
+	// A later edit may have a typo. The request is then not recorded, so that the rejection is not forgotten.
+	return status.RequestedVersion == "" || runningChartTakesValues(status)
+}
+
+// runningChartTakesValues reports whether the last reconcile has applied the values, or was about to.
+func runningChartTakesValues(status *v2alpha1.GitLabCoreStatus) bool {
+	initialized := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionInitialized)
+	if initialized == nil {
+		return false
+	}
+
+	passedChecks := initialized.Status == metav1.ConditionTrue ||
+		initialized.Reason == v2alpha1.ReasonHooksRunning ||
+		initialized.Reason == v2alpha1.ReasonWaitingForSecrets
+	applyFailed := slices.ContainsFunc(status.Conditions, func(c metav1.Condition) bool {
+		return c.Reason == v2alpha1.ReasonApplyFailed
+	})
+	return passedChecks && !applyFailed
+}
+
+// IsRejection reports whether the outcome for the condition Upgradeable is a rejection of the requested chart.
+func IsRejection(upgradeable outcome.Outcome) bool {
+	refusal, refused := upgradeable.(outcome.Refuse)
+	return refused && refusal.Reason == v2alpha1.ReasonPreflightRejected
+}
+
 // RequestRecord is the effect of a reconcile on status.requestedVersion.
 type RequestRecord struct {
 	// Version is the new value of the field. It is empty if Deferred is true.
 	Version string
-	// Deferred is true if the spec has another request, which is not recorded because values may have come with it.
+	// Deferred is true if the request is not recorded, because values that are not applied may belong to it.
 	Deferred bool
 }
 
@@ -64,6 +104,12 @@ func (s State) recordRequest(valuesHeld bool) RequestRecord {
 	valuesUnapplied := s.ValuesChanged && (upgrades || valuesHeld)
 	if request != recorded && (valuesUnknown || valuesUnapplied) {
 		// The earlier request is dropped too. Going back to it would be another change that comes with these values.
+		return RequestRecord{Deferred: true}
+	}
+
+	hasPendingEdit := s.ValuesChanged || s.Incomplete
+	wantsOtherChart := upgrades || IsRejection(s.Upgradeable)
+	if AwaitsNewValues(&s.Core.Status) && hasPendingEdit && wantsOtherChart {
 		return RequestRecord{Deferred: true}
 	}
 

@@ -3,6 +3,8 @@ package decision_test
 import (
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 )
@@ -36,6 +38,54 @@ func TestChooseRecordsARequestOnlyIfNoValuesCanBelongToIt(t *testing.T) {
 
 			if got := decision.Choose(state).Request.Version; got != tt.want {
 				t.Errorf("recorded request = %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestAwaitsNewValuesOnlyIfTheRunningChartTakesTheRejectedValues(t *testing.T) {
+	initialized := metav1.Condition{Type: v2alpha1.ConditionInitialized, Status: metav1.ConditionTrue}
+	notInitialized := func(reason string) metav1.Condition {
+		return metav1.Condition{Type: v2alpha1.ConditionInitialized, Status: metav1.ConditionFalse, Reason: reason}
+	}
+	applyFailed := metav1.Condition{Type: v2alpha1.ConditionReady, Reason: v2alpha1.ReasonApplyFailed}
+
+	tests := []struct {
+		name       string
+		accepted   bool
+		unrecorded bool
+		conditions []metav1.Condition
+		want       bool
+	}{
+		{name: "the next chart accepts the values", accepted: true, conditions: []metav1.Condition{initialized}},
+		{name: "only the next chart rejects them", conditions: []metav1.Condition{initialized}, want: true},
+		{
+			name:       "their hooks run on the running chart",
+			conditions: []metav1.Condition{notInitialized(v2alpha1.ReasonHooksRunning)},
+			want:       true,
+		},
+		{name: "both charts refuse them", conditions: []metav1.Condition{notInitialized(v2alpha1.ReasonRenderFailed)}},
+		{name: "the API server refuses them", conditions: []metav1.Condition{initialized, applyFailed}},
+		{
+			name:       "a typo has followed the rejection",
+			unrecorded: true,
+			conditions: []metav1.Condition{notInitialized(v2alpha1.ReasonRenderFailed)},
+			want:       true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			status := &v2alpha1.GitLabCoreStatus{}
+			status.Conditions = tt.conditions
+			if !tt.accepted {
+				status.RejectedVersion = "10.4.1"
+			}
+			if !tt.unrecorded {
+				status.RequestedVersion = "Patch 10.4"
+			}
+
+			if got := decision.AwaitsNewValues(status); got != tt.want {
+				t.Errorf("AwaitsNewValues() = %t, want %t", got, tt.want)
 			}
 		})
 	}

@@ -77,24 +77,44 @@ func NewCheck(inst Instance, req CheckRequest) *Check {
 		faults = req.Verdict.Warnings()
 	}
 
+	check.addFindings(faults, req.Plan.Missing)
+	check.checked.Warnings = codesOf(slices.Concat(check.configWarnings, req.Accepted))
+
+	return check
+}
+
+// WarningsWhilePostponed returns the ConfigWarning condition for values that wait for the reviewed chart.
+//
+// It has the warnings about the change too, which the approver has to see. ChangeWarning cannot take them, because it
+// describes the last applied change, and would keep them after a cancellation.
+func WarningsWhilePostponed(reviewed plan.Plan, verdict finding.Verdict) condition.Warnings {
+	var check Check
+	check.addFindings(verdict.Warnings(), reviewed.Missing)
+
+	// The condition Upgradeable asks for that upgrade, which needs no edit.
+	changeWarnings := slices.DeleteFunc(check.changeWarnings, func(fault finding.Fault) bool {
+		return fault.Code == finding.ExternalGitalyNotUpgraded
+	})
+	return configCondition(slices.Concat(check.configWarnings, changeWarnings))
+}
+
+// addFindings sorts findings by the condition or event that reports them.
+func (c *Check) addFindings(faults []finding.Fault, missing []plan.MissingObject) {
 	for _, fault := range faults {
 		switch {
-		case isAboutMissingObject(fault, req.Plan.Missing):
+		case isAboutMissingObject(fault, missing):
 			// The ReferencesResolved condition reports missing objects.
 		case fault.Code == finding.UpdateRefused:
 			// The apply is about to get the API server's own answer.
 		case fault.Code == finding.ObjectSkipped:
-			check.skippedMessage = fault.Explanation().Text()
-			check.skippedDigest = plan.SkippedDigest(fault)
+			c.skippedMessage = fault.Explanation().Text()
+			c.skippedDigest = plan.SkippedDigest(fault)
 		case fault.Transition:
-			check.changeWarnings = append(check.changeWarnings, fault)
+			c.changeWarnings = append(c.changeWarnings, fault)
 		default:
-			check.configWarnings = append(check.configWarnings, fault)
+			c.configWarnings = append(c.configWarnings, fault)
 		}
 	}
-	check.checked.Warnings = codesOf(slices.Concat(check.configWarnings, req.Accepted))
-
-	return check
 }
 
 // codesOf returns the distinct codes of the findings in sorted order. The result is never nil.
@@ -133,10 +153,10 @@ func (c Check) ConfigWarning(code finding.Code) *finding.Fault {
 	return nil
 }
 
-// updateConditions sets or removes the ConfigWarning and ChangeWarning conditions.
-func (c Check) updateConditions(conditions []metav1.Condition, stamp condition.Pass, applied bool) []metav1.Condition {
-	conditions = c.configCondition().Set(conditions, stamp)
-
+// updateChangeCondition sets or removes the ChangeWarning condition.
+func (c Check) updateChangeCondition(
+	conditions []metav1.Condition, stamp condition.Pass, applied bool,
+) []metav1.Condition {
 	// A change that is reverted before it is applied must not leave its warnings behind.
 	if !applied && !c.isTrial {
 		return conditions
@@ -152,8 +172,8 @@ func (c Check) updateConditions(conditions []metav1.Condition, stamp condition.P
 
 // configCondition returns the ConfigWarning condition. Its warnings last across upgrades, which change the
 // versions in their texts.
-func (c Check) configCondition() condition.Warnings {
-	warnings := warningCondition(v2alpha1.ConditionConfigWarning, c.configWarnings)
+func configCondition(findings []finding.Fault) condition.Warnings {
+	warnings := warningCondition(v2alpha1.ConditionConfigWarning, findings)
 	warnings.IgnoreVersions = true
 	return warnings
 }

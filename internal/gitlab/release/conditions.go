@@ -41,8 +41,11 @@ func detailConditions(inst Instance, evidence Evidence, report Report) []metav1.
 
 	conditions := condition.Without(inst.OldStatus.Conditions, obsoleteTypes...)
 	conditions = condition.Merge(conditions, inst.conditionStamp(), updates...)
+	if warnings := evidence.configWarnings(); warnings != nil {
+		conditions = warnings.Set(conditions, inst.conditionStamp())
+	}
 	if check := evidence.Result.Check; check != nil {
-		conditions = check.updateConditions(conditions, inst.conditionStamp(), evidence.Result.applyHasBegun())
+		conditions = check.updateChangeCondition(conditions, inst.conditionStamp(), evidence.Result.applyHasBegun())
 	}
 
 	return conditions

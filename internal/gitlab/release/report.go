@@ -31,13 +31,13 @@ func (e *Engine) WriteStatus(
 	retryAfter := inst.refusalRetryDelay(finalOutcome)
 
 	report := reconciler.Report
-	if evidence.Result.Checkpoint.unwritten {
+	if evidence.Result.Checkpoint.unwritten || evidence.Provisional {
 		report = reconciler.ReportIntent
 	}
 
 	written, result, err = report(ctx, e.Client, base, updated, finalOutcome, retryAfter)
 	if written {
-		e.sendEvents(inst, updated, evidence.Result.Check)
+		e.sendEvents(inst, updated, evidence)
 	} else {
 		// The status does not record this apply, and a reconcile that skips the apply would not add it.
 		e.Memory.ForceFullPass(inst.UID())
@@ -63,17 +63,20 @@ func (inst Instance) refusalRetryDelay(result outcome.Outcome) time.Duration {
 	return reconciler.Interval
 }
 
-// sendEvents sends events for the differences between the old and the new status. The check may be nil.
-func (e *Engine) sendEvents(inst Instance, updated plan.Object, check *Check) {
+// sendEvents sends events for the differences between the old and the new status.
+func (e *Engine) sendEvents(inst Instance, updated plan.Object, evidence Evidence) {
 	status := updated.GetReleaseStatus()
+	check := evidence.Result.Check
 
 	for _, rule := range warningRules() {
 		e.sendWarning(inst, updated, rule)
 	}
 
+	if warnings := evidence.configWarnings(); warnings != nil {
+		e.sendNewWarnings(inst, updated, *warnings, v2alpha1.EventConfigWarning)
+	}
 	if check != nil {
 		changeWarnings := check.changeCondition()
-		e.sendNewWarnings(inst, updated, check.configCondition(), v2alpha1.EventConfigWarning)
 		e.sendNewWarnings(inst, updated, changeWarnings, changeWarnings.Reason)
 	}
 

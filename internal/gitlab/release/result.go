@@ -4,6 +4,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -83,6 +84,10 @@ type Evidence struct {
 	// TriedSecrets masks the secrets of a trial render, such as the preflight of an upgrade. It may be
 	// nil, and is used only if Result has no Check.
 	TriedSecrets *values.Redactor
+	// PostponedWarnings is the ConfigWarning condition for values that wait for another chart, or nil.
+	PostponedWarnings *condition.Warnings
+	// Provisional is true if the status must not be stored after an edit that the reconcile has not seen.
+	Provisional bool
 }
 
 // Secrets returns the redactor for the values that must not appear in any message.
@@ -94,6 +99,14 @@ func (e Evidence) Secrets() values.Redactor {
 		return *e.TriedSecrets
 	}
 	return e.redactorWithoutPlan()
+}
+
+// configWarnings returns the ConfigWarning condition, or nil to leave it unchanged.
+func (e Evidence) configWarnings() *condition.Warnings {
+	if e.PostponedWarnings != nil || e.Result.Check == nil {
+		return e.PostponedWarnings
+	}
+	return new(configCondition(e.Result.Check.configWarnings))
 }
 
 // rollout returns the latest health check of the workloads.

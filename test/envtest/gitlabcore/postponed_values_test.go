@@ -169,6 +169,28 @@ global:
 	)
 })
 
+// The dry run of the next chart fails too, but that does not make the correction a value for the next chart.
+var _ = Describe("A value that only the API server refuses while an upgrade waits", func() {
+	It("is replaced by its correction", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		mustPatch(ctx, gitlab.read(ctx), requireApproval)
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonWaitingForApproval)
+
+		const addressOutsideTheRange = `{apiVersion: v1, kind: Service, metadata: {name: extra},
+  spec: {clusterIP: 203.0.113.10, ports: [{port: 80}]}}`
+		gitlab.setValues(ctx, extraResources(addressOutsideTheRange))
+		core, _ := gitlab.fails(ctx)
+		expectFalse(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
+
+		const withoutAddress = "{apiVersion: v1, kind: Service, metadata: {name: extra}, spec: {ports: [{port: 80}]}}"
+		gitlab.setValues(ctx, extraResources(withoutAddress))
+		gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonWaitingForApproval)
+
+		gitlab.expectPresent(ctx, &corev1.Service{}, "extra")
+	})
+})
+
 // requestUpgradeOutsideWindow asks for 10.4.1 and new values while the maintenance window is closed. It returns the
 // message of the blocked upgrade.
 func (i *instance) requestUpgradeOutsideWindow(ctx context.Context) string {

@@ -36,6 +36,45 @@ spec:
 		gitlab.expectPresent(ctx, &corev1.Service{}, webservice)
 	})
 
+	It("postpones the values if the version has just arrived in a ConfigMap", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		source := &corev1.ConfigMap{ObjectMeta: objectMeta(gitlab.namespace, "version")}
+		source.Labels = map[string]string{"operator.gitlab.com/config-source": "true"}
+		source.Data = map[string]string{"version": "10.3.0"}
+		mustCreate(ctx, source)
+		mustPatch(ctx, gitlab.read(ctx), useVersionRef)
+		mustPatch(ctx, gitlab.read(ctx), requireApproval)
+		gitlab.reconcileTwice(ctx)
+
+		mustPatch(ctx, source, "data: {version: 10.4.1}")
+		writeValues := func() { gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}") }
+		gitlab.beforeStatusChanges(ctx, "targetVersion", writeValues)
+		core := gitlab.reconcileTwice(ctx)
+
+		Expect(gitlab.webserviceEnv(ctx)).NotTo(ContainElement(HaveField("Name", "NEW")))
+		Expect(core.Status.Upgrade).To(HaveField("ValuesHeld", true))
+	})
+
+	It("keeps the record of an apply that came with a request for an upgrade", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		mustPatch(ctx, gitlab.read(ctx), requireApproval)
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.reconcileAndExpectBlocked(ctx, v2alpha1.ReasonWaitingForApproval)
+
+		By("asking for the same upgrade in another way, with values that the running chart gets")
+		mustPatch(ctx, gitlab.read(ctx), `spec: {version: {type: Patch, minor: "10.4", version: null}}`)
+		gitlab.setValues(ctx, "global: {time_zone: Europe/Berlin}")
+		gitlab.beforeStatusChanges(ctx, "lastAppliedDigest", func() {
+			mustPatch(ctx, gitlab.read(ctx), "spec: {version: {type: Latest, major: 10, minor: null}}")
+			gitlab.setValues(ctx, "global: {extraEnv: {NEW: x}}")
+		})
+		gitlab.reconcileTwice(ctx)
+
+		gitlab.deleteService(ctx, webservice)
+		gitlab.reconcile(ctx)
+		gitlab.expectPresent(ctx, &corev1.Service{}, webservice)
+	})
+
 	It("records its first apply, which has written the status twice already", func(ctx context.Context) {
 		gitlab := newInstance(ctx, "10.3.0")
 		gitlab.createServerSecrets(ctx)

@@ -62,6 +62,21 @@ var correctTypo = everydayAction{
 	},
 }
 
+var correctBrokenYAML = everydayAction{
+	name:        "break the YAML of the values and correct it",
+	editsValues: true,
+	steps: []actionStep{
+		{
+			do: func(ctx context.Context, t *twin) { t.setMaxReplicas(ctx, "[") },
+			expect: func(ctx context.Context, t *twin) {
+				t.expectFalse(ctx, v2alpha1.ConditionInitialized, v2alpha1.ReasonValuesReferenceInvalid)
+			},
+		},
+		applyMaxReplicas(7),
+		applyMaxReplicas(30),
+	},
+}
+
 var failOver = everydayAction{
 	name:        "fail over to another database host",
 	editsValues: true,

@@ -1066,8 +1066,8 @@ spec:
                 x-kubernetes-list-type: set
               requestedVersion:
                 description: |-
-                  RequestedVersion is spec.version, such as "10.4.1" or "Patch 10.4". It is absent while values that came with it are not applied.
-                  Changed values are postponed only if spec.version differs from it. The reconciler reads it back.
+                  RequestedVersion is spec.version, such as "10.4.1" or "Patch 10.4". It is absent while values that may belong to it are not applied.
+                  Changed values are postponed if spec.version differs from it, or if they end a rejection. The reconciler reads it back.
                 type: string
               serving:
                 description: Serving says that every workload that users need serves,
