@@ -171,6 +171,10 @@ func Run(ctx context.Context, config *rest.Config, options Options) error {
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
 		return fmt.Errorf("add the health check: %w", err)
 	}
+	// Without any check /readyz answers 404, and a manager without the GitLab kinds and webhooks has no other one.
+	if err := mgr.AddReadyzCheck("ping", healthz.Ping); err != nil {
+		return fmt.Errorf("add the readiness check: %w", err)
+	}
 	if err := register(ctx, mgr, bridge, harbor, gate); err != nil {
 		return err
 	}

@@ -50,7 +50,10 @@ func Combinations(tb testing.TB, root string) map[string]map[string]any {
 // Render returns what each template gives. Values that the schema refuses are an error.
 func Render(tb testing.TB, root string, values map[string]any) (map[string]string, error) {
 	tb.Helper()
-	c := load(tb, root)
+	return render(load(tb, root), values)
+}
+
+func render(c *helmchart.Chart, values map[string]any) (map[string]string, error) {
 	release := chartutil.ReleaseOptions{Name: "portcullis", Namespace: Namespace, Revision: 1, IsInstall: true}
 	all, err := chartutil.ToRenderValues(c, values, release, chartutil.DefaultCapabilities)
 	if err != nil {
@@ -64,6 +67,23 @@ func Objects(tb testing.TB, root string, values map[string]any) []*unstructured.
 	tb.Helper()
 	rendered, err := Render(tb, root, values)
 	must(tb, err)
+	return decodeTemplates(tb, rendered)
+}
+
+// PresetObjects returns the objects of the chart harbor-operator with its defaults, hooks included.
+func PresetObjects(tb testing.TB, root string) []*unstructured.Unstructured {
+	tb.Helper()
+	preset, err := loader.LoadDir(filepath.Join(root, "charts", "harbor-operator"))
+	must(tb, err)
+	must(tb, chartutil.ProcessDependencies(preset, nil))
+
+	rendered, err := render(preset, nil)
+	must(tb, err)
+	return decodeTemplates(tb, rendered)
+}
+
+func decodeTemplates(tb testing.TB, rendered map[string]string) []*unstructured.Unstructured {
+	tb.Helper()
 	var out []*unstructured.Unstructured
 	for _, name := range slices.Sorted(maps.Keys(rendered)) {
 		if path.Ext(name) == ".yaml" {

@@ -52,6 +52,9 @@ func TestTheManagerStartsOnlyWithItsDefinitions(t *testing.T) {
 	if err := healthy(ctx, "http://"+options.HealthAddress+"/healthz"); err != nil {
 		t.Errorf("without the switch the manager starts healthy, with no controllers: %v", err)
 	}
+	if err := healthy(ctx, "http://"+options.HealthAddress+"/readyz"); err != nil {
+		t.Errorf("without the switch and the webhooks the manager does not get ready: %v", err)
+	}
 	cancel()
 	if err := <-ended; err != nil {
 		t.Errorf("the manager ended with: %v", err)
