@@ -101,7 +101,7 @@ env: []
 # The ConfigMap with the public keys that sign GitLab's charts, in its key "keyring". It replaces GitLab's key, which the image bundles.
 chartKeys: portcullis-chart-keys
 
-# Namespaces to watch. Empty: all.
+# Namespaces to watch. Empty: all. With the Harbor kinds, each of them must exist first.
 watchNamespaces: []
 
 # A ServiceAccount of each release's namespace that its objects are applied as. Empty: the operator's own.
