@@ -1,7 +1,7 @@
 # A patch for the ConfigMap argocd-cm. See docs/operator/flux-and-argocd.md.
 data:
   resource.customizations: |
-    apps.gitlab.com/*:
+    apps.gitlab.com/GitLabCore:
       health.lua: &health |
         local health = {status = "Progressing", message = "the operator has not looked at it yet"}
         local status = obj.status or {}
@@ -30,5 +30,11 @@ data:
           end
         end
         return health
+    apps.gitlab.com/GitLabSecrets:
+      health.lua: *health
+    apps.gitlab.com/Siphon:
+      health.lua: *health
+    apps.gitlab.com/Orbit:
+      health.lua: *health
     harbor.harbor-operator.io/*:
       health.lua: *health

@@ -92,7 +92,7 @@ func resource(t *testing.T, ends outcome.Outcome, observed int64, suspended bool
 	return o
 }
 
-// health returns the scripts of the document by their API group.
+// health returns the scripts of the document by their key, which is GROUP/KIND.
 func health(t *testing.T) map[string]string {
 	t.Helper()
 	_, text, _ := strings.Cut(testfile.Text(t, "../../examples/install/argocd-health.yaml"), "\ndata:\n")
@@ -108,8 +108,8 @@ func health(t *testing.T) map[string]string {
 	for group, of := range customizations {
 		out[group] = of["health.lua"]
 	}
-	if len(out) != 2 {
-		t.Fatalf("found scripts for %d groups", len(out))
+	if len(out) == 0 {
+		t.Fatal("found no script")
 	}
 	return out
 }
