@@ -1,4 +1,4 @@
-# The maintained GitLab charts, the template engine against Helm's, and the stand-ins against the published GitLab charts.
+# The maintained GitLab charts, a signed pull, the template engine against Helm's, and the stand-ins against the published GitLab charts.
 name: Published charts
 on:
   workflow_dispatch:
@@ -24,6 +24,24 @@ jobs:
           go-version: "1.26" # its newest patch; go.mod has the oldest
       - name: Check that the maintained minors are supported
         run: bash scripts/check_support.sh
+  # The example follows patches, so it depends on GitLab's repository and on the key that the image bundles.
+  pull:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
+        with:
+          go-version: "1.26" # its newest patch; go.mod has the oldest
+      - name: Retrieve GitLab's signing key, as the build of the image does
+        run: go run ./scripts/retrieve-charts -key-only -to "$RUNNER_TEMP/key"
+      - name: Let the manager pull and verify the chart of the example
+        run: |
+          KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
+          export KUBEBUILDER_ASSETS
+          go test -tags bridge -count=1 -v -timeout 30m ./test/envtest/manager -run PullsASignedChart -gitlab-key "$RUNNER_TEMP/key/keyring.gpg"
   operator:
     strategy:
       fail-fast: false
