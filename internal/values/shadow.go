@@ -39,6 +39,8 @@ type Shadow struct {
 	// Fields are the structured fields that filled a map which something else than a map replaced, where they are several
 	// that have nothing in common: Lower then has no field of its own to name.
 	Fields []string
+	// EmptyKey means that a key without a value, which is a null, removes a map that structured fields fill.
+	EmptyKey bool
 }
 
 // Origin returns the value the warning belongs to: the one an override replaces, else the one that replaces another.
@@ -54,6 +56,13 @@ func (s Shadow) Explain() (problem, remedy string) {
 	switch {
 	case s.Kind == OverrideReplaced:
 		return "has no effect: the Operator always sets " + s.Path.String() + " to " + s.Value, "remove it"
+	case s.EmptyKey:
+		removed := "what " + s.Lower.String() + " sets"
+		if len(s.Fields) > 0 {
+			removed = "what " + someFields(s.Fields) + " set"
+		}
+		return "is empty, which removes " + removed + " under " + s.Path.String(),
+			"remove this key, and each key above it that is then empty"
 	case len(s.Fields) > 0:
 		return "removes everything that " + someFields(s.Fields) + " set under " + s.Path.String(), "write a map here, or leave it out"
 	case s.Kind == TableReplaced:
@@ -188,6 +197,7 @@ func (e Effective) shadowOf(layer int, at Path, by replacement) (Shadow, bool) {
 		s.Kind = TableReplaced
 	case s.Lower.Kind == Derived && s.Upper.Kind != Derived:
 		s.Kind = FieldShadowed
+		s.EmptyKey = loser.table != nil && upper.table == nil && upper.value == nil
 	default:
 		return Shadow{}, false
 	}

@@ -102,7 +102,8 @@ func TestShadows(t *testing.T) {
 		"a null over structured fields takes them all": {
 			layers: []values.Layer{derived, set(values.FreeForm, "", nil, "global")},
 			want: []seen{{
-				values.FieldShadowed, "spec.chart.values.global", "replaces what spec.hostname sets for global; remove one of the two",
+				values.FieldShadowed, "spec.chart.values.global",
+				"is empty, which removes what spec.hostname sets under global; remove this key, and each key above it that is then empty",
 			}},
 		},
 		"a null that wipes several fields is named, though an override puts a map back": {
@@ -112,7 +113,8 @@ func TestShadows(t *testing.T) {
 			},
 			want: []seen{{
 				values.FieldShadowed, "spec.chart.values.global",
-				"removes everything that spec.hostname, spec.postgresql.host and spec.redis.host set under global; write a map here, or leave it out",
+				"is empty, which removes what spec.hostname, spec.postgresql.host and spec.redis.host set under global; " +
+					"remove this key, and each key above it that is then empty",
 			}},
 		},
 		"of many fields that a text wipes two are named": {

@@ -87,6 +87,8 @@ type Review struct {
 	acceptWarnings []finding.Fault
 	// errors are those of the verdict, by when they hold a running release.
 	errors map[holding][]finding.Fault
+	// emptyKeys are the empty keys that cause other findings.
+	emptyKeys emptyKeys
 	// unread is why a part of the check was not made.
 	unread error
 	// invalid says that the definition refuses the object.
@@ -122,9 +124,14 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 	} else if req.ofWebhook && timedOut(ctx, err) {
 		review, err = s.refusalSoFar(err)
 	}
+	unfinished := own.Tools.Unfinished.Load() || timedOut(ctx, s.unread) || s.plan.AwaitsDownload()
+	if err == nil && !unfinished {
+		review.emptyKeys = r.traceEmptyKeys(ctx, s, review)
+		review.Verdict.Faults = review.emptyKeys.explain(review.Verdict.Faults)
+	}
 	review.Verdict.Add(written...)
 	review = review.listed()
-	review.Verdict.Unfinished = own.Tools.Unfinished.Load() || timedOut(ctx, s.unread) || s.plan.AwaitsDownload()
+	review.Verdict.Unfinished = unfinished
 	if interruption := renderer.interruption.Load(); interruption != nil && err == nil {
 		return review.interruptedBy(*interruption, req)
 	}

@@ -52,7 +52,7 @@ func (r Review) Hold(ctx context.Context, last LastCheck) outcome.Outcome {
 // refusal is Refusal with the warnings about the annotation that accepts findings. A blocked change does not update
 // ConfigWarning, and the webhook does not see an edit of annotations, so a wrong entry would be reported nowhere else.
 func (r Review) refusal(blocking []finding.Fault) outcome.Outcome {
-	result := Refusal(blocking)
+	result := Refusal(r.emptyKeys.explain(blocking))
 	refusal, refused := result.(outcome.Refuse)
 	if !refused || len(r.acceptWarnings) == 0 {
 		return result
