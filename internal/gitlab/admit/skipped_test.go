@@ -43,3 +43,13 @@ func TestRBACIsWarnedOfWhenItsListChanged(t *testing.T) {
 		t.Errorf("a new Role is warned of with %q", changed)
 	}
 }
+
+// The check cannot see RBAC objects, so its advice must also hold for a user who has created them beforehand.
+func TestTheWarningAboutRBACAsksOnlyForObjectsThatDoNotExist(t *testing.T) {
+	verdict := mustReview(t, reviewer(t, nil), admit.Request{New: object(t, good, "")}).Verdict
+
+	const want = "unless they exist already, have an administrator create them"
+	if got := findingLines(verdict, finding.ObjectSkipped); !strings.Contains(got, want) {
+		t.Errorf("ObjectSkipped = %q, want it to contain %q", got, want)
+	}
+}

@@ -136,6 +136,7 @@ func skippedObjectsFault(namesByKind map[string][]string, skipsPrometheus bool) 
 		})
 	}
 	return fault.WithFix(finding.Fix{
+		When: "unless they exist already", // The operator may not read RBAC objects.
 		Do:   "have an administrator create them (FILE is this manifest, DIR is a folder with its chart):",
 		Copy: "portcullis render --rbac -f FILE --charts DIR -n NAMESPACE | kubectl apply -f -",
 	})

@@ -46,7 +46,7 @@ var _ = Describe("Following the webhook's answer", func() {
 
 		By("setting the field that the warning about the bundled Prometheus names")
 		shell.setField(ctx, "spec.chart.values.prometheus", "null")
-		field := firstSubmatch(shell.succeed(ctx, apply), `set (\S+) to false; or have an administrator`)
+		field := firstSubmatch(shell.succeed(ctx, apply), `set (\S+) to false; unless they exist already`)
 		shell.setField(ctx, field, "false")
 		rendered := shell.succeed(ctx, "portcullis render gitlab.yaml")
 		Expect(rendered).To(ContainSubstring("gitlab-webservice"))
