@@ -27,6 +27,9 @@ type Context struct {
 	// NoDigest also hides the digest of the locations. The kind alone, such as "rails-keys", then accepts a change,
 	// and the reconciler asks for the full entry later.
 	NoDigest bool
+	// IsRecorded means that the new locations are recorded once the change is applied, as the operator does.
+	// Reverting a change that only got a warning then gets a warning too.
+	IsRecorded bool
 	// Lower, if set, is called for each error and may turn an uncertain error into a warning. It receives the changes
 	// that the error reports and the edited value that causes them, whose path is nil if no value was found.
 	Lower func(fault finding.Fault, changes []Change, edited values.Leaf) finding.Fault
@@ -148,7 +151,7 @@ func (c Context) reportChanges(changes []Change, acceptEntry string) finding.Fau
 		Code:       finding.DataDetached,
 		Transition: true,
 		Message:    c.describeMove(rule, sameMove),
-		Remedy:     cmp.Or(rule.remedy, "revert the change"),
+		Remedy:     c.remedyFor(rule, first),
 	}
 	if len(otherMoves) > 0 && !c.Hidden {
 		fault.Message += ", and " + rule.subjectFor(otherMoves) + " changes too"
@@ -165,6 +168,20 @@ func (c Context) reportChanges(changes []Change, acceptEntry string) finding.Fau
 		})
 	}
 	return fault.WithFix(c.fixToKeepChanges(rule, changes, acceptEntry))
+}
+
+// remedyFor returns the advice for a user who may not have meant a change.
+//
+// The record does not tell which of two locations has the data. The edit that corrects a wrong move therefore gets the
+// same warning, and its advice must not send the user back to the wrong location.
+func (c Context) remedyFor(rule rule, change Change) string {
+	if change.Refused || !c.IsRecorded {
+		return cmp.Or(rule.remedy, "revert the change")
+	}
+
+	correctValue := cmp.Or(rule.correctValue, "the one that GitLab's data belongs to")
+	return "make sure that the setting is " + correctValue +
+		" (an edit back to it gets this warning too, and needs nothing more)"
 }
 
 // isSameMove reports whether two bindings are both dropped, or move between the same two locations.

@@ -96,6 +96,8 @@ func withoutCredentials(rawURL string) string {
 	return formatIfSet("%s://", address.Scheme) + address.Host + address.Path
 }
 
+const storedByOpenBao = "the one that OpenBao has stored"
+
 const rewriteLogins = "rewrite the logins that OpenBao has stored for GitLab and for each project and group"
 
 // loginPreparation offers a simpler way if only the audience changes, which Rails can keep under a new URL.
@@ -114,6 +116,7 @@ func openBaoLoginRule() rule {
 		effect: "OpenBao stores the issuer and the audience at its first start, " +
 			"and refuses every login of GitLab and CI jobs with different ones",
 		remedy:            "revert the change, unless it restores what OpenBao has stored",
+		correctValue:      storedByOpenBao,
 		preparation:       rewriteLogins,
 		customPreparation: loginPreparation,
 		valuePaths: []string{
@@ -131,11 +134,12 @@ func openBaoLoginRule() rule {
 // auditDeviceRule warns of an audit device that keeps its name and changes an option. OpenBao replaces a renamed one.
 func auditDeviceRule() rule {
 	return rule{
-		subject:  "OpenBao's audit device %s",
-		classify: always(moved),
-		isExempt: func(change Change, _, _ Set) bool { return change.To.IsZero() },
-		effect:   "no OpenBao pod becomes active while an audit device differs from the stored one, so every login fails",
-		remedy:   "revert the change, unless it restores what OpenBao has stored",
+		subject:      "OpenBao's audit device %s",
+		classify:     always(moved),
+		isExempt:     func(change Change, _, _ Set) bool { return change.To.IsZero() },
+		effect:       "no OpenBao pod becomes active while an audit device differs from the stored one, so every login fails",
+		remedy:       "revert the change, unless it restores what OpenBao has stored",
+		correctValue: storedByOpenBao,
 		companionEdit: "from chart 10.2 on, rename the device in the same edit: " +
 			"set openbao.config.audit.http.requestTimeout: 5s, or remove that value if it is set",
 		valuePaths: []string{

@@ -29,6 +29,8 @@ type rule struct {
 	effect string
 	// remedy, if set, replaces the plain advice to revert the change.
 	remedy string
+	// correctValue, if set, tells the user how to recognize the right setting, where Context.IsRecorded.
+	correctValue string
 	// companionEdit, if set, is an edit that makes the change safe. It replaces preparation.
 	companionEdit string
 	// preparation is the step that the user must take before the change.
