@@ -129,7 +129,7 @@ func asFinding(problem Problem, conditionType string) Problem {
 	// The documented remedy for a reason of the same name is about a blocked change, so it does not apply here.
 	problem.Remedy = ""
 	if conditionType == v2alpha1.ConditionChangeWarning {
-		problem.Remedy = "Check that you meant this change, and revert it if not. " +
+		problem.Remedy = "Check that you meant this change. " +
 			"The warning blocks nothing, and goes away when other values or another version are applied"
 	}
 
