@@ -84,7 +84,7 @@ func (e *Engine) ApplyObjects(ctx context.Context, owner apply.Owner, rendering 
 	if err != nil {
 		return nil, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
 	}
-	changes := engine.Apply(ctx, owner, rendering.Objects, rendering.options())
+	changes := engine.Apply(ctx, owner, rendering.Objects, e.applyOptions(ctx, owner, rendering))
 	failed := changes.Failed()
 	if len(failed) == 0 {
 		return changes, outcome.Continue{}
@@ -110,7 +110,7 @@ func (e *Engine) DryRun(ctx context.Context, owner apply.Owner, rendering Render
 		rendering.Guarded = append(rendering.Guarded, renderedSecret(rendering.Result, owner, key)...)
 	}
 	var refused []string
-	for _, change := range engine.DryRun(ctx, owner, rendering.Objects, rendering.options()).Failed() {
+	for _, change := range engine.DryRun(ctx, owner, rendering.Objects, e.applyOptions(ctx, owner, rendering)).Failed() {
 		if change.Transient {
 			err = cmp.Or(err, change.Err)
 		} else {
@@ -123,8 +123,9 @@ func (e *Engine) DryRun(ctx context.Context, owner apply.Owner, rendering Render
 	return "", err
 }
 
-func (r Rendering) options() apply.Options {
+func (e *Engine) applyOptions(ctx context.Context, owner apply.Owner, r Rendering) apply.Options {
 	options := apply.Options{Guarded: r.Guarded, RevertsUndo: r.revertsUndo, AdjustJob: upgrade.KeepMigrationsPods}
+	options.InInventory = e.Reader().inventoryLookup(ctx, owner)
 	for _, job := range completedAmong(r.CompletedJobs, r.Objects) {
 		options.CompletedJobs = append(options.CompletedJobs, job.Name)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/inventory"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
@@ -28,6 +30,22 @@ func (r Reader) Inventory(ctx context.Context, inst Instance) ([]object.Ref, err
 	}
 
 	return inventory.Parse(live), nil
+}
+
+// inventoryLookup returns a function that reports whether the inventory lists an object. The inventory is read at the
+// first call. It returns nil for a release that has never run, whose inventory lists only the objects that it wants.
+func (r Reader) inventoryLookup(ctx context.Context, owner apply.Owner) func(object.Ref) bool {
+	resource, isRelease := owner.Object.(plan.Object)
+	if !isRelease || resource.GetReleaseStatus().Version == "" {
+		return nil
+	}
+
+	readEntries := sync.OnceValue(func() []object.Ref {
+		// The error is ignored, because the inventory only selects the advice for an apply that fails anyway.
+		entries, _ := r.Inventory(ctx, Instance{Owner: owner})
+		return entries
+	})
+	return func(ref object.Ref) bool { return containsKindAndName(readEntries(), ref) }
 }
 
 // readInventory reads the inventory ConfigMap.

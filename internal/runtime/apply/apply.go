@@ -77,6 +77,7 @@ func (e *Engine) applyOne(ctx context.Context, owner Owner, u *unstructured.Unst
 	desired.autoscalersUnknown = opts.autoscalersUnknown
 	desired.revertsUndo = opts.RevertsUndo
 	desired.adjustJob = opts.AdjustJob
+	desired.inInventory = opts.InInventory
 	desired.completed = IsJob(ref) && slices.Contains(opts.CompletedJobs, ref.Name)
 	return e.send(ctx, owner, desired)
 }
@@ -92,6 +93,7 @@ type request struct {
 	autoscalersUnknown bool
 	revertsUndo        func(*unstructured.Unstructured) bool
 	adjustJob          func(job, live *unstructured.Unstructured)
+	inInventory        func(object.Ref) bool
 }
 
 // send reads the live object, decides whether it may be written and writes it; after a conflict, and once after it took
@@ -107,6 +109,9 @@ func (e *Engine) send(ctx context.Context, owner Owner, desired request) Change 
 		}
 		if live != nil {
 			if other := foreign(owner, e.Manager, ref, live); other != nil {
+				if desired.mayBeOverwritten(live) {
+					other.Hint = hintOverwritten(owner, desired.Unstructured)
+				}
 				return Change{Ref: ref, Action: Foreign, Reason: other.Error(), Err: other, Transient: other.Hint == hintForeignEarlier}
 			}
 		}

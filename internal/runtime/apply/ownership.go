@@ -86,8 +86,8 @@ func releaseLabels(live metav1.Object) (r object.ReleaseKey, found bool) {
 	return r, r != object.ReleaseKey{}
 }
 
-// maker names who made an object without a controller: the tool that says it owns it, else those who wrote its fields.
-func maker(live metav1.Object) string {
+// claimingTool names the deployment tool whose labels or annotations say that it owns an object, or returns "".
+func claimingTool(live metav1.Object) string {
 	labels, annotations := live.GetLabels(), live.GetAnnotations()
 	switch {
 	case annotations[helm.AnnotationReleaseName] != "":
@@ -98,6 +98,14 @@ func maker(live metav1.Object) string {
 		return fmt.Sprintf("the Flux HelmRelease %s/%s", labels[flux.LabelHelmReleaseNamespace], labels[flux.LabelHelmReleaseName])
 	case annotations[argocd.AnnotationTrackingID] != "":
 		return "the Argo CD application of " + annotations[argocd.AnnotationTrackingID]
+	}
+	return ""
+}
+
+// maker names who made an object without a controller: the tool that says it owns it, else those who wrote its fields.
+func maker(live metav1.Object) string {
+	if tool := claimingTool(live); tool != "" {
+		return tool
 	}
 	var writers []string
 	for _, entry := range live.GetManagedFields() {
