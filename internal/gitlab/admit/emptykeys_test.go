@@ -117,10 +117,11 @@ func TestAnEmptyKeyThatDetachesDataIsRefused(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			const withConfigMap = withServers + "  chart: {valuesFrom: [{kind: ConfigMap, name: more}], values: %s}\n"
+			const ownSealID = "openbao: {config: {unseal: {static: {currentKeyId: own}}}}"
 			gitlab := reviewer(t, map[string]plan.Content{"ConfigMap more": {
 				Presence: plan.Present,
 				Labels:   map[string]string{"operator.gitlab.com/config-source": "true"},
-				Data:     map[string]string{"values.yaml": "openbao: {config: {unseal: {static: {currentKeyId: own}}}}"},
+				Data:     map[string]string{"values.yaml": ownSealID},
 			}})
 			stored := object(t, fmt.Sprintf(withConfigMap, "{}"), hasRun)
 			edited := object(t, fmt.Sprintf(withConfigMap, tt.values), "")
