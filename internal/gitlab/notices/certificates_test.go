@@ -14,11 +14,15 @@ import (
 const (
 	year          = 365 * day
 	asksForIssuer = `{metadata: {annotations: {cert-manager.io/issuer: acme}}}`
+	// pagesHosts are those of the published charts, which list the bare name without a rule for it.
+	pagesHosts = `{spec: {
+  tls: [{hosts: [pages.example.net, "*.pages.example.net"], secretName: tls}],
+  rules: [{host: "*.pages.example.net"}]}}`
 )
 
 // tlsIngress returns a served Ingress for gitlab.example.com with the Secret "tls".
 func tlsIngress(patches ...string) [][]string {
-	const tls = `{spec: {tls: [{hosts: [gitlab.example.com], secretName: tls}]}}`
+	const tls = `{spec: {tls: [{hosts: [gitlab.example.com], secretName: tls}], rules: [{host: gitlab.example.com}]}}`
 	return one(append([]string{ingress, hasAddress, tls}, patches...)...)
 }
 
@@ -145,6 +149,37 @@ func TestAnUnusableCertificateIsReportedUntilItIsReplaced(t *testing.T) {
 	})
 }
 
+func TestEachHostnameThatAnIngressServesNeedsACertificate(t *testing.T) {
+	withCertificate := func(patch, hostname string) cluster {
+		return cluster{release: tlsIngress(patch), others: []string{tlsSecret(t, "tls", year, year, hostname)}}
+	}
+	mismatch := func(name, patch, servedHostname string) failure {
+		return failure{
+			name:     name,
+			cluster:  withCertificate(patch, "pages.example.net"),
+			reason:   "HostnameMismatch",
+			problem:  `has no certificate for hostname "` + servedHostname + `"`,
+			followed: withCertificate(patch, servedHostname),
+		}
+	}
+	const wildcardTLS = `{spec: {tls: [{hosts: ["*.example.com"], secretName: tls}]}}`
+
+	testFailures(t, "CertificateUnusable", []failure{
+		{
+			name:     "Pages without its Secret",
+			cluster:  cluster{release: tlsIngress(pagesHosts)},
+			reason:   "CertificateMissing",
+			problem:  `TLS Secret "tls" does not exist`,
+			followed: withCertificate(pagesHosts, "*.pages.example.net"),
+		},
+		mismatch("Pages with a certificate for only the bare name", pagesHosts, "*.pages.example.net"),
+		mismatch("a rule below a wildcard of tls", wildcardTLS, "gitlab.example.com"),
+		mismatch("a wildcard rule", `{spec: {rules: [{host: "*.example.com"}]}}`, "gitlab.example.com"),
+		mismatch("a rule without a host", `{spec: {rules: [{http: {}}]}}`, "gitlab.example.com"),
+		mismatch("a default backend", `{spec: {rules: null, defaultBackend: {service: {}}}}`, "gitlab.example.com"),
+	})
+}
+
 func TestAHarmlessCertificateIsNotReported(t *testing.T) {
 	annotated := func(key string) cluster {
 		return cluster{release: tlsIngress(`{metadata: {annotations: {` + key + `: x}}}`)}
@@ -180,8 +215,11 @@ func TestAHarmlessCertificateIsNotReported(t *testing.T) {
 		"Azure":                      annotated("appgw.ingress.kubernetes.io/appgw-ssl-certificate"),
 		"Traefik":                    annotated("traefik.ingress.kubernetes.io/router.tls.certresolver"),
 		"the wildcard of Pages": {
-			release: tlsIngress(`{spec: {tls: [{hosts: ["*.pages.example.com"], secretName: tls}]}}`),
-			others:  []string{tlsSecret(t, "tls", year, year, "*.pages.example.com")},
+			release: tlsIngress(pagesHosts),
+			others:  []string{tlsSecret(t, "tls", year, year, "*.pages.example.net")},
+		},
+		"a rule two labels below a wildcard": {
+			release: tlsIngress(`{spec: {tls: [{hosts: ["*.com"], secretName: gone}]}}`),
 		},
 		"an unused listener":          routed("{}", gateway(web, unused), exact),
 		"a less specific listener":    routed(`{spec: {parentRefs: [{name: edge}]}}`, gateway(web, unused), exact),

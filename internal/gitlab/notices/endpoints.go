@@ -34,11 +34,39 @@ func ingressEndpoints(ingress *unstructured.Unstructured) []endpoint {
 		if secretName == "" || strings.Contains(secretName, "/") {
 			continue // Contour takes NAMESPACE/NAME for a Secret that another namespace delegates.
 		}
-		for _, hostname := range hostnamesAt(entry, "hosts") {
-			endpoints = append(endpoints, endpoint{ingress, hostname, []string{secretName}})
+		for _, tlsHost := range hostnamesAt(entry, "hosts") {
+			for _, hostname := range servedHostnames(ingress, tlsHost) {
+				endpoints = append(endpoints, endpoint{ingress, hostname, []string{secretName}})
+			}
 		}
 	}
 	return endpoints
+}
+
+// servedHostnames returns the names that an Ingress serves under one of its TLS hosts. For example, Pages lists
+// pages.example.net beside its wildcard, but has a rule only for the wildcard.
+func servedHostnames(ingress *unstructured.Unstructured, tlsHost string) []string {
+	_, hasDefaultBackend, _ := unstructured.NestedMap(ingress.Object, "spec", "defaultBackend")
+	if tlsHost == "" || hasDefaultBackend {
+		return []string{tlsHost}
+	}
+
+	var hostnames []string
+	for _, rule := range values.MapsAt(ingress.Object, "spec", "rules") {
+		switch ruleHost := values.StringAt(rule, "host"); {
+		case ingressHostCovers(ruleHost, tlsHost):
+			return []string{tlsHost}
+		case ingressHostCovers(tlsHost, ruleHost):
+			hostnames = append(hostnames, ruleHost)
+		}
+	}
+	return hostnames
+}
+
+// ingressHostCovers is covers for the hosts of an Ingress, whose wildcard stands for exactly one label.
+func ingressHostCovers(pattern, hostname string) bool {
+	_, domain, _ := strings.Cut(hostname, ".")
+	return pattern == "" || pattern == hostname || pattern == "*."+domain
 }
 
 // listenerEndpoints returns the endpoints through which the Gateways of the release's namespace serve a route.
