@@ -1,6 +1,7 @@
 package charts_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -58,6 +59,21 @@ func TestTheProviderOfSecretsCountsSince105(t *testing.T) {
 				t.Errorf("a Job makes them: %v, want %v", byJob, c.job)
 			}
 		})
+	}
+}
+
+func TestOnlyTheGitLabSecretsProvidesTheUnsealKeySince105(t *testing.T) {
+	const openBao = "global:\n  openbao: {enabled: true, psql: {host: a, password: {secret: b, key: c}}}"
+	edits := strings.NewReplacer("global:", openBao, "shared-secrets:\n", "shared-secrets:\n  provider: controller\n")
+	values := edits.Replace(minimal) + "openbao: {install: true}\n"
+
+	out := mustHelm(t, "10.5.0", values, options{skipSchema: true})
+
+	if declared := fmt.Sprint(out.find(t, "GitLabSecrets", "gl")); !strings.Contains(declared, "gl-openbao-unseal") {
+		t.Errorf("GitLabSecrets = %s, want it to declare gl-openbao-unseal", declared)
+	}
+	if slices.ContainsFunc(out.objects, func(o object) bool { return o.name() == "gl-openbao-unseal" }) {
+		t.Error("the chart also renders the Secret gl-openbao-unseal")
 	}
 }
 

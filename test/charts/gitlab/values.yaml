@@ -250,6 +250,10 @@ traefik:
 
 openbao:
   install: false
+[%- if since "10.5.0" %]
+  # The GitLabSecrets declares the unseal key.
+  staticUnseal: false
+[%- end %]
 
 envoy-gateway: {}
 
