@@ -1,6 +1,7 @@
 package manual_test
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -80,7 +81,7 @@ func TestConfigureGitLabOnThePublishedCharts(t *testing.T) {
 
 			for _, example := range configureExamples(t) {
 				t.Run(example.title, func(t *testing.T) {
-					manifests := withPatches(t, instance, example.spec) + createdSecrets(t, example.text) + secrets
+					manifests := withPatches(t, instance, example.spec) + createdSecrets(t, example.commands) + secrets
 
 					after := renderWithoutFindings(t, command, chartFolder, manifests)
 
@@ -89,7 +90,7 @@ func TestConfigureGitLabOnThePublishedCharts(t *testing.T) {
 							t.Errorf("the example does not add %q to the rendered objects", effect)
 						}
 					}
-					checkNamesInCommands(t, example.text, after)
+					checkNamesInCommands(t, example.commands, after)
 					checkEveryPod(t, example.title, after)
 				})
 			}
@@ -203,21 +204,24 @@ func instanceAtVersion(t *testing.T, version string) string {
 	return withPatches(t, readFile(t, exampleInstance), patches...)
 }
 
-// configureExample is a section of the page with the part of a spec that it shows.
-type configureExample struct{ title, text, spec string }
+// configureExample is a section of the page with its commands, and the part of a spec that it shows.
+type configureExample struct{ title, commands, spec string }
 
-// configureExamples returns the blocks of the page that start with "spec:".
+// configureExamples returns the blocks of the page that start with "spec:". The recipes in test/envtest/gitlabcore
+// apply every block, and the tests here look for the effects in the rendered objects.
 func configureExamples(t *testing.T) []configureExample {
 	t.Helper()
+	page := filepath.Join(root, configurePage)
+	scripts := manual.Procedures(t, page)
+	blocks := manual.Blocks(t, page, "yaml")
+	delete(blocks, "Set chart values") // It names a ConfigMap and a Secret of the reader's.
+
 	var examples []configureExample
-	for section := range strings.SplitSeq(readFile(t, configurePage), "\n## ") {
-		title, _, _ := strings.Cut(section, "\n")
-		if title == "Set chart values" { // It names a ConfigMap and a Secret of the reader's.
-			continue
-		}
-		for _, block := range fenced.FindAllStringSubmatch(section, -1) {
-			if strings.HasPrefix(block[3], "spec:") {
-				examples = append(examples, configureExample{title: title, text: section, spec: block[3]})
+	for _, title := range slices.Sorted(maps.Keys(blocks)) {
+		commands := strings.Join(scripts[title], "")
+		for _, block := range blocks[title] {
+			if strings.HasPrefix(block, "spec:") {
+				examples = append(examples, configureExample{title: title, commands: commands, spec: block})
 			}
 		}
 	}

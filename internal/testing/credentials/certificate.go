@@ -13,6 +13,13 @@ import (
 // Certificate returns a self-signed certificate in PEM.
 func Certificate(tb testing.TB, notBefore, notAfter time.Time, hostnames ...string) string {
 	tb.Helper()
+	certificate, _ := KeyPair(tb, notBefore, notAfter, hostnames...)
+	return certificate
+}
+
+// KeyPair returns a self-signed certificate and its key, both in PEM.
+func KeyPair(tb testing.TB, notBefore, notAfter time.Time, hostnames ...string) (certificate, key string) {
+	tb.Helper()
 	public, private, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
 		tb.Fatal(err)
@@ -28,5 +35,12 @@ func Certificate(tb testing.TB, notBefore, notAfter time.Time, hostnames ...stri
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+	keyDER, err := x509.MarshalPKCS8PrivateKey(private)
+	if err != nil {
+		tb.Fatal(err)
+	}
+
+	certificate = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+	key = string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER}))
+	return certificate, key
 }

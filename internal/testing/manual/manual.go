@@ -28,33 +28,42 @@ func Command(tb testing.TB, page, start string) string {
 }
 
 var (
-	shellBlock = regexp.MustCompile("(?ms)^( *)```sh\n(.*?)^ *```$")
-	heading    = regexp.MustCompile(`(?m)^#+ (.*)\n`)
+	codeBlock = regexp.MustCompile("(?ms)^( *)```(\\w*)\n(.*?)^ *```$")
+	heading   = regexp.MustCompile(`(?m)^#+ (.*)\n`)
 )
 
 // Procedures returns the shell blocks of a page without their indentation, by the heading that they stand under.
 func Procedures(tb testing.TB, page string) map[string][]string {
 	tb.Helper()
+	return Blocks(tb, page, "sh")
+}
+
+// Blocks returns the code blocks of a language without their indentation, by the heading that they stand under.
+func Blocks(tb testing.TB, page, language string) map[string][]string {
+	tb.Helper()
 	text := find(tb, page, "(?s)(.*)") // The whole page.
 
-	scripts := map[string][]string{}
+	blocks := map[string][]string{}
 	title := ""
 	previousEnd := 0
-	for _, block := range shellBlock.FindAllStringSubmatchIndex(text, -1) {
+	for _, block := range codeBlock.FindAllStringSubmatchIndex(text, -1) {
 		start, end := block[0], block[1]
 		indent := text[block[2]:block[3]]
-		script := text[block[4]:block[5]]
+		blockLanguage := text[block[4]:block[5]]
+		code := text[block[6]:block[7]]
 
-		// Look only between the blocks, because a shell comment looks like a heading.
+		// Look only between the blocks, because a comment looks like a heading.
 		for _, found := range heading.FindAllStringSubmatch(text[previousEnd:start], -1) {
 			title = found[1]
 		}
 
-		unindented := strings.ReplaceAll(strings.TrimPrefix(script, indent), "\n"+indent, "\n")
-		scripts[title] = append(scripts[title], unindented)
+		if blockLanguage == language {
+			unindented := strings.ReplaceAll(strings.TrimPrefix(code, indent), "\n"+indent, "\n")
+			blocks[title] = append(blocks[title], unindented)
+		}
 		previousEnd = end
 	}
-	return scripts
+	return blocks
 }
 
 // find returns the first group of a pattern's first match in a page, and fails the test if there is none.

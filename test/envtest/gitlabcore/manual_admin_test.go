@@ -65,9 +65,23 @@ type administrator struct {
 // newAdmin returns an administrator whose namespace has the Secrets that the manual asks for, and no GitLabCore yet.
 func newAdmin(ctx context.Context) *administrator {
 	GinkgoHelper()
+	admin := newAdminOfEmptyNamespace(ctx, manualReleases())
+	admin.hookRounds = 3
+	admin.writeSecret(ctx, "gitlab-postgresql", "password", "first")
+	admin.writeSecret(ctx, "gitlab-redis", "password", "first")
+	admin.writeSecret(ctx, "gitlab-tls", "tls.crt", validCertificate("gitlab.example.com", "kas.example.com"))
+	admin.writeSecret(ctx, "gitlab-object-storage", "connection", "provider: AWS")
+	admin.writeSecret(ctx, "gitlab-object-storage", "s3cfg", "[default]")
+	admin.writeSecret(ctx, "gitlab-smtp", "password", "first")
+	return admin
+}
+
+// newAdminOfEmptyNamespace returns an administrator whose cluster has the operator and an ingress controller.
+func newAdminOfEmptyNamespace(ctx context.Context, releases *engines.Releases) *administrator {
+	GinkgoHelper()
 	admin := &administrator{
 		name:     "gitlab",
-		releases: manualReleases(),
+		releases: releases,
 		dir:      GinkgoT().TempDir(),
 		events:   events.NewFakeRecorder(10000),
 	}
@@ -78,13 +92,6 @@ func newAdmin(ctx context.Context) *administrator {
 		jobRounds: map[types.UID]int{},
 		templates: map[string]string{},
 	}
-
-	admin.writeSecret(ctx, "gitlab-postgresql", "password", "first")
-	admin.writeSecret(ctx, "gitlab-redis", "password", "first")
-	admin.writeSecret(ctx, "gitlab-tls", "tls.crt", validCertificate("gitlab.example.com", "kas.example.com"))
-	admin.writeSecret(ctx, "gitlab-object-storage", "connection", "provider: AWS")
-	admin.writeSecret(ctx, "gitlab-object-storage", "s3cfg", "[default]")
-	admin.writeSecret(ctx, "gitlab-smtp", "password", "first")
 
 	createIngressClass(ctx, "nginx")
 	writeKubeconfig(filepath.Join(admin.dir, "kubeconfig"))

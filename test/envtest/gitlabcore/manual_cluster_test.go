@@ -27,9 +27,6 @@ import (
 // batchedMigrationsJob is in the name of the Job that waits for batched background migrations.
 const batchedMigrationsJob = "-bbm"
 
-// hookRounds is how many reconciles see a hook Job at work.
-const hookRounds = 3
-
 // simulatedCluster does for one namespace what the controllers and the pods of a cluster would. It calls no code of
 // the operator.
 type simulatedCluster struct {
@@ -40,6 +37,8 @@ type simulatedCluster struct {
 	stallJobsMatching string
 	// stallWorkloadsMatching is a part of the names of the workloads that do not roll out.
 	stallWorkloadsMatching string
+	// hookRounds is how many further reconciles see the shared-secrets hook at work.
+	hookRounds int
 
 	// jobRounds counts the rounds for which each Job has run.
 	jobRounds map[types.UID]int
@@ -107,7 +106,7 @@ func (c *simulatedCluster) deleteDependents(ctx context.Context, owner *unstruct
 	}
 }
 
-// playJobs ends the running Jobs. The shared-secrets hook takes several rounds, and any other Job one.
+// playJobs ends the running Jobs. The shared-secrets hook may take several rounds, and any other Job one.
 func (c *simulatedCluster) playJobs(ctx context.Context) (moved bool) {
 	GinkgoHelper()
 	var jobs batchv1.JobList
@@ -121,8 +120,10 @@ func (c *simulatedCluster) playJobs(ctx context.Context) (moved bool) {
 		moved = true
 		c.jobRounds[job.UID]++
 		result := batchv1.JobComplete
-		if strings.Contains(job.Name, "-shared-secrets") {
-			if c.jobRounds[job.UID] <= hookRounds {
+		if strings.HasSuffix(job.Name, "-selfsign") {
+			c.runSelfSignHook(ctx, job.Spec.Template.Labels["release"])
+		} else if strings.Contains(job.Name, "-shared-secrets") {
+			if c.jobRounds[job.UID] <= c.hookRounds {
 				continue
 			}
 			result = c.runHook(ctx, job.Spec.Template.Labels["release"])

@@ -34,6 +34,7 @@ var _ = Describe("The manual of GitLab", Label("manual"), func() {
 			"manual_restore_test.go",
 			"manual_rotation_test.go",
 			"manual_upgrade_test.go",
+			"recipes_configure_test.go",
 			"../../e2e/procedures_test.go",
 		} {
 			specs.WriteString(testfile.Text(GinkgoTB(), file))

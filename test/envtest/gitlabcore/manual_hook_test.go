@@ -59,6 +59,14 @@ func (c *simulatedCluster) runHook(ctx context.Context, release string) batchv1.
 	return batchv1.JobComplete
 }
 
+// runSelfSignHook creates the self-signed CA, which the pods mount unless the values name a certificate for the Ingress.
+func (c *simulatedCluster) runSelfSignHook(ctx context.Context, release string) {
+	GinkgoHelper()
+	if name := release + "-wildcard-tls-ca"; c.secret(ctx, name) == nil {
+		c.writeSecret(ctx, name, "cfssl_ca", validCertificate())
+	}
+}
+
 // keyFlag finds the key in a flag of kubectl create secret.
 var keyFlag = regexp.MustCompile(`--from-(?:literal|file)="?([\w.-]+)"?=`)
 

@@ -41,6 +41,13 @@ portcullis() { test "$1" = status && case "$*" in *json*) cat status.json ;; *) 
 // output. Replacements are pairs of a placeholder and its value.
 func (a *administrator) runShell(ctx context.Context, script string, replacements ...string) string {
 	GinkgoHelper()
+	a.waitForNextSecond()
+	return a.runShellAtOnce(ctx, script, replacements...)
+}
+
+// runShellAtOnce is runShell for a script that changes no Secret of a running pod.
+func (a *administrator) runShellAtOnce(ctx context.Context, script string, replacements ...string) string {
+	GinkgoHelper()
 	replacements = append(replacements, "-n gitlab", "-n "+a.namespace, "-n prod", "-n "+a.namespace)
 	script = strings.NewReplacer(replacements...).Replace(script)
 	if strings.Contains(script, "portcullis status") {
@@ -49,8 +56,6 @@ func (a *administrator) runShell(ctx context.Context, script string, replacement
 		a.writeFile("status.json", string(text))
 		a.writeFile("status.txt", a.status(ctx).Text(time.Now()))
 	}
-
-	a.waitForNextSecond()
 
 	var output bytes.Buffer
 	limited, cancel := context.WithTimeout(ctx, 3*time.Minute)

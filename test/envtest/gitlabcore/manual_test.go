@@ -100,22 +100,6 @@ global:
 		admin.rotatePasswordAndExpectRestart(ctx, "third")
 		admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonDataDetached)
 	})
-
-	It("keeps the keys under another name", Label("slow"), func(ctx context.Context) {
-		admin := newAdminWithInstance(ctx, "10.3.0")
-		keys := admin.railsKeysInPod()
-
-		By("re-creating the instance under another name")
-		admin.runShell(ctx, "kubectl -n gitlab delete gitlabcore gitlab --cascade=foreground")
-		admin.name = "renamed"
-		admin.createAndSettle(ctx, "10.3.0", "metadata: {annotations: {operator.gitlab.com/use-database-of: gitlab}}")
-		admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonWaitingForSecrets)
-
-		By("copying its Secrets")
-		admin.runManualSection(ctx, "backup.md", "Rename an instance", "OLD", "gitlab", "NEW", "renamed")
-		admin.expectReady(ctx)
-		Expect(admin.railsKeysInPod()).To(Equal(keys))
-	})
 })
 
 // setReferencedValues writes the values in the ConfigMap of valuesFromConfigMap.

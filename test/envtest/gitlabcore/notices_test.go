@@ -145,21 +145,7 @@ var _ = Describe("An instance with a failure beside its workloads", func() {
 })
 
 var _ = Describe("By the manual, an instance", Label("manual"), func() {
-	It("has no failure of a backup, a certificate or a route", func(ctx context.Context) {
-		admin := newAdminWithInstance(ctx, "10.3.0")
-		expectNoNotices(admin.core(ctx))
-
-		By("getting an address for SSH, and growing older")
-		shell := &corev1.Service{}
-		admin.mustGet(ctx, "gitlab-gitlab-shell", shell)
-		shell.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: "192.0.2.1"}}
-		mustUpdateStatus(ctx, shell)
-		admin.reconciler.Now = func() time.Time { return time.Now().Add(time.Hour) }
-		admin.reconcileUntilIdle(ctx)
-		expectNoNotices(admin.core(ctx))
-	})
-
-	It("loses such a condition after going back to the previous release", Label("slow"), func(ctx context.Context) {
+	It("loses RouteNotServed after going back to the previous release", Label("slow"), func(ctx context.Context) {
 		if os.Getenv("PREVIOUS_MANAGER") == "" {
 			Skip("PREVIOUS_MANAGER names the manager of the previous release")
 		}
@@ -237,27 +223,33 @@ func (i *instance) reportOnHTTPRoutes(ctx context.Context, status, reason string
 	Expect(routes.Items).NotTo(BeEmpty())
 
 	for _, route := range routes.Items {
-		accepted := map[string]any{
-			"type":               "Accepted",
-			"status":             status,
-			"reason":             reason,
-			"message":            "",
-			"observedGeneration": route.GetGeneration(),
-			"lastTransitionTime": time.Now().UTC().Format(time.RFC3339),
-		}
-
-		refs, _, err := unstructured.NestedSlice(route.Object, "spec", "parentRefs")
-		Expect(err).NotTo(HaveOccurred())
-		parents := make([]any, len(refs))
-		for n, ref := range refs {
-			parents[n] = map[string]any{
-				"parentRef":      ref,
-				"controllerName": "example.com/gateway",
-				"conditions":     []any{accepted},
-			}
-		}
-
-		route.Object["status"] = map[string]any{"parents": parents}
-		mustUpdateStatus(ctx, &route)
+		reportOnRoute(ctx, &route, status, reason)
 	}
+}
+
+// reportOnRoute sets the condition Accepted for each parent of a route.
+func reportOnRoute(ctx context.Context, route *unstructured.Unstructured, status, reason string) {
+	GinkgoHelper()
+	accepted := map[string]any{
+		"type":               "Accepted",
+		"status":             status,
+		"reason":             reason,
+		"message":            "",
+		"observedGeneration": route.GetGeneration(),
+		"lastTransitionTime": time.Now().UTC().Format(time.RFC3339),
+	}
+
+	refs, _, err := unstructured.NestedSlice(route.Object, "spec", "parentRefs")
+	Expect(err).NotTo(HaveOccurred())
+	parents := make([]any, len(refs))
+	for n, ref := range refs {
+		parents[n] = map[string]any{
+			"parentRef":      ref,
+			"controllerName": "example.com/gateway",
+			"conditions":     []any{accepted},
+		}
+	}
+
+	route.Object["status"] = map[string]any{"parents": parents}
+	mustUpdateStatus(ctx, route)
 }
