@@ -108,6 +108,11 @@ jobs:
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./test/manual -run Refusals
       - name: Check the examples of Configure GitLab
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./test/manual -run Configure
+      - name: Apply the recipes of the manual
+        run: |
+          KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
+          export KUBEBUILDER_ASSETS PUBLISHED_CHARTS=$RUNNER_TEMP/charts
+          go test -tags bridge -count=1 -timeout 30m ./test/envtest/gitlabcore -ginkgo.label-filter=recipes
       - name: Render the manual's values for the bundled components
         run: |
           go tool -modfile=tools/helm/go.mod helm pull ingress-nginx --repo https://kubernetes.github.io/ingress-nginx --version 4.15.1 --destination "$RUNNER_TEMP"
