@@ -31,6 +31,8 @@ type preflight struct {
 	digest  string
 	at      time.Time
 	outcome outcome.Outcome
+	// valuesSuit is true if every chart on the way accepts the values. The cluster may still refuse the dry run.
+	valuesSuit bool
 	// warnings are those of the requested chart with the current values. They are nil if it was not reviewed.
 	warnings *condition.Warnings
 	// unfinished counts the dry runs since then that got no answer.
@@ -57,6 +59,7 @@ func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs)
 			secrets = cmp.Or(secretsOf(review), secrets)
 		}
 	}
+	valuesSuit := !o.Stops()
 	if !o.Stops() && decision.Cancelable(status) {
 		first := in.AtHop(in.Path[0])
 		review, o = ob.tryPlan(ctx, inst, first, "")
@@ -69,7 +72,7 @@ func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs)
 		return secrets, preflight{outcome: o}
 	}
 
-	finished := preflight{digest: digest, at: inst.Now, outcome: o, warnings: warnings}
+	finished := preflight{digest: digest, at: inst.Now, outcome: o, valuesSuit: valuesSuit, warnings: warnings}
 	ob.preflights.Store(inst.UID(), finished)
 	return secrets, finished
 }

@@ -41,6 +41,8 @@ type target struct {
 	triedSecrets *values.Redactor
 	// warnings are those of the requested chart. They are nil if the preflight has not reviewed it.
 	warnings *condition.Warnings
+	// neededNoEdit is true if the requested chart is known to accept values that the running chart has had.
+	neededNoEdit bool
 	// jobPatches stop the sidecars of succeeded migration Jobs. The reconciler sends them later.
 	jobPatches []release.JobPatch
 }
@@ -62,6 +64,7 @@ func (ob observer) resolveRequestedVersion(ctx context.Context, inst instance) (
 	}
 
 	goal := target{requested: &inputs, inputs: inputs, upgradeable: ob.checkVersion(inputs)}
+	goal.neededNoEdit = ob.suitsRequestedChart(inst, inputs)
 
 	// No chart can be tried with incomplete values. The reconcile then stops later, at missingInput.
 	needsPreflight := len(inputs.Path) > 0 && !goal.upgradeable.Stops() && !inputs.Incomplete()
@@ -76,6 +79,9 @@ func (ob observer) resolveRequestedVersion(ctx context.Context, inst instance) (
 		if !goal.upgradeable.Stops() {
 			secrets, tried := ob.preflight(ctx, inst, inputs)
 			goal.triedSecrets, goal.upgradeable, goal.warnings = secrets, tried.outcome, tried.warnings
+			if tried.valuesSuit {
+				ob.rememberSuitedValues(inst, inputs)
+			}
 		}
 
 		_, preflightPending := goal.upgradeable.(outcome.Wait)

@@ -42,6 +42,9 @@ type Observation struct {
 	LastBackup time.Time
 	// ValuesChanged is true if the user has changed the values since the running version was applied.
 	ValuesChanged bool
+	// NeededNoEdit is true if the target is known to accept the applied values, or the earlier values to which an edit
+	// goes back. A rejection then had another cause, such as a quota or a typo. It is kept in memory.
+	NeededNoEdit bool
 	// RunningChartMissing is true if the running version cannot be rendered.
 	RunningChartMissing bool
 

@@ -25,6 +25,8 @@ type State struct {
 	Incomplete bool
 	// ValuesChanged is true if the user has changed the values since the running version was applied.
 	ValuesChanged bool
+	// NeededNoEdit is as in Observation.
+	NeededNoEdit bool
 	// Data tells whether the stored data of the instance is safe.
 	Data Data
 }

@@ -86,7 +86,8 @@ func (d decider) mustPostponeValues() bool {
 	}
 
 	status := &d.Core.Status
-	if !AwaitsNewValues(status) && !d.Request.mayHaveValues(status, d.targetVersion()) {
+	endsRejection := AwaitsNewValues(status) && !d.NeededNoEdit
+	if !endsRejection && !d.Request.mayHaveValues(status, d.targetVersion()) {
 		return false
 	}
 

@@ -109,7 +109,7 @@ func (s State) recordRequest(valuesHeld bool) RequestRecord {
 
 	hasPendingEdit := s.ValuesChanged || s.Incomplete
 	wantsOtherChart := upgrades || IsRejection(s.Upgradeable)
-	if AwaitsNewValues(&s.Core.Status) && hasPendingEdit && wantsOtherChart {
+	if AwaitsNewValues(&s.Core.Status) && !s.NeededNoEdit && hasPendingEdit && wantsOtherChart {
 		return RequestRecord{Deferred: true}
 	}
 

@@ -30,6 +30,8 @@ const (
 	doorAddress = "203.0.113.10"
 	oldKey      = "door: {address: " + doorAddress + "}"
 	newKey      = "entrance: {address: " + doorAddress + "}"
+	// withoutOldKey is the merge patch that removes oldKey.
+	withoutOldKey = "spec: {chart: {values: {door: null}}}"
 	// movedKey is the merge patch from oldKey to newKey.
 	movedKey = "spec: {chart: {values: {door: null, " + newKey + "}}}"
 

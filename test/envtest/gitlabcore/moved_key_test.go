@@ -7,6 +7,8 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
@@ -107,6 +109,17 @@ var _ = Describe("A key that has moved in the next chart", Label("waits"), func(
 		Entry("that is no YAML", "global: ["),
 	)
 
+	It("waits although the old key was added during the wait", Label("slow"), func(ctx context.Context) {
+		gitlab := runningWithOldKey(ctx, requireApproval)
+		gitlab.patchAndSettle(ctx, withoutOldKey)
+		gitlab.take(ctx, actionStep{do: byLatest.request})
+		gitlab.patchAndSettle(ctx, "spec: {chart: {values: {"+oldKey+"}}}")
+
+		gitlab.patchAndSettle(ctx, movedKey)
+
+		expectMoveToWaitFor(ctx, gitlab, approvalGate)
+	})
+
 	It("waits if the hooks of an earlier edit still run", Label("slow"), func(ctx context.Context) {
 		gitlab := rejectedForOldKey(ctx, byLatest, approvalGate)
 		gitlab.stallJobsMatching = "-shared-secrets"
@@ -136,6 +149,57 @@ var _ = Describe("A key that has moved in the next chart", Label("waits"), func(
 			gitlab.expectFalse(ctx, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonInstanceUnhealthy)
 			gitlab.expectDoorOnChart(ctx, chartWithOldKey)
 		})
+})
+
+var _ = Describe("An edit that follows a rejection, and is not written for the next chart", Label("waits"), func() {
+	var gitlab *twin
+
+	BeforeEach(func(ctx context.Context) {
+		gitlab = runningWithOldKey(ctx, requireApproval)
+		gitlab.patchAndSettle(ctx, withoutOldKey)
+	})
+
+	It("is applied if a quota had refused the dry run", Label("slow"), func(ctx context.Context) {
+		quota := &corev1.ResourceQuota{ObjectMeta: objectMeta(gitlab.namespace, "jobs")}
+		quota.Spec.Hard = corev1.ResourceList{"count/jobs.batch": resource.MustParse("0")}
+		mustCreate(ctx, quota)
+		quota.Status = corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: quota.Spec.Hard}
+		mustUpdateStatus(ctx, quota)
+		gitlab.take(ctx, actionStep{do: byLatest.request})
+		gitlab.expectFalse(ctx, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
+
+		mustDelete(ctx, quota)
+		gitlab.take(ctx, applyDatabaseHost("standby.example.com"))
+
+		gitlab.expectReady(ctx)
+	})
+
+	It("is applied if it corrects a typo whose hooks still run", Label("slow"), func(ctx context.Context) {
+		gitlab.take(ctx, actionStep{do: byLatest.request})
+		gitlab.stallJobsMatching = "-shared-secrets"
+		gitlab.writeValues(ctx, "values", "door: {address: wrong}")
+		gitlab.settle(ctx)
+		gitlab.expectFalse(ctx, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
+
+		gitlab.stallJobsMatching = ""
+		gitlab.take(ctx, applyMaxReplicas(6))
+
+		gitlab.expectReady(ctx)
+	})
+
+	It("is applied if it reverts the edit that was rejected", func(ctx context.Context) {
+		gitlab.take(ctx, actionStep{do: byLatest.request})
+		gitlab.writeValues(ctx, "values", oldKey)
+		gitlab.settle(ctx)
+		gitlab.expectFalse(ctx, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
+		gitlab.expectDoorOnChart(ctx, chartWithOldKey)
+
+		gitlab.writeValues(ctx, "values", "{}")
+		gitlab.settle(ctx)
+
+		Expect(gitlab.objects(ctx)["ConfigMap gitlab-door"]).NotTo(ContainSubstring(doorAddress))
+		gitlab.expectReady(ctx)
+	})
 })
 
 // rejectedForOldKey returns an instance that has asked for the next chart without moving the key.

@@ -73,7 +73,7 @@ var _ = Describe("An edit that a waiting upgrade keeps from being applied", Labe
 	)
 
 	It("is reported while the running chart is missing, and applied when it returns", func(ctx context.Context) {
-		gitlab := runningWithOldKey(ctx, requireApproval, "spec: {chart: {values: {door: null}}}")
+		gitlab := runningWithOldKey(ctx, requireApproval, withoutOldKey)
 		gitlab.take(ctx, actionStep{do: byLatest.request})
 		gitlab.expectReady(ctx)
 
