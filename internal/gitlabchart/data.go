@@ -73,7 +73,7 @@ func (b dataBaseline) reportChanges(r *review, changes []binding.Change) []findi
 		Hidden:     hasHiddenValues,
 		Accepted:   r.Annotations[binding.AnnotationAccept],
 		AcceptedBy: r.AcceptedBy,
-		IsRecorded: r.Operator,
+		IsRecorded: r.Operator && r.Audience != FileOwner, // The CLI checks a change that is not applied yet.
 		// A caller of the webhook could use a template to get the digest of a hidden value.
 		NoDigest: hasHiddenValues && r.Audience == AnyCaller,
 		Lower: func(fault finding.Fault, changes []binding.Change, edited values.Leaf) finding.Fault {
