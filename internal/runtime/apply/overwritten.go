@@ -35,7 +35,7 @@ func hintOverwritten(owner Owner, desired *unstructured.Unstructured) string {
 	}
 
 	return "If it is the release's object and was overwritten, as by kubectl replace, " + action + ". " +
-		"If it is another object of the same name, rename it, or turn the release's object off in the chart's values."
+		"Otherwise it is another object of the same name. " + hintTakeOver
 }
 
 // isSafeToDelete reports whether the rendered object is all there is to an object, so that deleting it loses nothing.
