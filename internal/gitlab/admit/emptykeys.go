@@ -14,6 +14,8 @@ type emptyKey struct {
 	warning finding.Fault
 	// consequences holds the identities of the findings that end when the key is removed.
 	consequences []string
+	// keepsWarning is true if the key's own warning stays beside an error that it causes.
+	keepsWarning bool
 }
 
 // emptyKeys are the empty keys of one resource.
@@ -44,7 +46,11 @@ func (k emptyKey) explain(faults []finding.Fault) []finding.Fault {
 		return unrelated
 	}
 
-	explained := slices.DeleteFunc(unrelated, k.warning.Equal)
+	explained := unrelated
+	if !k.keepsWarning {
+		explained = slices.DeleteFunc(explained, k.warning.Equal)
+	}
+
 	serious = finding.Verdict{Faults: serious}.Sorted().Faults // Errors come first.
 	for len(serious) > 0 {
 		code := serious[0].Code

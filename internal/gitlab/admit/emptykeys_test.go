@@ -12,6 +12,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
 const (
@@ -42,7 +45,7 @@ func TestAnEmptyKeyIsReportedAsTheOnlyCause(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			gitlab := reviewer(t, nil)
+			gitlab := reviewerOnCluster(t)
 			stored := object(t, withServers, hasRun)
 			quiet := mustReview(t, gitlab, admit.Request{New: stored, Old: stored})
 
@@ -73,6 +76,22 @@ func TestAnEmptyKeyIsReportedAsTheOnlyCause(t *testing.T) {
 				t.Errorf("objects differ (-before the edit +after the fix):\n%s", diff)
 			}
 		})
+	}
+}
+
+// A user can ignore the warning about the key, or have it in the base revision too.
+func TestTheCLIKeepsTheWarningsThatFollowFromAnEmptyKey(t *testing.T) {
+	resource := object(t, withServers+"  chart: {values: {global: {psql: null}}}\n", "")
+	folded := mustReview(t, reviewerOnCluster(t), admit.Request{New: resource, Old: object(t, withServers, hasRun)})
+
+	listed := mustReview(t, reviewer(t, nil), admit.Request{New: resource, Old: object(t, withServers, hasRun)})
+
+	if got := findingLines(listed.Verdict, finding.ShadowedField); !strings.Contains(got, "is empty") {
+		t.Errorf("ShadowedField = %q, want a warning about the empty key", got)
+	}
+	if len(listed.Verdict.Faults) <= len(folded.Verdict.Faults) {
+		t.Errorf("findings = %q, want more than the operator's %q",
+			linesOf(listed.Verdict.Faults), linesOf(folded.Verdict.Faults))
 	}
 }
 
@@ -160,6 +179,14 @@ func TestAStoredEmptyKeyBlocksNoOtherEdit(t *testing.T) {
 	if got := findingLines(verdict, finding.ShadowedField); !strings.Contains(got, "is empty") {
 		t.Errorf("ShadowedField = %q, want a warning about the empty key", got)
 	}
+}
+
+// reviewerOnCluster returns a reviewer that speaks to the readers of the resource, as the operator does.
+func reviewerOnCluster(t *testing.T) *admit.Reviewer {
+	t.Helper()
+	catalogue := build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.4.1"))
+	facts := build.Facts{Offline: true, Charts: catalogue, Reader: new(plan.ResourceReaders)}
+	return build.Reviewer(t, facts, render.Render)
 }
 
 // addedFindings returns the findings of a verdict that an earlier verdict does not have.

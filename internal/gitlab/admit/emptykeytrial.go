@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -26,6 +27,12 @@ func (r *Reviewer) traceEmptyKeys(ctx context.Context, s *subject, review Review
 	var keys emptyKeys
 	var removed []values.Path
 	unexplained := review.traceableFaults()
+
+	// The CLI keeps every warning. An ignore or the base revision may hide the finding that would take its place.
+	keepsWarnings := s.plan.Audience == plan.FileOwner
+	if keepsWarnings {
+		unexplained = finding.Verdict{Faults: unexplained}.Errors()
+	}
 
 	for _, shadow := range s.plan.Effective.Shadows() {
 		warningIndex := slices.IndexFunc(review.Verdict.Faults, func(fault finding.Fault) bool {
@@ -53,6 +60,7 @@ func (r *Reviewer) traceEmptyKeys(ctx context.Context, s *subject, review Review
 		keys = append(keys, emptyKey{
 			warning:      review.Verdict.Faults[warningIndex],
 			consequences: finding.Identities(consequences),
+			keepsWarning: keepsWarnings,
 		})
 	}
 	return keys
