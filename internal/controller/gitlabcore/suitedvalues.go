@@ -9,6 +9,9 @@ import (
 // The status does not say whether a rejection came from the chart, from the cluster or from a later edit, so this is
 // kept in memory. After a restart, the first preflight of the applied values finds it again. Until then, or if those
 // values are rejected, the edit that ends a rejection is postponed, which the status reports.
+//
+// A refused dry run counts as the cluster's, although values can cause it too, because a policy gives the same answer
+// as an invalid object. The edit that ends such a rejection reaches the running chart.
 type suitedValues struct {
 	version       string
 	writtenDigest string
