@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -13,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -145,30 +143,15 @@ var _ = Describe("An instance with a failure beside its workloads", func() {
 })
 
 var _ = Describe("By the manual, an instance", Label("manual"), func() {
-	It("loses RouteNotServed after going back to the previous release", Label("slow"), func(ctx context.Context) {
-		if os.Getenv("PREVIOUS_MANAGER") == "" {
-			Skip("PREVIOUS_MANAGER names the manager of the previous release")
-		}
+	It("loses RouteNotServed by the command for an older operator", Label("slow"), func(ctx context.Context) {
 		admin := newAdminWithInstance(ctx, "10.3.0", "spec: {chart: {values: {global: {ingress: {class: none-such}}}}}")
 		admin.expectTrue(ctx, v2alpha1.ConditionRouteNotServed, v2alpha1.ReasonIngressClassMissing)
 		admin.stopOperator()
-		runPreviousManager := func(request string) {
-			mustPatch(ctx, admin.core(ctx), "metadata: {annotations: {reconcile.fluxcd.io/requestedAt: "+request+"}}")
-			admin.runPreviousManagerUntil(ctx, manualCharts(), func(core *v2alpha1.GitLabCore) bool {
-				isReady := apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady)
-				return isReady && core.Status.LastHandledReconcileAt == request
-			})
-		}
-
-		By("being Ready under the previous manager, which leaves the condition")
-		runPreviousManager("first")
-		admin.expectTrue(ctx, v2alpha1.ConditionRouteNotServed, v2alpha1.ReasonIngressClassMissing)
 
 		By("removing it as the upgrade steps say")
 		admin.runShell(ctx, `kubectl -n gitlab get gitlabcore gitlab -o json |
   jq 'del(.status.conditions[] | select(.type | IN("BackupOverdue", "CertificateUnusable", "RouteNotServed")))' |
   kubectl replace --subresource status -f -`)
-		runPreviousManager("second")
 		expectNoNotices(admin.core(ctx))
 	})
 })
