@@ -81,7 +81,7 @@ type Options struct {
 	// of its rendered spec, so an adjustment never makes a Job run again.
 	AdjustJob func(job, live *unstructured.Unstructured)
 	// InInventory reports whether the release's inventory lists an object, and may be nil. It is asked only about an
-	// object that belongs to nobody, and changes only the advice.
+	// object without an owner, and changes only the advice.
 	InInventory func(object.Ref) bool
 
 	// autoscaled are the workloads whose replicas an autoscaler sets.
