@@ -56,9 +56,22 @@ func (r refusedVersion) mustPostponeValues() bool {
 	case r.version == "" && r.followsRunningVersion():
 		// The spec still covers the running version. The chart repository just does not answer.
 		return false
+	case r.replacesRejectedPatch():
+		return false
 	default:
 		return RequestOf(r.core.Spec.Version, r.version).mayHaveValues(status, r.version)
 	}
+}
+
+// replacesRejectedPatch reports whether a new release, and not the user, has replaced the rejected version by a later
+// patch. The status cannot show that while an edit keeps the request from being recorded.
+func (r refusedVersion) replacesRejectedPatch() bool {
+	status := &r.core.Status
+	followsReleases := r.core.Spec.Version.Type != v2alpha1.VersionStatic
+	if !followsReleases || status.RequestedVersion != "" || status.RejectedVersion == "" {
+		return false
+	}
+	return version.LaterPatch(r.version, status.RejectedVersion)
 }
 
 // followsRunningVersion reports whether the spec asks for automatic updates within the running major or minor version.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 func TestChooseRecordsARequestOnlyIfNoValuesCanBelongToIt(t *testing.T) {
@@ -86,6 +87,39 @@ func TestAwaitsNewValuesOnlyIfTheRunningChartTakesTheRejectedValues(t *testing.T
 
 			if got := decision.AwaitsNewValues(status); got != tt.want {
 				t.Errorf("AwaitsNewValues() = %t, want %t", got, tt.want)
+			}
+		})
+	}
+}
+
+// An edit during a rejection leaves the request unrecorded until the edit is applied.
+func TestAPatchThatIsReleasedDuringARejectionPostponesNoEdit(t *testing.T) {
+	tests := []struct {
+		name          string
+		version       v2alpha1.VersionSpec
+		wantPostponed bool
+	}{
+		{name: "the patch is released", version: v2alpha1.VersionSpec{Type: v2alpha1.VersionPatch, Minor: "10.4"}},
+		{
+			name:          "the user asks for the patch",
+			version:       v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: "10.4.2"},
+			wantPostponed: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			state := healthyState()
+			state.Core.Spec.Version = tt.version
+			state.Core.Status.Version = "10.4.0"
+			state.Core.Status.HooksVersion = "10.4.0"
+			state.Core.Status.RejectedVersion = "10.4.1"
+			state.Core.Status.RequestedVersion = ""
+			state.RequestedVersion = "10.4.2"
+			state.Upgradeable = outcome.Refuse{Reason: v2alpha1.ReasonPreflightRejected}
+			state.ValuesChanged = true
+
+			if got := decision.Choose(state).HeldValues != nil; got != tt.wantPostponed {
+				t.Errorf("values are postponed = %t, want %t", got, tt.wantPostponed)
 			}
 		})
 	}
