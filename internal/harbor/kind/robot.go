@@ -61,6 +61,9 @@ func robot() lifecycle.Registrable {
 		Depart:          handOverSecrets,
 		Interval:        tokenInterval,
 		OutlivesProject: true,
+
+		// An added duration starts the lifetime of a supplied token, also if Harbor fails the first update.
+		ManagedOnceApplied: lifecycle.Fields{"duration"},
 	}
 }
 

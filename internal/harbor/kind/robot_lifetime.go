@@ -73,7 +73,6 @@ func (b robotBody) ageAt(at time.Time) int64 {
 
 // lifetimeStart returns the time from which spec.duration counts, which is usually when the token was issued.
 // Only adding a duration for a supplied token moves the start, so that reverting a shorter duration adds no days.
-// If Harbor fails the first update of an account that has an expiry, an added duration counts as a shorter one.
 func (b robotBody) lifetimeStart(live robotBody) time.Time {
 	if b.givenToken == "" || b.keepsExpiry || b.Duration < 0 || !b.recordedExpiry.IsZero() {
 		return b.made

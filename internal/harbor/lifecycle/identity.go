@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -156,9 +157,18 @@ func (r *Reconciler[P, R]) setIdentity(p *pass[P, R]) {
 	record.Project = p.refs.project.Name
 	record.ProjectFingerprint = cmp.Or(p.refs.project.fingerprint, record.ProjectFingerprint)
 
-	record.Managed = p.named.union(record.Managed)
+	record.Managed = slices.DeleteFunc(slices.Clone(p.named), r.Kind.ManagedOnceApplied.Has).union(record.Managed)
 	if record.Origin == v1alpha1.OriginAdopted || r.Kind.Shared {
 		record.Fields = p.named.union(record.Fields)
+	}
+}
+
+// markApplied records fields that Harbor has accepted as managed, if the spec has them.
+func (p *pass[P, R]) markApplied(fields Fields) {
+	for _, field := range fields {
+		if p.named.Has(field) {
+			p.own().Managed = Fields{field}.union(p.own().Managed)
+		}
 	}
 }
 

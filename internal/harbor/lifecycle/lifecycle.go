@@ -132,6 +132,8 @@ type Kind[P Managed, R any] struct {
 	Incompatible func(live, want R) string
 	// Shared says that each field of the object is adopted on its own.
 	Shared bool
+	// ManagedOnceApplied are the fields that count as managed only after Harbor has accepted them.
+	ManagedOnceApplied Fields
 	// OutlivesProject says that Harbor keeps the object when its project is deleted.
 	OutlivesProject bool
 	// Interval is the drift detection interval where neither the resource nor the operator has one.

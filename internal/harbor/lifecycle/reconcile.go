@@ -133,6 +133,7 @@ func (r *Reconciler[P, R]) perform(ctx context.Context, p *pass[P, R]) outcome.O
 		return r.applyUrgent(ctx, p, o)
 	}
 
+	p.markApplied(r.Kind.ManagedOnceApplied)
 	if p.unconfirmed == nil {
 		r.releaseRemoved(p)
 	}

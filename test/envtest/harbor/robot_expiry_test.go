@@ -84,6 +84,11 @@ var _ = Describe("On any Harbor, the expiry of a Robot", func() {
 
 		Entry("an added duration counts from now", agedRobot{-1, 200, supplied}, 90, setDuration(90)),
 		Entry("an added duration keeps an earlier expiry", agedRobot{210, 200, supplied}, 10, setDuration(90)),
+		Entry("an added duration is raised", agedRobot{365, 200, supplied}, 90, setDuration(30), setDuration(90)),
+		Entry("an added duration is raised after a failed update", agedRobot{365, 200, supplied}, 90,
+			together(setDuration(30), refuseUpdates), together(), setDuration(90)),
+		Entry("an added duration is managed after a failed update", agedRobot{365, 200, supplied}, 30,
+			together(setDuration(30), refuseUpdates), together(), editInHarbor(1)),
 		Entry("a longer duration adds its days", agedRobot{90, 80, supplied + duration90}, 20, setDuration(100)),
 		Entry("a longer duration ends it without the Secret", agedRobot{30, 40, supplied + duration30}, 50,
 			together(deleteTokenSecret, setDuration(90))),
