@@ -46,6 +46,34 @@ func Distance(a, b string, limit int) int {
 	return oneRowUp[len(b)]
 }
 
+// Nearest returns the name that was most likely meant, or nothing when none is near enough. Of equally near names the
+// first one is taken.
+func Nearest(wrong string, names []string) string {
+	best, bestDistance, plainWrong := "", min(len(wrong)/3, 2), WithoutSeparators(wrong)
+	for _, name := range names {
+		if name == wrong {
+			continue
+		}
+		if strings.EqualFold(name, wrong) || WithoutSeparators(name) == plainWrong {
+			return name
+		}
+		if d := Distance(wrong, name, bestDistance); d <= bestDistance && (best == "" || d < bestDistance) {
+			best, bestDistance = name, d
+		}
+	}
+	return best
+}
+
+// WithoutSeparators makes names equal that differ only in how their words are joined.
+func WithoutSeparators(name string) string {
+	return strings.ToLower(strings.Map(func(r rune) rune {
+		if r == '-' || r == '_' || r == '.' {
+			return -1
+		}
+		return r
+	}, name))
+}
+
 // List joins at most limit names for a message and counts the rest, as in "a, b and 3 more".
 func List(names []string, limit int) string {
 	if len(names) <= limit {

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/kustomize/api/types"
 
-	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
@@ -32,7 +31,7 @@ func checkFields(kind, place string, table fields, of reflect.Type) []finding.Fa
 	var out []finding.Fault
 	for _, name := range slices.Sorted(maps.Keys(table)) {
 		if wanted := known[name]; wanted == "" {
-			out = append(out, unknownField(kind, place+"."+name, schema.Nearest(name, slices.Sorted(maps.Keys(known)))))
+			out = append(out, unknownField(kind, place+"."+name, finding.Nearest(name, slices.Sorted(maps.Keys(known)))))
 		} else if got := reflect.TypeOf(table[name]); got != nil && typeName(got) != wanted {
 			out = append(out, chartcheck.Fault(finding.Error, finding.FieldInvalid, place+"."+name, "must be "+wanted+", not "+typeName(got)))
 		}

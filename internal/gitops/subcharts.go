@@ -15,7 +15,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -102,7 +101,7 @@ func (s Source) strayValues(field string) []finding.Fault {
 			continue
 		}
 		f := chartcheck.Fault(finding.Warning, finding.UnknownValue, "", "is not a dependency of the chart, so it has no effect")
-		out = append(out, f.Advise(finding.DidYouMean(schemas.Nearest(key, names))).At(values.InFile(field, s.label(file), values.Path{key}.String())))
+		out = append(out, f.Advise(finding.DidYouMean(finding.Nearest(key, names))).At(values.InFile(field, s.label(file), values.Path{key}.String())))
 	}
 	return out
 }

@@ -174,6 +174,6 @@ func (s *unknownFinder) needsUnnamedSubchart(wrong wrongKey, target values.Path)
 // namesSubchart reports whether a written key has a subchart's name, as installPrometheus and promethus do.
 func (w wrongKey) namesSubchart(subchartPath values.Path) bool {
 	_, name := splitPath(subchartPath)
-	containsName := strings.Contains(withoutSeparators(dotted(w.path)), withoutSeparators(name))
-	return containsName || Nearest(name, w.path) != ""
+	containsName := strings.Contains(finding.WithoutSeparators(dotted(w.path)), finding.WithoutSeparators(name))
+	return containsName || finding.Nearest(name, w.path) != ""
 }

@@ -5,6 +5,7 @@ import (
 
 	"helm.sh/helm/v3/pkg/chartutil"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -65,7 +66,7 @@ func (x *keyIndex) addChart(parent *outline, chartPath values.Path) {
 			continue
 		}
 
-		name := withoutSeparators(sub.name)
+		name := finding.WithoutSeparators(sub.name)
 		path := join(chartPath, sub.name)
 		x.subcharts[name] = append(x.subcharts[name], path)
 		x.addChart(sub.of, path)

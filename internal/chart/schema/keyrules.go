@@ -55,7 +55,7 @@ func (s keyRules) allows(name string) bool {
 
 // hint says which key was probably meant, or which ones there are.
 func (s keyRules) hint(name string) (note, remedy string) {
-	if remedy = finding.DidYouMean(Nearest(name, s.names)); remedy != "" {
+	if remedy = finding.DidYouMean(finding.Nearest(name, s.names)); remedy != "" {
 		return "", remedy
 	}
 	return keyList{settings: s.names}.note(name), ""

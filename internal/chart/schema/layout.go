@@ -6,6 +6,7 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 
 	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -188,7 +189,7 @@ func (s *unknownFinder) isWrappedChart(path values.Path) bool {
 // isNamedAfterSubchart reports whether a map is about one subchart, as both registry and global.registry are.
 func (s *unknownFinder) isNamedAfterSubchart(path values.Path) bool {
 	_, name := splitPath(path)
-	return len(s.plan.index().subcharts[withoutSeparators(name)]) > 0
+	return len(s.plan.index().subcharts[finding.WithoutSeparators(name)]) > 0
 }
 
 // isComponent reports whether a path leads to a chart, or to a map that configures pods of its own.

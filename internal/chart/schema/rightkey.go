@@ -6,6 +6,7 @@ import (
 
 	"helm.sh/helm/v3/pkg/chartutil"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -139,7 +140,7 @@ func (s *unknownFinder) applyRules(wrong wrongKey) []move {
 // not be right too.
 func (s *unknownFinder) misspelledSibling(wrong wrongKey) []values.Path {
 	parent, key := splitPath(wrong.path)
-	sibling := Nearest(key, s.siblingKeys(wrong))
+	sibling := finding.Nearest(key, s.siblingKeys(wrong))
 	if sibling == "" || !misspelled(key, sibling) {
 		return nil
 	}
@@ -163,7 +164,7 @@ func (s *unknownFinder) subchartSwitch(wrong wrongKey) []values.Path {
 	above, name := splitPath(parent)
 	subchartPath := parent
 	if !s.isChart(parent) {
-		named := s.plan.index().subcharts[withoutSeparators(name)]
+		named := s.plan.index().subcharts[finding.WithoutSeparators(name)]
 		if len(named) != 1 || !s.onlyGroups(above) {
 			return nil
 		}
@@ -263,7 +264,7 @@ func (s *unknownFinder) sameKeysElsewhere(wrong wrongKey) []values.Path {
 // similarSibling finds a key of the same map that differs in two letters, or in one letter and in its type.
 func (s *unknownFinder) similarSibling(wrong wrongKey) []values.Path {
 	parent, key := splitPath(wrong.path)
-	sibling := Nearest(key, s.siblingKeys(wrong))
+	sibling := finding.Nearest(key, s.siblingKeys(wrong))
 	if sibling == "" || !keepsBound(key, sibling) {
 		return nil
 	}

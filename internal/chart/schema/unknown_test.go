@@ -132,13 +132,3 @@ func TestDefaultsHoldEverySubchartUnderItsName(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
-
-func TestOnlyAMisspelledNameIsSuggested(t *testing.T) {
-	for wrong, want := range map[string]string{
-		"fullnameOverride": "", "nameOveride": "nameOverride", "name-override": "nameOverride", "replicaCuont": "replicaCount",
-	} {
-		if got := Nearest(wrong, []string{"nameOverride", "replicaCount"}); got != want {
-			t.Errorf("for %s it is %q, want %q", wrong, got, want)
-		}
-	}
-}

@@ -107,7 +107,7 @@ func enumHint(allowed []any, value any) hint {
 		return nil
 	}
 	return func() (string, string) {
-		return "", finding.DidYouMean(Nearest(wrong, texts(allowed)))
+		return "", finding.DidYouMean(finding.Nearest(wrong, texts(allowed)))
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
@@ -87,7 +86,7 @@ func suggestJobName(name string) string {
 	if slices.Contains(documented, name+"_worker") {
 		return name + "_worker"
 	}
-	return schema.Nearest(name, documented)
+	return finding.Nearest(name, documented)
 }
 
 // A cron schedule has five fields, or six if it starts with seconds.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
@@ -187,5 +186,5 @@ func suggestLDAPKey(key string) string {
 	if slices.Contains(known, key) {
 		return ""
 	}
-	return schema.Nearest(key, known)
+	return finding.Nearest(key, known)
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 	_ "time/tzdata" // The operator's image has no time zone database.
 
-	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
@@ -51,7 +50,7 @@ func nearestZone(name string) string {
 	}
 
 	capitalized := strings.ToUpper(city[:1]) + strings.ToLower(city[1:])
-	respelled := schema.Nearest(city, railsZones())
+	respelled := finding.Nearest(city, railsZones())
 	for _, candidate := range []string{city, capitalized, respelled} {
 		if zone := findZoneOfCity(candidate); zone != "" {
 			return zone

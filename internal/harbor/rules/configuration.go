@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
@@ -25,7 +24,7 @@ func checkConfiguration(spec v1alpha1.ConfigurationSpec) []finding.Fault {
 
 		validate, isKnown := validators[name]
 		if !isKnown {
-			findings = append(findings, warnUnknownSetting(field, schema.Nearest(name, knownNames))...)
+			findings = append(findings, warnUnknownSetting(field, finding.Nearest(name, knownNames))...)
 			continue
 		}
 		if setting.Value == nil {

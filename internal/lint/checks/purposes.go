@@ -9,7 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -78,7 +77,7 @@ func (p purposeFinder) hasPurpose(entry *lint.Entry, warning lint.Finding, key v
 	// A top-level key is therefore a mistake only if it looks like a typo.
 	isRootAppOfApps := entry.Parent == nil && len(p.children[entry]) > 0 && entry.Release.Applier == chartcheck.Helm
 	if isRootAppOfApps && len(key) == 1 {
-		return schema.Nearest(key[0], topLevelDefaultKeys(entry.Release)) == ""
+		return finding.Nearest(key[0], topLevelDefaultKeys(entry.Release)) == ""
 	}
 
 	isInlineValueOfChild := entry.Parent != nil && warning.OriginalFault().Source.Name == ""
@@ -125,7 +124,7 @@ func resemblesDefaultList(release *lint.Release, key values.Path) bool {
 	parentPath := key[:len(key)-1]
 	defaults, _ := values.At(release.Tools.Schemas.Known(release.Chart), parentPath...).(map[string]any)
 
-	similarName := schema.Nearest(key[len(key)-1], slices.Sorted(maps.Keys(defaults)))
+	similarName := finding.Nearest(key[len(key)-1], slices.Sorted(maps.Keys(defaults)))
 	defaultList, _ := defaults[similarName].([]any)
 	return len(defaultList) > 0
 }

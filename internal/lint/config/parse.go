@@ -14,7 +14,6 @@ import (
 	nodes "go.yaml.in/yaml/v3"
 
 	"github.com/portcullis-operator/portcullis/docs"
-	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -229,7 +228,7 @@ func UnknownCode(word string) string {
 
 // suggest proposes the known word that is closest to a misspelled word, or returns fallback if none is close.
 func suggest(word string, known []string, fallback string) string {
-	if nearest := schemas.Nearest(word, known); nearest != "" {
+	if nearest := finding.Nearest(word, known); nearest != "" {
 		return fmt.Sprintf("did you mean %q?", nearest)
 	}
 	return fallback
