@@ -25,7 +25,7 @@ func Reasons() []Reason {
 		for _, section := range strings.Split(page.text, "\n## ")[1:] {
 			title, _, _ := strings.Cut(section, "\n")
 			for _, found := range reasonsIn(section) {
-				subject := page.product + ", " + strings.ToLower(title)
+				subject := page.product + ", " + strings.ToLower(title[:1]) + title[1:]
 				explanation := withoutMarkdown(linksFromRoot(found.Text, page.path))
 				found.Text = subject + ": " + explanation + "\nManual: docs/" + page.path
 				if i := slices.IndexFunc(out, func(r Reason) bool { return r.Name == found.Name }); i >= 0 {

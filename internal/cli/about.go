@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/portcullis-operator/portcullis/docs"
-	"github.com/portcullis-operator/portcullis/internal/chart/schema"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/finding/accept"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
 )
@@ -42,7 +44,7 @@ func (c *command) explain(_ context.Context, args []string) (int, error) {
 		return ExitOK, nil
 	}
 
-	if suggestion := schema.Nearest(query, explainableNames()); suggestion != "" {
+	if suggestion := finding.Nearest(query, explainableNames()); suggestion != "" {
 		return ExitFailure, fmt.Errorf("unknown code %q; did you mean %q?", args[0], suggestion)
 	}
 	return ExitFailure, errors.New(config.UnknownCode(args[0]))
@@ -55,6 +57,9 @@ func findManualEntries(query string) (name string, entries []string) {
 		if strings.EqualFold(code, query) {
 			name = code
 			entries = append(entries, docs.Entry(code))
+			if slices.Contains(accept.Codes(), finding.Code(code)) {
+				entries = append(entries, howToAccept(finding.Code(code)))
+			}
 		}
 	}
 	for _, reason := range docs.Reasons() {
@@ -64,6 +69,17 @@ func findManualEntries(query string) (name string, entries []string) {
 		}
 	}
 	return name, entries
+}
+
+// howToAccept names the way past a false finding with an acceptable code.
+func howToAccept(code finding.Code) string {
+	subject := "a warning"
+	if code == accept.ErrorCode {
+		subject = "an error or a warning"
+	}
+	return fmt.Sprintf("If %s with this code is wrong for your GitLabCore, Siphon, Orbit or Harbor resource, "+
+		"add the line \"%s FIELD\" to its annotation %s.\nManual: docs/troubleshooting.md#accept-a-finding",
+		subject, code, accept.Annotation)
 }
 
 func explainableNames() []string {

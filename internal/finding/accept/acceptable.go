@@ -1,18 +1,14 @@
 package accept
 
-import (
-	"slices"
+import "github.com/portcullis-operator/portcullis/internal/finding"
 
-	"github.com/portcullis-operator/portcullis/internal/finding"
-)
-
-// isAcceptableCode reports whether warnings with a code can be accepted. The codes are listed one by one, so that a
-// new code is not acceptable by default.
+// Codes returns the codes whose warnings can be accepted. They are listed one by one, so that a new code is not
+// acceptable by default.
 //
 // No code belongs here that enforces a policy or a tenant's limits, blocks a loss of data or backups, orders versions,
 // or says that something was not checked.
-func isAcceptableCode(code finding.Code) bool {
-	return slices.Contains([]finding.Code{
+func Codes() []finding.Code {
+	return []finding.Code{
 		// Chart values
 		finding.UnknownValue,
 		finding.ValueMisread,
@@ -44,7 +40,20 @@ func isAcceptableCode(code finding.Code) bool {
 		finding.HarborFieldIgnored,
 		finding.HarborValueInvalid,
 		finding.PermissionUnknown,
-	}, code)
+	}
+}
+
+// ErrorCode is the only code whose errors can be accepted. It predicts the behaviour of GitLab, which can change.
+// Other errors are facts.
+const ErrorCode = finding.SettingInvalid
+
+// intendedCode returns the acceptable code of which a code is a misspelling, or "".
+func intendedCode(code finding.Code) string {
+	var names []string
+	for _, acceptable := range Codes() {
+		names = append(names, string(acceptable))
+	}
+	return finding.Nearest(string(code), names)
 }
 
 // isAcceptable reports whether an entry that names the finding has an effect on it.
@@ -52,9 +61,7 @@ func isAcceptable(fault finding.Fault) bool {
 	if fault.Transition || fault.Unchecked != "" {
 		return false
 	}
-
-	// SettingInvalid predicts the behaviour of GitLab, which can change. Other errors are facts.
-	return !isError(fault) || fault.Code == finding.SettingInvalid
+	return !isError(fault) || fault.Code == ErrorCode
 }
 
 // isError also counts an error that was lowered to a warning, for example because the stored resource has it too.

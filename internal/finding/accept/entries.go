@@ -9,6 +9,7 @@ package accept
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -88,7 +89,10 @@ func (e Entry) validate() (problem, remedy string) {
 	switch {
 	case !codePattern.MatchString(string(e.Code)) || e.Field == "":
 		return "it is not a code and a field", format
-	case !isAcceptableCode(e.Code):
+	case !slices.Contains(Codes(), e.Code):
+		if intended := intendedCode(e.Code); intended != "" {
+			return fmt.Sprintf("%q is not a finding code", e.Code), finding.DidYouMean(intended)
+		}
 		return fmt.Sprintf("%q is not a code that can be accepted", e.Code), "remove the line"
 	case strings.HasPrefix(e.Field, valuesFrom):
 		return "a finding in referenced values cannot be accepted",

@@ -184,7 +184,7 @@ func find(t *testing.T, plan Plan, secret, unit string) Decision {
 
 // TestEveryReasonIsDocumented reads the constants from the sources, so that a new one cannot be forgotten.
 func TestEveryReasonIsDocumented(t *testing.T) {
-	document := testfile.Text(t, "../../../docs/reference/secrets.md")
+	document := testfile.Text(t, "../../../docs/reference/conditions-gitlab.md")
 	total := 0
 	for _, source := range []string{"reason.go", "secretsyml/problem.go"} {
 		file, err := parser.ParseFile(token.NewFileSet(), source, nil, parser.ParseComments)
@@ -205,8 +205,8 @@ func TestEveryReasonIsDocumented(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, reasons, _ := strings.Cut(document, "\n## Reasons\n"); !strings.Contains(strings.Split(reasons, "\n## ")[0], "`"+reason+"`") {
-				t.Errorf("docs/reference/secrets.md does not explain %s", reason)
+			if _, reasons, _ := strings.Cut(document, "\n## Reasons of a GitLabSecrets\n"); !strings.Contains(strings.Split(reasons, "\n## ")[0], "`"+reason+"`") {
+				t.Errorf("docs/reference/conditions-gitlab.md does not explain %s", reason)
 			}
 			if spec.Doc == nil {
 				t.Errorf("%s has no sentence in the code", reason)
