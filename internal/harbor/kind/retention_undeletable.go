@@ -33,6 +33,8 @@ func (t *tally) artifactQuery() url.Values {
 }
 
 // isImmutable reports whether an immutable tag rule protects an artifact with these tags in the current repository.
+// Up to Harbor 2.15.2, a rule for the repository "web" also protects the tags of "team/web", because a run drops the
+// first segment of a nested name. The forecast counts those tags as deleted.
 func (t *tally) isImmutable(tags []string) bool {
 	return slices.ContainsFunc(t.immutableRules, func(rule tagRuleBody) bool {
 		return t.matcher.protects(rule, t.repository, tags)
@@ -131,6 +133,7 @@ func (t *tally) unregisterIndex(index *candidate) {
 
 // decideChildren runs at the end of a repository, and keeps each child whose parent is protected or retained.
 // One loop is enough for nested indexes, because every child is listed after its parents.
+// An index that only the signature of an untagged child protects counts as deleted, although Harbor keeps it.
 func (t *tally) decideChildren() {
 	for _, child := range t.children {
 		for _, parent := range child.parents {

@@ -19,6 +19,10 @@ import (
 // Harbor accepts an update with fields that its version does not support, and drops those fields silently.
 // So the reconciler reads each update back. It reports the dropped fields, and remembers them so that it does not
 // repeat the same write in every reconcile.
+//
+// A setting that only turns an unsupported feature off, such as proxy_referrer_api: "false", is not reported. Neither
+// are the settings of a Configuration, whose old values Harbor can show for a minute. A plan writes nothing, so it
+// keeps listing a dropped field as an update.
 
 // Dropped fields are written again after a pause that doubles, because an upgrade may not show in Harbor's version.
 const (

@@ -76,6 +76,14 @@ func TestPoliciesThatShareAScheduleKeepTheirLimitsAndRuns(t *testing.T) {
 }
 
 // This is the benchmark of docs/project/measurements.md. It is a test because only a test can use a simulated clock.
+//
+// With -policies 200, these policies keep their run. The gap is the time from the last read of a project to the run.
+//
+//	One read  Policies  Longest gap
+//	0.2 s     200       30 s
+//	2 s       200       2 min 31 s
+//	9 s       200       10 min 46 s
+//	20 s      120       10 min 59 s
 func TestGapBeforeASharedRun(t *testing.T) {
 	const (
 		// A read approves a run for at most this long, plus twice its own duration.

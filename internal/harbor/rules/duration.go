@@ -21,7 +21,7 @@ const (
 
 // checkDurationShortened warns when a new or shorter spec.duration can make a Robot's token due for renewal at once.
 // Removing spec.tokenFrom does so too, because the operator then renews the token, after two thirds of its lifetime.
-// If now is zero, the token may have any age.
+// The webhook takes the age of the token from status.lastRotatedAt. If now is zero, as for files, it may have any age.
 func checkDurationShortened(before, after *unstructured.Unstructured, now time.Time) []finding.Fault {
 	var oldSpec, newSpec v1alpha1.RobotSpec
 	if !decodeSpec(before, &oldSpec) || !decodeSpec(after, &newSpec) {
