@@ -9,5 +9,8 @@ import (
 // misspelled reports whether a name is another one but for a letter, or for its case and separators. Of short names many are.
 func misspelled(name, other string) bool {
 	swapped := len(name) == 4 && len(other) == 4 && strings.Trim(name, other)+strings.Trim(other, name) == ""
-	return (len(name) > 4 || swapped) && (finding.Distance(name, other, 1) == 1 || finding.WithoutSeparators(name) == finding.WithoutSeparators(other))
+	if len(name) <= 4 && !swapped {
+		return false
+	}
+	return finding.Distance(name, other, 1) == 1 || finding.WithoutSeparators(name) == finding.WithoutSeparators(other)
 }

@@ -49,9 +49,10 @@ const ErrorCode = finding.SettingInvalid
 
 // intendedCode returns the acceptable code of which a code is a misspelling, or "".
 func intendedCode(code finding.Code) string {
-	var names []string
-	for _, acceptable := range Codes() {
-		names = append(names, string(acceptable))
+	codes := Codes()
+	names := make([]string, len(codes))
+	for i, acceptable := range codes {
+		names[i] = string(acceptable)
 	}
 	return finding.Nearest(string(code), names)
 }
