@@ -179,6 +179,12 @@ func (k *Checker) Converts(c *chart.Chart, path values.Path) bool {
 	return err == nil && p.reads().Converts(path)
 }
 
+// Computes reports whether a template may use the value at a path in arithmetic.
+func (k *Checker) Computes(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	return err == nil && p.reads().Computes(path)
+}
+
 // SharesOnlyMap reports whether a subchart reads a global value that reaches it only as a map. Helm copies the chart's own default into
 // the declared dependencies first, and then replaces no map directly below global with anything else.
 func (k *Checker) SharesOnlyMap(c *chart.Chart, path values.Path) bool {
@@ -223,6 +229,7 @@ func (k *Checker) build(c *chart.Chart) (*plan, error) {
 	p.defaults = sync.OnceValue(func() map[string]any { return values.DeepCopy(p.root.defaults()) })
 	p.known = sync.OnceValue(func() *known { return newKnown(p) })
 	p.reads = sync.OnceValue(func() *reads.Tree { return storedReads(k.Cache, c) })
+	p.helpers = sync.OnceValue(func() reads.Helpers { return helpersOf(c) })
 	p.index = sync.OnceValue(func() *keyIndex { return newKeyIndex(p) })
 	return p, nil
 }
@@ -234,6 +241,15 @@ func readsOf(c *chart.Chart) *reads.Tree {
 		return &reads.Tree{} // It was loaded before.
 	}
 	return reads.Of(loaded)
+}
+
+// helpersOf loads the chart again, as readsOf does.
+func helpersOf(c *chart.Chart) reads.Helpers {
+	loaded, err := c.Shared()
+	if err != nil {
+		return nil // It was loaded before.
+	}
+	return reads.HelpersOf(loaded)
 }
 
 func (k *Checker) schema(key string, text []byte) *compiled {

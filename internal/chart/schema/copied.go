@@ -44,7 +44,7 @@ func (s *unknownFinder) checkCopiedMap(
 		if len(s.suspects) >= maxHints {
 			return nil
 		}
-		if isFreeFormKey(key) || written[key] == nil || s.isInUserTemplate(key) {
+		if isFreeFormKey(key) || written[key] == nil {
 			continue
 		}
 
@@ -60,7 +60,7 @@ func (s *unknownFinder) checkCopiedMap(
 			if err := s.checkCopiedMap(ctx, writtenChild, childDefaults, path); err != nil {
 				return err
 			}
-		case !isKnown && len(templateKeys) > 0 && s.isOnlyCopied(path):
+		case !isKnown && len(templateKeys) > 0 && s.isOnlyCopied(path) && !s.isInUserTemplate(path, path...):
 			s.reportCopiedKey(path, slices.Concat(sortedKeys(defaults), templateKeys))
 		}
 	}

@@ -123,7 +123,7 @@ func (s *unknownFinder) isOnlyForDisabledSubcharts(path values.Path, value, defa
 	if mapPath, _ := splitPath(path); len(s.disabledReaders(mapPath)) > 0 {
 		return false
 	}
-	if slices.ContainsFunc(path[1:], s.isInUserTemplate) {
+	if s.isInUserTemplate(path, path[1:]...) {
 		return false
 	}
 

@@ -14,11 +14,13 @@ import (
 
 // isRead reports whether a template reads the key at a path. The siblingDefaults are the defaults of the key's map.
 func (s *unknownFinder) isRead(path values.Path, siblingDefaults map[string]any) bool {
-	parent, key := splitPath(path)
-	if s.isInUserTemplate(key) {
-		return true
-	}
+	_, key := splitPath(path)
+	return s.isReadByChart(path, siblingDefaults) || s.isInUserTemplate(path, key)
+}
 
+// isReadByChart is isRead for the chart's own templates.
+func (s *unknownFinder) isReadByChart(path values.Path, siblingDefaults map[string]any) bool {
+	parent, key := splitPath(path)
 	use := s.plan.reads().Of(path)
 	if use != reads.AsAny {
 		return use == reads.ByName
@@ -52,11 +54,11 @@ func (s *unknownFinder) isUnreadOverride(path values.Path, value, defaultValue a
 	}
 
 	isReadByHelm := path[0] == "tags"
-	if isReadByHelm || slices.ContainsFunc(path, s.isInUserTemplate) {
+	if isReadByHelm {
 		return false
 	}
 
-	return s.plan.reads().Of(path) == reads.Never
+	return s.plan.reads().Of(path) == reads.Never && !s.isInUserTemplate(path, path...)
 }
 
 // onlySeemsRead reports whether a chart's top-level key without a default is read only as any other key would be.
@@ -64,7 +66,7 @@ func (s *unknownFinder) isUnreadOverride(path values.Path, value, defaultValue a
 // it does, unless the chart is disabled. Another setting may still select a map, so a map needs a better place too.
 func (s *unknownFinder) onlySeemsRead(path values.Path, value any) bool {
 	_, key := splitPath(path)
-	if !changesDefault(value, nil) || s.plan.reads().Of(path) != reads.AsAny || s.isInUserTemplate(key) {
+	if !changesDefault(value, nil) || s.plan.reads().Of(path) != reads.AsAny || s.isInUserTemplate(path, key) {
 		return false
 	}
 
@@ -108,23 +110,6 @@ func (s *unknownFinder) keysReadByName(mapPath values.Path) []string {
 func (s *unknownFinder) isReadOnlyByName(mapPath values.Path) bool {
 	_, onlyByName := s.plan.reads().Names(mapPath)
 	return onlyByName
-}
-
-// isInUserTemplate reports whether a key occurs in a template that the user wrote as a value.
-func (s *unknownFinder) isInUserTemplate(key string) bool {
-	return slices.ContainsFunc(s.userTemplates, func(template string) bool { return strings.Contains(template, key) })
-}
-
-// findUserTemplates returns the user's strings that a chart may evaluate with tpl, such as "{{ .Values.mine }}".
-func findUserTemplates(written map[string]any) []string {
-	var templates []string
-	for _, text := range values.All[string](written, nil) {
-		if strings.Contains(text, "{{") {
-			templates = append(templates, text)
-		}
-	}
-
-	return templates
 }
 
 // isFreeFormKey reports whether a map with this name usually takes any key, as podAnnotations and extraEnv do.

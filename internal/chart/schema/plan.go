@@ -27,6 +27,9 @@ type plan struct {
 
 	defaults func() map[string]any // built when they are first asked for
 
+	// helpers are parsed when a template in the user's values first needs them.
+	helpers func() reads.Helpers
+
 	// loaded keeps the chart from being collected, where Checker.KeepsCharts is set.
 	loaded *helmchart.Chart
 

@@ -116,8 +116,8 @@ type unknownFinder struct {
 	known *known
 	// written holds the values that the user wrote.
 	written map[string]any
-	// userTemplates are the user's strings that the chart may evaluate with tpl, such as "{{ .Values.mine }}".
-	userTemplates []string
+	// userTemplates returns the templates in the user's values. It is lazy, because most keys are read by the chart.
+	userTemplates func() []userTemplate
 	// confirmedByRender is true if the caller confirms each suspect by rendering, so that weaker evidence is enough.
 	confirmedByRender bool
 	// unknownSources are the sources of values that cannot be read.
@@ -151,7 +151,7 @@ func (p *plan) newUnknownFinder(effective values.Effective) *unknownFinder {
 		reporter:      reporter{plan: p, effective: effective},
 		known:         p.known(),
 		written:       written,
-		userTemplates: findUserTemplates(written),
+		userTemplates: sync.OnceValue(func() []userTemplate { return p.findUserTemplates(written) }),
 		keysOfMaps:    map[string][]string{},
 		keyLists:      map[string]keyList{},
 	}

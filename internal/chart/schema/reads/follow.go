@@ -213,6 +213,7 @@ func (r *reader) command(f *frame, command *parse.CommandNode, piped []value) va
 }
 
 func (r *reader) operand(f *frame, node parse.Node) value {
+	r.steps++
 	switch n := node.(type) {
 	case *parse.DotNode:
 		return f.dot
@@ -225,6 +226,9 @@ func (r *reader) operand(f *frame, node parse.Node) value {
 	case *parse.PipeNode:
 		return r.pipe(f, n)
 	case *parse.StringNode:
+		if strings.Contains(n.Text, "{{") {
+			r.mayMissReads = true // Another tpl may evaluate the string.
+		}
 		return textValue(n.Text)
 	case *parse.IdentifierNode:
 		return r.function(n, n.Ident, nil)
@@ -233,6 +237,7 @@ func (r *reader) operand(f *frame, node parse.Node) value {
 }
 
 func (r *reader) fields(v value, names []string) value {
+	r.steps += len(names)
 	for _, name := range names {
 		v = r.field(v, name)
 	}

@@ -30,6 +30,11 @@ func (r *reader) function(node parse.Node, name string, args []value) value {
 		for _, p := range nth(args, 0).places {
 			p.numeric = true
 		}
+	case "add", "add1", "sub", "mul", "div", "mod", "max", "biggest", "min",
+		"addf", "add1f", "subf", "mulf", "divf", "maxf", "minf", "ceil", "floor":
+		markComputed(args...)
+	case "round": // Its other arguments must be numbers already.
+		markComputed(nth(args, 0))
 	case "print", "printf":
 		return printed(name, args)
 	case "kindOf", "kindIs", "typeOf", "typeIs", "typeIsLike":
@@ -69,6 +74,10 @@ func nth(args []value, i int) value {
 }
 
 func (r *reader) include(args []value) value {
+	if name := nth(args, 0); len(name.texts) != 1 || len(name.places) > 0 {
+		r.mayMissReads = true // The name is computed.
+	}
+
 	var out value
 	for _, name := range nth(args, 0).texts {
 		out = out.and(r.call(name, nth(args, 1)))
@@ -181,6 +190,10 @@ func (r *reader) keyed(v, keys value) value {
 	if len(keys.texts) == 0 {
 		return r.elements(v)
 	}
+	if len(keys.texts) > 1 || len(keys.places) > 0 {
+		r.mayMissReads = true // The texts may be only ingredients of the key, as in (.Values.stage | default "test").
+	}
+
 	var out value
 	for _, key := range keys.texts {
 		out = out.and(r.field(v, key))
@@ -220,7 +233,7 @@ func printed(name string, args []value) value {
 		var next []string
 		for _, before := range texts {
 			for _, text := range argument.texts {
-				if len(next) >= maxTexts {
+				if len(next) >= maxTexts || len(before)+len(text) > maxTextLength {
 					return all
 				}
 				if name == "printf" {

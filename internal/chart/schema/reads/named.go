@@ -40,6 +40,11 @@ func (t *Tree) Converts(path []string) bool {
 	return slices.ContainsFunc(t.named(path), func(node *read) bool { return node.numeric })
 }
 
+// Computes reports whether a template may use the value at a path in arithmetic, as the function mul does.
+func (t *Tree) Computes(path []string) bool {
+	return slices.ContainsFunc(t.named(path), func(node *read) bool { return node.computed })
+}
+
 // InSubchart reports whether a subchart reads the value at a path by name.
 // The templates of a library chart count as part of the chart that includes them.
 func (t *Tree) InSubchart(path []string) bool {
@@ -76,5 +81,14 @@ func (t *Tree) named(path []string) []*read {
 func (v value) markTested() {
 	for _, candidate := range v.places {
 		candidate.tested = true
+	}
+}
+
+// markComputed records, for Computes, that some expressions are operands of arithmetic.
+func markComputed(operands ...value) {
+	for _, operand := range operands {
+		for _, candidate := range operand.places {
+			candidate.computed = true
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package reads
 
 import (
+	"fmt"
 	"slices"
 	"text/template/parse"
 )
@@ -18,10 +19,8 @@ type parsed struct {
 func (r *reader) parse(name, text string) *parse.Tree {
 	file, isCached := r.files[text]
 	if !isCached {
-		file = parsed{tree: parse.New(name), defines: map[string]*parse.Tree{}}
-		// The parser does not know Helm's functions.
-		file.tree.Mode = parse.SkipFuncCheck
-		if _, err := file.tree.Parse(text, "", "", file.defines); err != nil {
+		var err error
+		if file, err = parseFile(name, text); err != nil {
 			return nil // Rendering the template reports the syntax error.
 		}
 
@@ -33,6 +32,16 @@ func (r *reader) parse(name, text string) *parse.Tree {
 		r.templates[name] = append(r.templates[name], file.tree)
 	}
 	return file.tree
+}
+
+func parseFile(name, text string) (parsed, error) {
+	file := parsed{tree: parse.New(name), defines: map[string]*parse.Tree{}}
+	// The parser does not know Helm's functions.
+	file.tree.Mode = parse.SkipFuncCheck
+	if _, err := file.tree.Parse(text, "", "", file.defines); err != nil {
+		return parsed{}, fmt.Errorf("parse the template: %w", err)
+	}
+	return file, nil
 }
 
 // addDefinitions registers the named templates of a file. Every definition of a name is kept, because the enabled

@@ -34,6 +34,8 @@ type place struct {
 	switches []*place
 	// numeric says that a template converts it, or something made of it, to a number.
 	numeric bool
+	// computed says that a template uses it, or something made of it, in arithmetic.
+	computed bool
 	// reparsed says that a template reads it back from a printed YAML document.
 	reparsed bool
 	// inSubchart says that a subchart asks for it by name.
@@ -66,6 +68,9 @@ type value struct {
 
 // maxTexts bounds how many texts are told apart.
 const maxTexts = 64
+
+// maxTextLength bounds the texts that are joined, because each print can double their length.
+const maxTextLength = 1024
 
 // maxTriggers bounds how many triggers a text has, and with it the cost of joining two texts.
 const maxTriggers = 512

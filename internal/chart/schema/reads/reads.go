@@ -29,6 +29,7 @@ type read struct {
 	wholeBy       chartSet
 	typed, tested bool
 	numeric       bool
+	computed      bool
 	inSubchart    bool
 	reparsed      bool
 	refused       bool
@@ -40,7 +41,7 @@ type summary map[any]*read
 // leafID is equal for equal places that have nothing below them.
 type leafID struct {
 	reachedBy, wholeBy chartSet
-	flags              [6]bool
+	flags              [7]bool
 }
 
 func (s summary) of(p *place) *read {
@@ -49,7 +50,7 @@ func (s summary) of(p *place) *read {
 	}
 	id := any(p)
 	if len(p.keys) == 0 && p.each == nil {
-		flags := [6]bool{p.typed, p.tested, p.numeric, p.inSubchart, p.reparsed, p.refused}
+		flags := [7]bool{p.typed, p.tested, p.numeric, p.computed, p.inSubchart, p.reparsed, p.refused}
 		id = leafID{reachedBy: p.reachedBy, wholeBy: p.wholeBy, flags: flags}
 	}
 	if s[id] != nil {
@@ -62,6 +63,7 @@ func (s summary) of(p *place) *read {
 		typed:      p.typed,
 		tested:     p.tested,
 		numeric:    p.numeric,
+		computed:   p.computed,
 		inSubchart: p.inSubchart,
 		reparsed:   p.reparsed,
 		refused:    p.refused,
@@ -167,6 +169,8 @@ type reader struct {
 	running chartSet
 	// optionalCharts becomes Tree.optionalCharts.
 	optionalCharts [][]string
+	// mayMissReads is true once a template has done something that the reader cannot follow. Only OfTexts asks.
+	mayMissReads bool
 }
 
 // scope is a chart under one name: what its own templates see as the dot.
@@ -183,6 +187,15 @@ func Of(c *helmchart.Chart) *Tree {
 	root, globals := r.place(0), r.place(1)
 	r.running = topChart // Helm reads the conditions of dependencies, whichever subcharts are enabled.
 	r.chart(c, c.Name(), chartPosition{bit: topChart}, root, globals)
+	r.followScopes()
+	if r.steps > maxSteps {
+		root.wholeBy |= topChart // What was not followed may read anything.
+	}
+	return &Tree{root: summary{}.of(root), optionalCharts: r.optionalCharts}
+}
+
+// followScopes goes through the templates of each scope, and again if a map has changed since they read it.
+func (r *reader) followScopes() {
 	r.outdated = ^scopeSet(0)
 	for r.pass = 1; r.pass <= maxPasses; r.pass++ {
 		due := r.outdated
@@ -205,10 +218,6 @@ func Of(c *helmchart.Chart) *Tree {
 			break
 		}
 	}
-	if r.steps > maxSteps {
-		root.wholeBy |= topChart // What was not followed may read anything.
-	}
-	return &Tree{root: summary{}.of(root), optionalCharts: r.optionalCharts}
 }
 
 // chart adds a chart that has a name in its parent, and its subcharts. It returns the dot of its templates.

@@ -26,6 +26,7 @@ type storedRead struct {
 	Typed      bool
 	Tested     bool
 	Numeric    bool
+	Computed   bool
 	InSubchart bool
 	Reparsed   bool
 	Refused    bool
@@ -62,6 +63,7 @@ func (s *storedTree) add(node *read, indexes map[*read]uint) uint {
 		Typed:      node.typed,
 		Tested:     node.tested,
 		Numeric:    node.numeric,
+		Computed:   node.computed,
 		InSubchart: node.inSubchart,
 		Reparsed:   node.reparsed,
 		Refused:    node.refused,
@@ -115,6 +117,7 @@ func (s storedRead) restore(nodes []*read) read {
 		typed:      s.Typed,
 		tested:     s.Tested,
 		numeric:    s.Numeric,
+		computed:   s.Computed,
 		inSubchart: s.InSubchart,
 		reparsed:   s.Reparsed,
 		refused:    s.Refused,

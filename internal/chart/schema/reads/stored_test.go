@@ -65,6 +65,7 @@ func randomTree(seed uint64) *Tree {
 		nodes[i] = &read{
 			reachedBy: chartSet(random.Uint64()), wholeBy: chartSet(random.Uint64()),
 			typed: coin(), tested: coin(), numeric: coin(), inSubchart: coin(), reparsed: coin(), refused: coin(),
+			computed: coin(),
 		}
 	}
 
