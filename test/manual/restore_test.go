@@ -10,11 +10,12 @@ import (
 )
 
 // A reader who comes from "Restore an older database" has not set POSTGRESQL_PASSWORD.
+// The administrator of this server is no superuser, so the test leaves out the command for amcheck.
 func TestTheDatabaseIsReplacedWithoutItsPassword(t *testing.T) {
 	requireVariables(t, "POSTGRESQL_17")
-	server := servers.StartPostgreSQL(t, 17, servers.FreePort(t))
+	server := servers.StartManagedPostgreSQL(t, 17, servers.FreePort(t))
 	shell := databaseShell{dir: t.TempDir(), port: server.Port}
-	create := strings.Join(manual.Procedures(t, filepath.Join(root, runPage))["1. Create the database"][:2], "")
+	create := manual.Procedures(t, filepath.Join(root, runPage))["1. Create the database"][0]
 	statement := manual.Blocks(t, filepath.Join(root, backupPage), "sql")["Restore an older database"][0]
 	rename := "psql -h postgresql.example.com -U postgres -d postgres -c '" + statement + "' 2>&1 || true"
 	const asGitLab = `PGPASSWORD=$POSTGRESQL_PASSWORD psql -h postgresql.example.com -U gitlab ` +
@@ -26,9 +27,9 @@ func TestTheDatabaseIsReplacedWithoutItsPassword(t *testing.T) {
 	}
 	shell.run(t, "POSTGRESQL_PASSWORD=\n"+create)
 
-	const content = `"SELECT to_regclass('migrated'), extname FROM pg_extension WHERE extname = 'amcheck'"`
-	if got := shell.run(t, asGitLab+content); got != "|amcheck\n" {
-		t.Errorf("the new database has %q, want no table and the extension amcheck", got)
+	const content = `"SELECT to_regclass('migrated'), extname FROM pg_extension WHERE extname = 'pg_trgm'"`
+	if got := shell.run(t, asGitLab+content); got != "|pg_trgm\n" {
+		t.Errorf("the new database has %q, want no table and the extension pg_trgm", got)
 	}
 
 	t.Log("at a second restore, the answer must stop the reader")
