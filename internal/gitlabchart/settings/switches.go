@@ -54,17 +54,21 @@ func findSectionsLeftOff(parent setting) []setting {
 	return sections
 }
 
-// isLeftOff reports whether a switch is false in the chart, and the user could have set it but has not.
+// isLeftOff reports whether a default of the chart or of the operator turns a switch off, and the user could have set
+// the switch but has not. A switch that CheckDisabledComponents answers for does not count.
 func isLeftOff(enabled setting) bool {
-	if !enabled.isFalse() || enabled.defaultValue() != false {
+	if !enabled.isFalse() {
 		return false
 	}
 	if !enabled.isExplicit() {
 		return true
 	}
 
-	// The operator repeats some of the chart's defaults.
-	return enabled.origin().Kind == values.Derived && !enabled.hasUserField()
+	isOperatorDefault := enabled.origin().Kind == values.Derived && !enabled.hasUserField()
+	if enabled.defaultValue() == true {
+		return isOperatorDefault && !isReportedAsComponent(enabled)
+	}
+	return isOperatorDefault && enabled.defaultValue() == false
 }
 
 // isTurnedOff reports whether a map is disabled in writing, or configures a component that is not installed.
@@ -137,10 +141,15 @@ func reportUnusedSetting(unused, enabled setting, feature string) finding.Fault 
 		subject = strconv.Quote(unused.key())
 	}
 
+	state := "off by default"
+	if enabled.defaultValue() == true {
+		state += " under the operator"
+	}
+
 	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.SettingInvalid,
-		Message:  fmt.Sprintf("%s off by default, so %s has no effect", feature, subject),
+		Message:  fmt.Sprintf("%s %s, so %s has no effect", feature, state, subject),
 		Remedy:   fmt.Sprintf("set %s to true, or to false to keep the feature off", switchPath),
 		Value:    finding.Digest(switchPath),
 	}

@@ -261,6 +261,63 @@ func TestCheckSwitchesTellsTheOperatorsValuesFromTheUsers(t *testing.T) {
 	}
 }
 
+func TestASwitchThatTheOperatorTurnsOffGetsOneWarning(t *testing.T) {
+	const route = "gitlab: {kas: {gatewayRoute: {gatewayName: edge}}}\n"
+	defaults := parseValues(t, `
+global:
+  gatewayApi: {enabled: true, gatewayRef: {}}
+  registry: {enabled: true, notifications: {}, tls: {enabled: false}}
+gitlab: {kas: {gatewayRoute: {enabled: null}}}
+registry: {enabled: true, storage: {}, gatewayRoute: {enabled: null}, metrics: {enabled: false}}`)
+
+	tests := []struct {
+		name       string
+		userValues string
+		// wantSwitch is the switch that the only warning names, or "" for no warning.
+		wantSwitch string
+	}{
+		{name: "a component's route", userValues: route, wantSwitch: "global.gatewayApi.enabled"},
+		{name: "a route that is kept for later", userValues: route + "global: {gatewayApi: {enabled: false}}"},
+		{name: "a route that is turned on", userValues: route + "global: {gatewayApi: {enabled: true}}"},
+		{
+			name:       "a route and a Gateway",
+			userValues: route + "global: {gatewayApi: {gatewayRef: {name: edge}}}",
+			wantSwitch: "global.gatewayApi.enabled",
+		},
+		{
+			name:       "the registry with switches of its own",
+			userValues: "registry: {storage: {secret: s3}, gatewayRoute: {gatewayName: edge}, metrics: {path: /m}}",
+			wantSwitch: "registry.enabled",
+		},
+		{
+			name:       "the registry's global settings",
+			userValues: "global: {registry: {notifications: {endpoints: [{name: hook}]}, tls: {secretName: tls}}}",
+			wantSwitch: "registry.enabled",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			operator := values.NewBuilder(values.Derived)
+			operator.Set("", false, "global", "gatewayApi", "enabled")
+			operator.Set("", false, "global", "registry", "enabled")
+			operator.Set("", false, "registry", "enabled")
+			userValues := parseValues(t, tt.userValues)
+			release := New(values.Merge(operator.Layer(), values.Tree(values.FreeForm, "values", userValues)), defaults)
+
+			warnings := release.CheckSwitches(nothingUnknown)
+			warnings = append(warnings, release.CheckDisabledComponents(defaults, userValues)...)
+
+			var named []string
+			for _, warning := range warnings {
+				named = append(named, strings.Fields(warning.Remedy)[1])
+			}
+			if got := strings.Join(named, ", "); got != tt.wantSwitch {
+				t.Errorf("the warnings name %q, want %q", got, tt.wantSwitch)
+			}
+		})
+	}
+}
+
 func TestCheckSwitchesAcceptsASwitchThatAPackagedWrapperTurnsOn(t *testing.T) {
 	wrapper := parseValues(t, "forge: {global: {smtp: {enabled: true}}, gitlab: {webservice: {}}}")
 	wrapper["global"] = parseValues(t, switchDefaults)["global"]

@@ -40,6 +40,23 @@ func (r Release) CheckDisabledComponents(chartDefaults, userValues map[string]an
 	return faults
 }
 
+// isReportedAsComponent reports whether CheckDisabledComponents answers for a switch that the operator turns off, so
+// that one missing switch gets one warning.
+func isReportedAsComponent(enabled setting) bool {
+	// This switch follows registry.enabled. Turned on alone, it would make GitLab call a registry that does not exist.
+	if enabled.dottedPath() == "global.registry.enabled" {
+		return true
+	}
+
+	for _, component := range optionalComponents() {
+		if component.enabledPath == enabled.dottedPath() {
+			_, isConfigured := component.findConfiguration(enabled.release.effective.Written())
+			return isConfigured
+		}
+	}
+	return false
+}
+
 // optionalComponent is a part of the chart that the operator turns off.
 type optionalComponent struct {
 	// name is the component's name in a message.
@@ -61,7 +78,13 @@ func optionalComponents() []optionalComponent {
 		{
 			name:        "the registry",
 			enabledPath: "registry.enabled",
-			configPaths: []string{"registry", "global.registry.bucket", "global.hosts.registry.name"},
+			configPaths: []string{
+				"registry",
+				"global.registry.bucket",
+				"global.hosts.registry.name",
+				"global.registry.notifications",
+				"global.registry.redis",
+			},
 			optOutPaths: []string{"global.registry.enabled", "global.registry.host", "global.registry.api.host"},
 			remedy:      "set registry.enabled to true, or to false to do without it",
 		},
