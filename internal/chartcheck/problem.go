@@ -154,6 +154,9 @@ func (r Release) refusals(tools Tools, whole problem) []problem {
 		if len(one.named) == 0 {
 			one.named = slices.DeleteFunc(slices.Clone(whole.paths), func(path values.Path) bool { return !tools.Schemas.Knows(r.Chart, path) })
 		}
+		if r.FixesFor != nil && len(one.named) > 0 {
+			one.fixes = r.FixesFor(one.named[0])
+		}
 		one.shows = func(_ render.Result, err error) bool {
 			other, ok := errors.AsType[*render.Error](err)
 			if !ok || other.Kind != render.Failed {

@@ -80,6 +80,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	if isGitLab {
 		release.StrictTypes = true
 		release.UnusedRoutes = gitlabchart.UnusedRoutes(gitlab.Installer.Annotations)
+		release.FixesFor = gitlab.FixesFor
 	}
 	prober, probes := proberOf(req.Tools.Renderer)
 	judged, err := r.judge(ctx, req, release, out.Values)
@@ -98,6 +99,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	}
 	if isGitLab {
 		out.Input.StrictTypes = len(judged.standIns) == 0 // A stand-in for an unknown number may be a text.
+		out.Input.FixesFor = nil                          // Callers render the input again with other values.
 		gitlab.Current.Rendered = out.Rendered
 		found = append(found, gitlabchart.Check(gitlab, gitlabchart.OfValues, gitlabchart.OfVersions, gitlabchart.OfObjects)...)
 		found = finding.WithoutRepeatedRenderErrors(found)

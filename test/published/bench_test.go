@@ -82,14 +82,24 @@ type printedFinding struct {
 	Line                               int
 }
 
+// benchValuesFile is the name under which the command gets the values.
+const benchValuesFile = "mine.yaml"
+
 // validate runs portcullis helm validate, and returns its findings in the values file.
 func (b chartBench) validate(t *testing.T, valuesYAML []byte) []printedFinding {
 	t.Helper()
-	const file = "mine.yaml"
-	args := []string{"helm", "validate", "gitlab", b.chart, "-n", "team", "-f", file, "-o", "json"}
+	return slices.DeleteFunc(b.allFindings(t, valuesYAML), func(f printedFinding) bool {
+		return f.File != benchValuesFile
+	})
+}
+
+// allFindings is like validate, but also returns the findings about values that the file does not set.
+func (b chartBench) allFindings(t *testing.T, valuesYAML []byte) []printedFinding {
+	t.Helper()
+	args := []string{"helm", "validate", "gitlab", b.chart, "-n", "team", "-f", benchValuesFile, "-o", "json"}
 	cmd := exec.CommandContext(t.Context(), b.command, args...)
 	cmd.Dir = t.TempDir()
-	writeFile(t, cmd.Dir, file, valuesYAML)
+	writeFile(t, cmd.Dir, benchValuesFile, valuesYAML)
 
 	// A finding can fail the command, so its error matters only if there is no report.
 	output, runErr := cmd.Output()
@@ -97,7 +107,7 @@ func (b chartBench) validate(t *testing.T, valuesYAML []byte) []printedFinding {
 	if err := json.Unmarshal(output, &report); err != nil {
 		t.Fatalf("%s printed no report: %v (its error: %v)", cmd, err, runErr)
 	}
-	return slices.DeleteFunc(report.Results, func(f printedFinding) bool { return f.File != file })
+	return report.Results
 }
 
 // coalesce merges values over the defaults of the chart, and of those subcharts that the enabling values turn on.

@@ -127,6 +127,9 @@ func (p *Plan) Check() chartcheck.Release {
 	release.UnusedRoutes = gitlabchart.UnusedRoutes(p.Resource.Object().GetAnnotations())
 	release.UnknownSources = p.unknownSources()
 	release.Omitted = p.omittedServers()
+	if p.Release.Kind == ReleaseKindGitLabCore {
+		release.FixesFor = func(named values.Path) []finding.Fix { return p.ChartInput().FixesFor(named) }
+	}
 	if siphon, ok := p.Resource.(siphonResource); ok {
 		release.AsApplied = siphon.withTables
 	}

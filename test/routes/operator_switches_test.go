@@ -1,0 +1,62 @@
+package routes_test
+
+import (
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+)
+
+func TestBothFixesForAMissingIssuerEmailAreAdmitted(t *testing.T) {
+	const issuerSwitch = "global.ingress.configureCertmanager"
+	withIssuer := []string{nginxIngress, sshLoadBalancer, backupStorage, withChartValue(issuerSwitch, "true")}
+
+	onStandInAndPublishedCharts(t, func(t *testing.T, reviewer *admit.Reviewer) {
+		t.Helper()
+		webhook := asWebhook(reviewer)
+
+		refused := reviewCreate(t, webhook, gitLabCore(t, "10.3.0", withIssuer...))
+
+		faults := withCode(refused.Verdict.Errors(), finding.RenderFailed)
+		expectMessage(t, faults, "to use the chart's issuer, set certmanager-issuer.email;")
+		// The operator has turned off the issuer of the Gateway, which chart 10 turns on.
+		expectMessage(t, faults, "set "+issuerSwitch+" to false")
+
+		fixes := []string{
+			withChartValue("certmanager-issuer.email", "admin@example.com"),
+			withChartValue(issuerSwitch, "false"),
+		}
+		for _, fix := range fixes {
+			corrected := reviewCreate(t, webhook, gitLabCore(t, "10.3.0", append(withIssuer, fix)...))
+
+			expectAdmitted(t, corrected)
+			requireRender(t, corrected)
+		}
+	})
+}
+
+func TestARouteSettingWorksOnceTheGatewayAPIIsTurnedOnAsAdvised(t *testing.T) {
+	webhook := asWebhook(newReviewer(t, publishedCharts(t)))
+	route := withChartValue("gitlab.webservice.gatewayRoute.gatewayName", "edge")
+	spec := []string{nginxIngress, sshLoadBalancer, backupStorage, route}
+
+	for _, version := range []string{"9.11.4", "10.0.2", "10.3.0"} {
+		t.Run(version, func(t *testing.T) {
+			skipWithoutChart(t, version)
+			running := runningCore(t, version, spec...)
+
+			unchanged := reviewUpdate(t, webhook, running, running)
+
+			expectAdmitted(t, unchanged)
+			warnings := withCode(unchanged.Verdict.Faults, finding.SettingInvalid, finding.ComponentOff)
+			expectFindings(t, warnings, "warning SettingInvalid spec.chart.values.gitlab.webservice.gatewayRoute")
+			expectMessage(t, warnings, "set global.gatewayApi.enabled to true")
+
+			corrected := reviewUpdate(t, webhook, running, runningCore(t, version, append(spec, chartGateway)...))
+
+			expectAdmitted(t, corrected)
+			expectNoFindings(t, withCode(corrected.Verdict.Faults, finding.SettingInvalid))
+			expectRendered(t, corrected, anyComponent, "kind:Gateway name:edge")
+		})
+	}
+}
