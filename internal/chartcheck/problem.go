@@ -154,8 +154,8 @@ func (r Release) refusals(tools Tools, whole problem) []problem {
 		if len(one.named) == 0 {
 			one.named = slices.DeleteFunc(slices.Clone(whole.paths), func(path values.Path) bool { return !tools.Schemas.Knows(r.Chart, path) })
 		}
-		if r.FixesFor != nil && len(one.named) > 0 {
-			one.fixes = r.FixesFor(one.named[0])
+		if r.FixesFor != nil {
+			one.fixes = r.FixesFor(dottedNames(text))
 		}
 		one.shows = func(_ render.Result, err error) bool {
 			other, ok := errors.AsType[*render.Error](err)
@@ -209,8 +209,7 @@ func indented(line string) bool { return strings.HasPrefix(line, " ") || strings
 // namedIn returns the values that a text names, from the root on or as the chart of the template calls them.
 func (r Release) namedIn(tools Tools, text, template string) []values.Path {
 	var out []values.Path
-	for _, found := range regexp.MustCompile(`(?:\B\.|\b[A-Za-z][\w-]*\.)[A-Za-z][\w-]*(?:\.[A-Za-z][\w-]*)*`).FindAllString(withoutAddresses(text), -1) {
-		found = strings.TrimPrefix(strings.TrimPrefix(found, "."), "Values.")
+	for _, found := range dottedNames(text) {
 		path := values.Path(strings.Split(found, "."))
 		heading, _, _ := strings.Cut(text, ":")
 		for _, full := range []values.Path{path, render.InSubchart(template, path), append(values.Path{heading}, path...)} {
@@ -221,4 +220,15 @@ func (r Release) namedIn(tools Tools, text, template string) []values.Path {
 		}
 	}
 	return out
+}
+
+var dottedName = regexp.MustCompile(`(?:\B\.|\b[A-Za-z][\w-]*\.)[A-Za-z][\w-]*(?:\.[A-Za-z][\w-]*)*`)
+
+// dottedNames returns the words of a text that look like paths of values, such as "global.psql.host".
+func dottedNames(text string) []string {
+	names := dottedName.FindAllString(withoutAddresses(text), -1)
+	for i, name := range names {
+		names[i] = strings.TrimPrefix(strings.TrimPrefix(name, "."), "Values.")
+	}
+	return names
 }

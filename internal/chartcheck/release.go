@@ -50,8 +50,8 @@ type Release struct {
 	AsApplied func(*unstructured.Unstructured) *unstructured.Unstructured `json:"-"`
 	// Omitted are the fields of the resource that are not set, and that the chart may need.
 	Omitted []OmittedField `json:"-"`
-	// FixesFor returns advice on a value that the chart names when it refuses to render. It may be nil.
-	FixesFor func(named values.Path) []finding.Fix `json:"-"`
+	// FixesFor returns advice on the values that the chart names when it refuses to render. It may be nil.
+	FixesFor func(dottedPaths []string) []finding.Fix `json:"-"`
 	// Moment is zero for an install.
 	Moment Moment `json:"-"`
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // The chart has one ACME issuer for Ingresses and one for its Gateway. Both use the same email address.
@@ -20,13 +19,12 @@ const (
 	firstChartWithGatewayEmail = "10.0.0"
 )
 
-// FixesFor returns advice on a value that the chart names when it refuses to render, or nil if there is none.
+// FixesFor returns advice on the values that the chart names when it refuses to render, or nil if there is none.
 //
 // The chart asks for certmanager-issuer.email without naming the switches that make it ask. One of them is on by
 // default, so a user who wants no issuer would otherwise give an address and get one.
-func (in Input) FixesFor(named values.Path) []finding.Fix {
-	emailPath := in.Current.Settings.PathOf(issuerEmail)
-	if !slices.Equal(named, emailPath) {
+func (in Input) FixesFor(dottedPaths []string) []finding.Fix {
+	if !slices.Contains(dottedPaths, issuerEmail) {
 		return nil
 	}
 
@@ -36,7 +34,7 @@ func (in Input) FixesFor(named values.Path) []finding.Fix {
 		return nil
 	}
 
-	giveEmail := "set " + emailPath.String()
+	giveEmail := "set " + r.Settings.PathOf(issuerEmail).String()
 	if slices.Contains(switches, gatewayIssuerSwitch) && isGatewayIssuerOverlooked(r) {
 		dropUnusedIssuer := turnOffAdvice(r, gatewayIssuerSwitch) +
 			", since the Gateway API is off but its issuer is on by default"

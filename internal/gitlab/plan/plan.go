@@ -128,7 +128,7 @@ func (p *Plan) Check() chartcheck.Release {
 	release.UnknownSources = p.unknownSources()
 	release.Omitted = p.omittedServers()
 	if p.Release.Kind == ReleaseKindGitLabCore {
-		release.FixesFor = func(named values.Path) []finding.Fix { return p.ChartInput().FixesFor(named) }
+		release.FixesFor = func(named []string) []finding.Fix { return p.ChartInput().FixesFor(named) }
 	}
 	if siphon, ok := p.Resource.(siphonResource); ok {
 		release.AsApplied = siphon.withTables
