@@ -63,5 +63,6 @@ func allChecks() []check {
 		checkInstallHooks,
 		checkFirstSyncs,
 		checkUndeployedCharts,
+		checkGuessedApplications,
 	}
 }

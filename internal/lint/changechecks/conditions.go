@@ -17,7 +17,6 @@ const (
 	// firstUpgradeCondition is for objects and fields that the cluster only has after an earlier Helm upgrade.
 	firstUpgradeCondition = "this is the first upgrade of the release"
 
-	guessedValuesCondition = "the root chart is installed with other values"
 	unknownValueCondition  = "a value that only the cluster knows prevents it"
 	dataNotNeededCondition = "the data has been moved or is not needed"
 )
@@ -25,8 +24,8 @@ const (
 // unknownInputCondition returns a condition if an input outside the files, such as a Secret with Helm values, may
 // prevent the change of some fields of an object. Without fields, it asks about the object as a whole.
 func unknownInputCondition(comparison *compare.Comparison, node *compare.Node, fields []diff.Field) string {
-	if node.Entry.UsesGuessedValues() {
-		return guessedValuesCondition
+	if node.DependsOnGuessedValues() {
+		return compare.GuessedValuesCondition
 	}
 	if node.NeedsEarlierUpgrade() {
 		return firstUpgradeCondition
@@ -66,7 +65,10 @@ func uncertainUpgradeCondition(upgrade *compare.Upgrade, node *compare.Node, fie
 	if upgrade.RendererIsGuessed() {
 		return "the change upgrades the Argo CD of another cluster"
 	}
-	if source := upgrade.SourceThatMayPrevent(node, fields); source != "" {
+
+	// The release of an undeclared root chart always lacks its values, which DependsOnGuessedValues has judged.
+	isOfRootChart := node.Entry.UsesGuessedValues() && node.Entry.Parent == nil
+	if source := upgrade.SourceThatMayPrevent(node, fields); source != "" && !isOfRootChart {
 		return unknownSourceCondition(source)
 	}
 

@@ -59,7 +59,7 @@ func gitLabUpgradeFaults(upgrade *compare.Upgrade) []finding.Fault {
 	faults := slices.DeleteFunc(gitlabchart.Check(input, stages...), func(fault finding.Fault) bool {
 		return slices.ContainsFunc(reported, fault.Equal)
 	})
-	if upgrade.After.Entry.UsesGuessedValues() {
+	if upgrade.After.Resource.DependsOnGuessedValues() {
 		return lowerGuessedFaults(faults, oldInput.Current, input.Current)
 	}
 
@@ -78,7 +78,7 @@ func lowerGuessedFaults(faults []finding.Fault, before, after gitlabchart.Revisi
 		}
 		return fault.Code != finding.UpgradePathBroken
 	}
-	return finding.Soften(faults, finding.Unless(guessedValuesCondition), dependsOnValues)
+	return finding.Soften(faults, finding.Unless(compare.GuessedValuesCondition), dependsOnValues)
 }
 
 // reportGitLabFault returns the finding for a fault. A fault that a version causes is reported at that version:

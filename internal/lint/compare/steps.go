@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // buildSteps builds the intermediate states through which the clusters can pass between the base and the head revision.
@@ -22,13 +23,16 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 
 	for _, n := range c.Base.Nodes {
 		needsSteps := atRisk[n] || n.AppliesItself() || n.IsOrphaned()
-		if !needsSteps || n.ofDroppedCopy || !n.IsKnownInBothRevisions() || n.Entry.UsesGuessedValues() {
+		if !needsSteps || n.ofDroppedCopy || !n.IsKnownInBothRevisions() {
 			continue
 		}
 
 		for _, step := range planSteps(n) {
 			if err := step.build(ctx, withoutChecks); err != nil {
 				continue // Run reports an interruption.
+			}
+			if n.DependsOnGuessedValues() {
+				step.Certainty = step.Certainty.Merge(CertainUnless(GuessedValuesCondition))
 			}
 			n.Steps = append(n.Steps, step)
 		}
@@ -74,17 +78,20 @@ func (c *Comparison) addOwnersWithChangedFiles(owners map[*Node]bool) {
 
 // hasChangedFiles reports whether a head object may differ because of its files, and not only its owner's spec.
 func (n *Node) hasChangedFiles() bool {
-	files := n.Side.files
-	document := n.Entry.Document
-
-	switch {
-	case n.Release != nil:
-		return n.Release.hasEditedLocalChart() || slices.ContainsFunc(n.Release.Effective.Files(), files.isChanged)
-	case document.Built != nil:
-		return slices.ContainsFunc(document.Built.Inputs, files.isChanged)
-	default:
-		return files.isChanged(n.Side.repositoryPath(document.File))
+	if n.Release == nil {
+		return n.Side.hasChangedInputs(n.Entry.Document)
 	}
+
+	return n.Release.hasEditedLocalChart() || slices.ContainsFunc(n.Release.Effective.Files(), n.Side.files.isChanged)
+}
+
+// hasChangedInputs reports whether the change edits the file of a document, or any file of its build.
+func (s *Side) hasChangedInputs(document *repo.Document) bool {
+	if document.Built != nil {
+		return slices.ContainsFunc(document.Built.Inputs, s.files.isChanged)
+	}
+
+	return s.files.isChanged(s.repositoryPath(document.File))
 }
 
 func (r *ReleaseNode) hasEditedLocalChart() bool {
