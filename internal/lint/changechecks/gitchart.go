@@ -12,6 +12,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+const adviceRaiseVersion = "raise the version in Chart.yaml"
+
 // checkUndeployedCharts warns of a chart in Git that is edited without a new version.
 // By default, Flux only packages a chart again when its version changes, so the edit does not reach the cluster.
 func checkUndeployedCharts(ctx context.Context, comparison *compare.Comparison) []Finding {
@@ -31,7 +33,7 @@ func checkUndeployedCharts(ctx context.Context, comparison *compare.Comparison) 
 			Severity: finding.Warning,
 			Code:     finding.ChartNotDeployed,
 			Message:  fmt.Sprintf(format, folder),
-			Remedy:   "raise the version in Chart.yaml",
+			Remedy:   adviceRaiseVersion,
 			Fixes:    []finding.Fix{{Do: "set reconcileStrategy: Revision"}},
 		}
 		findings = append(findings, findingAtEdit(release.Deployed.Entry, editInHead(position), fault))
@@ -44,8 +46,33 @@ func checkUndeployedCharts(ctx context.Context, comparison *compare.Comparison) 
 // reported now, because the commit that raises the version already has the edits in its base.
 func addPendingFindings(comparison *compare.Comparison) {
 	for _, release := range comparison.Undeployed() {
+		adviseRaisingVersion(release)
+
 		for _, pending := range release.Entries {
 			copyPendingFindings(release.Deployed.Entry, pending)
+		}
+	}
+}
+
+// adviseRaisingVersion replaces the advice for the values that only the deployed chart refuses or does not read.
+// They are written for the edited chart, so removing them would undo the change.
+func adviseRaisingVersion(release compare.Undeployed) {
+	if release.Written.Rendered == nil {
+		return // The edited chart has not shown that it accepts the values.
+	}
+
+	valueCodes := []finding.Code{
+		finding.UnknownValue,
+		finding.SchemaViolation,
+		finding.ValuesTypeMismatch,
+		finding.RenderFailed,
+	}
+	note := "the edited chart " + release.Written.GitOps.Chart.Path + " accepts this, but is not deployed"
+
+	findings := release.Deployed.Entry.Findings
+	for i, found := range findings {
+		if slices.Contains(valueCodes, found.Code) && !containsSameProblem(release.Written.Entry.Findings, found) {
+			findings[i].Fault = found.WithoutFixes().WithNote(note).Advise(adviceRaiseVersion)
 		}
 	}
 }
