@@ -71,6 +71,19 @@ func (r *Snapshot) Gaps() []build.Gap {
 	return r.built.Gaps
 }
 
+// ClustersFailing returns the sorted names of the clusters in which a Document.FailedBuild has an error.
+func (r *Snapshot) ClustersFailing(buildName string) []string {
+	var clusters []string
+	for _, failed := range r.built.FailedBuilds {
+		if failed.Name == buildName && failed.Cluster != "" {
+			clusters = append(clusters, failed.Cluster)
+		}
+	}
+
+	slices.Sort(clusters)
+	return slices.Compact(clusters)
+}
+
 // FilesAroundGap returns the files of the builds that have a skipped part with the given Gap.Inputs.
 func (r *Snapshot) FilesAroundGap(inputs memo.Digest) []string {
 	return r.built.FilesAroundGap[inputs]

@@ -110,6 +110,8 @@ type Result struct {
 	Problems []Problem
 	// Gaps list the incomplete builds of each cluster.
 	Gaps []Gap
+	// FailedBuilds tell in which clusters the Problems occur. A build may be listed several times.
+	FailedBuilds []FailedBuild
 	// Guesses list the Argo CD roots that were put into separate clusters on weak evidence.
 	Guesses ClusterGuesses
 	// SecretVariables are the values that Flux substitutes from Secrets.
@@ -148,6 +150,13 @@ type Gap struct {
 	Inputs memo.Digest
 	// File is the file that lists the skipped part. It is only set together with Inputs.
 	File string
+}
+
+// FailedBuild names a build that has a Problem in a cluster.
+type FailedBuild struct {
+	Cluster string
+	// Name is that of the Problem.
+	Name string
 }
 
 // Skipped is an input that was not built, and is therefore not checked.

@@ -91,6 +91,11 @@ func (r *run) reportObstacle(position Position, buildName string, failure obstac
 // reportProblem adds an error to the result. The error is listed once, but leaves a gap in each affected cluster.
 func (r *run) reportProblem(problem Problem) {
 	r.recordGap(problem.Name)
+
+	failed := FailedBuild{Cluster: r.building.Cluster, Name: problem.Name}
+	r.repository.files.relabel(&failed.Name)
+	r.result.FailedBuilds = append(r.result.FailedBuilds, failed)
+
 	if r.seenProblems[problem] {
 		return
 	}
