@@ -30,6 +30,10 @@ type Suspect struct {
 	InMapOfSettings bool
 	// WithoutSuggestion replaces Fault if the suggested key has no effect either. Only InCopiedMaps sets it.
 	WithoutSuggestion finding.Fault
+
+	// isMentioned is true if a template in the user's values has the key in its text. Earlier versions did not report
+	// such a key, so it gives way to a warning about a map around it, which an ignore may name.
+	isMentioned bool
 }
 
 // Unknown warns about values that Helm silently ignores: keys that no default, schema or template of the chart knows,
@@ -204,22 +208,27 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 	// If the schema has a rule for additional keys, or refers to another file, they are left to Check.
 	mayBeUnknown := !isDeclared && !isAnchorHolder(key) && !parent.schemaKeys().closed
 	isWrongSwitch := !isDeclared && parent.isChart && s.failsToEnableSubchart(path, value)
-	if isWrongSwitch || mayBeUnknown && !s.isRead(path, parent.defaults) {
+	// A null that a template mentions keeps the code NullWithoutEffect, which an ignore may name.
+	isUselessNull := value == nil && !hasDefault && !s.canTemplateSeeNull(path)
+	isUnknown := mayBeUnknown && !s.isRead(path, parent.defaults) && (!isUselessNull || !s.isMentioned(key))
+	if isWrongSwitch || isUnknown {
 		suspect := s.newUnknownKeySuspect(path)
 		suspect.Likely = true
+		suspect.isMentioned = !isWrongSwitch && s.isMentioned(key)
 		s.suspects = append(s.suspects, suspect)
 		return nil
 	}
 
 	writtenMap, valueIsMap := value.(map[string]any)
 	_, valueIsList := value.([]any)
+	isUnread := s.confirmedByRender && isDeclared && s.isUnreadOverride(path, value, defaultValue)
 	suspectsBefore := len(s.suspects)
 
 	var err error
 	switch {
-	case s.confirmedByRender && isDeclared && s.isUnreadOverride(path, value, defaultValue):
+	case isUnread && !s.isMentioned(path...):
 		s.reportUnreadKey(path)
-	case value == nil && !hasDefault && !s.canTemplateSeeNull(path):
+	case isUselessNull:
 		s.reportNullWithoutEffect(path)
 	case valueIsMap:
 		defaults, _ := defaultValue.(map[string]any)
@@ -237,19 +246,28 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 	}
 
 	// A wrong key inside the value keeps its own warning, which an ignore may name.
-	if len(s.suspects) > suspectsBefore {
+	if slices.ContainsFunc(s.suspects[suspectsBefore:], func(inner Suspect) bool { return !inner.isMentioned }) {
 		return nil
 	}
 
+	suspectsAfter := len(s.suspects)
 	isLeftToRender := s.confirmedByRender && parent.isChart && !hasDefault
 	switch {
+	case isUnread:
+		s.reportUnreadKey(path)
+		s.suspects[suspectsAfter].isMentioned = true
 	case s.isOnlyForDisabledSubcharts(path, value, defaultValue):
 		s.reportKeyOfDisabledSubcharts(path)
 	case isLeftToRender && isDeclared && s.onlySeemsRead(path, value):
 		s.reportUnreadKey(path)
 	case isLeftToRender && mayBeUnknown && s.onlySeemsRead(path, value):
 		s.suspects = append(s.suspects, s.newUnknownKeySuspect(path))
+	default:
+		return nil
 	}
+
+	// The warning about the whole value covers the keys inside it.
+	s.suspects = slices.Delete(s.suspects, suspectsBefore, suspectsAfter)
 	return nil
 }
 
@@ -283,6 +301,8 @@ func (s *unknownFinder) checkListItems(ctx context.Context, value any, path valu
 			continue
 		}
 
-		s.suspects = append(s.suspects, s.newUnknownKeySuspect(keyPath))
+		suspect := s.newUnknownKeySuspect(keyPath)
+		suspect.isMentioned = s.isMentioned(key)
+		s.suspects = append(s.suspects, suspect)
 	}
 }

@@ -60,15 +60,10 @@ func (p *plan) innermostChart(path values.Path) values.Path {
 // Only the chart knows which dot it gives to tpl. So a read in another scope counts too, as does any template that
 // cannot be followed, but only if one of the telling keys occurs in the user's text.
 func (s *unknownFinder) isInUserTemplate(path values.Path, tellingKeys ...string) bool {
-	templates := s.userTemplates()
-	mentionsKey := func(template userTemplate) bool {
-		return slices.ContainsFunc(tellingKeys, func(key string) bool { return strings.Contains(template.source, key) })
-	}
-	isMentioned := slices.ContainsFunc(templates, mentionsKey)
-
-	for _, template := range templates {
+	isMentioned := s.isMentioned(tellingKeys...)
+	for _, template := range s.userTemplates() {
 		switch {
-		case !template.Complete && mentionsKey(template):
+		case !template.Complete && template.mentions(tellingKeys):
 			return true
 		case isMentioned && template.readsInAnyScope(path):
 			return true
@@ -78,6 +73,15 @@ func (s *unknownFinder) isInUserTemplate(path values.Path, tellingKeys ...string
 		}
 	}
 	return false
+}
+
+// isMentioned reports whether one of the keys occurs in the text of a template that the user wrote as a value.
+func (s *unknownFinder) isMentioned(keys ...string) bool {
+	return slices.ContainsFunc(s.userTemplates(), func(template userTemplate) bool { return template.mentions(keys) })
+}
+
+func (t userTemplate) mentions(keys []string) bool {
+	return slices.ContainsFunc(keys, func(key string) bool { return strings.Contains(t.source, key) })
 }
 
 // readsInOwnChart reports whether a template reads a path if the chart that holds the template evaluates it.
