@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -23,6 +24,7 @@ func (f *Fleet) checkDocument(ctx context.Context, doc *repo.Document) ([]*lint.
 		reportUnreadableDocument(entry)
 	case !needsChecker(doc, f.supportedKinds):
 		checkPlainManifest(entry)
+		reportRefusedFolders(entry)
 	case f.options.Checkers.For(doc.GroupVersionKind()) == nil:
 		entry.AddAt(doc.DuplicateKeyFindings()...)
 		entry.Add(unsupportedKindFault(doc.GroupVersionKind(), f.supportedKinds))
@@ -60,6 +62,27 @@ func checkPlainManifest(entry *lint.Entry) {
 
 	entry.State = lint.Skipped
 	entry.Add(entry.Document.DataFaults...)
+}
+
+// reportRefusedFolders counts an ArtifactGenerator as not checked for each folder that stalls it. The builds of its
+// artifacts are checked all the same, because they are applied once the folder is gone.
+func reportRefusedFolders(entry *lint.Entry) {
+	const format = "stalls at the folder %q, so no artifact is updated: %s"
+	const cause finding.Cause = "ArtifactGenerator stalls"
+
+	if entry.Document.Built == nil {
+		return
+	}
+
+	for _, folder := range entry.Document.Built.RefusedFolders {
+		fault := finding.Fault{
+			Severity: finding.Warning,
+			Code:     finding.NotBuilt,
+			Field:    "spec.pathPattern",
+			Message:  fmt.Sprintf(format, folder.Path, folder.Reason),
+		}
+		entry.Add(fault.AsGap(cause, "rename the folder, or list it in .sourceignore if it is not to be deployed"))
+	}
 }
 
 // needsChecker reports whether a document has a kind with its own Checker, or was probably meant to have one.

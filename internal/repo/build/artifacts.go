@@ -46,8 +46,6 @@ type copyStep struct {
 	from string
 	// to is the path within the artifact.
 	to string
-	// stall says why the generator runs none of its steps. It is empty if no reason is known.
-	stall string
 }
 
 // folderCopy says how a folder of this repository gets into a generated artifact.
@@ -94,8 +92,6 @@ func (r *run) findArtifacts(cluster, namespace, name string) []generatedArtifact
 }
 
 func (r *run) readCopySteps(cluster string, generator, artifact map[string]any, match captures) []copyStep {
-	stall := r.explainStalledGenerator(cluster, generator)
-
 	var steps []copyStep
 	for _, step := range values.MapsAt(artifact, "copy") {
 		// Both ends start with an alias, such as "@repo/".
@@ -115,7 +111,6 @@ func (r *run) readCopySteps(cluster string, generator, artifact map[string]any, 
 			isLocal:       source != nil && r.mayBeThisRepository(gitRepository),
 			from:          from,
 			to:            to,
-			stall:         stall,
 		})
 	}
 	return steps
@@ -249,7 +244,7 @@ func (r *run) inputsOf(artifacts []generatedArtifact) ArtifactInputs {
 	var files []string
 	var settings []any
 	for _, step := range slices.Concat(artifacts...) {
-		settings = append(settings, step.written, step.source, step.from, step.stall)
+		settings = append(settings, step.written, step.source, step.from)
 		files = append(files, r.copiedFiles(step)...)
 	}
 

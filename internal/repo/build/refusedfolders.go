@@ -11,32 +11,48 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// explainStalledGenerator says which folder of this repository stalls an ArtifactGenerator, so that it updates none of
-// its artifacts. It returns "" if it knows of no such folder.
-func (r *run) explainStalledGenerator(cluster string, generator map[string]any) string {
+// RefusedFolder is a match of a pathPattern that stalls its ArtifactGenerator, which then updates no artifact.
+type RefusedFolder struct {
+	Path string
+	// Reason says which rule the name of the folder breaks.
+	Reason string
+}
+
+// addRefusedFolders sets the RefusedFolders of each ArtifactGenerator that is applied.
+func (r *run) addRefusedFolders() {
+	for i := range r.result.Resources {
+		resource := &r.result.Resources[i]
+		if resource.Object["kind"] == "ArtifactGenerator" && resource.AppliedBy != nil {
+			resource.RefusedFolders = r.findRefusedFolders(resource.Cluster, resource.Object)
+		}
+	}
+}
+
+// findRefusedFolders returns the folders of this repository that stall an ArtifactGenerator.
+func (r *run) findRefusedFolders(cluster string, generator map[string]any) []RefusedFolder {
 	pathPattern := values.StringAt(generator, "spec", "pathPattern")
 	alias, pattern, hasPattern := strings.Cut(pathPattern, "/")
 	if !hasPattern {
-		return ""
+		return nil
 	}
 
 	// Applying the ignore rules takes a walk of each folder, so it waits until a name is refused.
 	matches := r.repository.matchPathPattern(pathPattern)
-	if explainRefusedFolder(generator, pattern, matches) == "" {
-		return ""
+	if len(refusedAmong(generator, pattern, matches)) == 0 {
+		return nil
 	}
 
 	source := findAliasedSource(generator, strings.TrimPrefix(alias, "@"))
 	gitRepository := r.findGitRepository(cluster, generator, source)
 	if gitRepository == nil {
-		return ""
+		return nil
 	}
 
 	delivered := slices.DeleteFunc(slices.Clone(matches), func(match captures) bool {
 		return !r.deliversFolder(gitRepository, match.fill(pattern))
 	})
 
-	return explainRefusedFolder(generator, pattern, delivered)
+	return refusedAmong(generator, pattern, delivered)
 }
 
 // deliversFolder reports whether a GitRepository has a folder of the checked revision, despite its ignore rules.
@@ -46,13 +62,12 @@ func (r *run) deliversFolder(gitRepository map[string]any, folder string) bool {
 	return failure == nil && source.dir == folder && r.hasFileInSource(folder, source)
 }
 
-// explainRefusedFolder names the first of the matching folders that source-watcher refuses, or returns "".
+// refusedAmong returns the matching folders that source-watcher refuses.
 //
 // source-watcher 2.2 puts the captures of the pathPattern into lower case. It refuses a capture that is no label value,
 // and an artifact name that is no object name or is not unique.
-func explainRefusedFolder(generator map[string]any, pattern string, matches []captures) string {
-	const format = "ArtifactGenerator %s stalls at the folder %q, which its pathPattern matches: %s"
-
+func refusedAmong(generator map[string]any, pattern string, matches []captures) []RefusedFolder {
+	var refused []RefusedFolder
 	folderByArtifact := map[string]string{}
 	for _, match := range matches {
 		folder := match.fill(pattern)
@@ -63,11 +78,11 @@ func explainRefusedFolder(generator map[string]any, pattern string, matches []ca
 			problem = lowered.claimArtifactNames(generator, folder, folderByArtifact)
 		}
 		if problem != "" {
-			return fmt.Sprintf(format, values.StringAt(generator, "metadata", "name"), folder, problem)
+			refused = append(refused, RefusedFolder{Path: folder, Reason: problem})
 		}
 	}
 
-	return ""
+	return refused
 }
 
 func (c captures) inLowerCase() captures {

@@ -299,6 +299,7 @@ func (r *run) completeResult() {
 	r.addChartKustomizations()
 	r.dropUnownedDuplicates()
 	r.addChartArtifacts()
+	r.addRefusedFolders()
 
 	result.SecretVariables = slices.Sorted(maps.Keys(r.objects.secrets))
 	result.Guesses = r.guesses

@@ -25,7 +25,7 @@ func (r *run) skipIncompleteArtifact(build folderBuild, source location, kustomi
 	var reasons, inputs []string
 	for _, step := range source.copiedBy.artifact {
 		filter := remote.ReadGitRepository(step.gitRepository).Ignore
-		settings = append(settings, step.written, step.source, step.from, step.stall, filter.Patterns, filter.Sparse)
+		settings = append(settings, step.written, step.source, step.from, filter.Patterns, filter.Sparse)
 		if reason := r.explainFailingStep(step, source); reason != "" {
 			reasons = append(reasons, reason)
 		}
@@ -51,9 +51,6 @@ func (r *run) skipIncompleteArtifact(build folderBuild, source location, kustomi
 
 // explainFailingStep says why source-watcher may fail at a step. It returns "" if it knows of no reason.
 func (r *run) explainFailingStep(step copyStep, source location) string {
-	if step.stall != "" {
-		return step.stall
-	}
 	if step.source == nil {
 		return fmt.Sprintf("a copy step names %q, which is not in spec.sources", step.alias)
 	}
