@@ -74,9 +74,8 @@ func TestTheValuesFileOfARootChartsOwnApplicationHidesNoLoss(t *testing.T) {
 
 			RunCases(t, []Case{
 				{
-					Name:         "does not pass a rename in the file",
+					Name:         "warns of a rename in the file",
 					Files:        renamed,
-					WantExitCode: cli.ExitFailure,
 					WantFindings: []string{"warning NotCompared"},
 					WantOutput:   "clusters[].rootCharts",
 				},

@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// checkGuessedApplications keeps the edit of an Application from passing if its objects were only compared as the
-// defaults of an undeclared root chart render it, while the chart's own Application passes other values.
+// checkGuessedApplications warns of the edit of an Application if its objects were only compared as the defaults of an
+// undeclared root chart render it, while the chart's own Application passes other values.
+// It does not block the change, because every new image tag in such a repository is an edit of this kind.
 func checkGuessedApplications(_ context.Context, comparison *compare.Comparison) []Finding {
 	const remedy = "list the chart with the values of its own Application " +
 		"under clusters[].rootCharts in .portcullis.yaml"
@@ -26,8 +26,8 @@ func checkGuessedApplications(_ context.Context, comparison *compare.Comparison)
 			Code:     finding.NotCompared,
 			Message: "the change of " + change.After.String() + " is not compared, because its objects are only " +
 				"known with the default values of the root chart",
+			Remedy: remedy,
 		}
-		fault = fault.AsGap(lint.RootValuesUnknown, remedy)
 		edit := change.After.WholeObjectEdit()
 		findings = append(findings, objectFinding(change.After, edit, fault, compare.Certainty{}))
 	}
