@@ -141,6 +141,17 @@ func TestARootChartWithKnownValuesPrunesTheApplicationsThatItDrops(t *testing.T)
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
+			Name:         "warns of the last child of a chart that has no Application of its own",
+			Files:        withoutPath(withTemplates(own, Removed(wiki)), ownApplicationKey),
+			WantFindings: []string{"warning DataLoss"},
+			WantOutput:   rootChartsAdvice,
+		},
+		{
+			Name: "accepts dropping the last child if it has no data",
+			Files: withoutPath(withTemplates(own, Removed(wiki)), ownApplicationKey).
+				With(Files{"wiki/all.yaml": ConfigMap{Name: "wiki"}.YAML()}),
+		},
+		{
 			Name:         "warns of a dropped child if its own Application is conditional",
 			Files:        withTemplates("{{ if .Values.managed }}\n"+own+"{{ end }}", Removed(wiki)),
 			WantFindings: []string{"warning DataLoss"},

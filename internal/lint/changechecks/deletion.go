@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -112,7 +113,16 @@ func reportDeletion(
 		correctedNamespaceCondition(node),
 		unknownInputCondition(comparison, deletion.Trigger, nil),
 	)
-	return objectFinding(node, edit, fault, deletion.Certainty.Merge(lossCertainty))
+	certainty := deletion.Certainty.Merge(lossCertainty)
+
+	// The condition about the unknown tool of an undeclared root chart would hide the advice to declare the chart.
+	trigger := deletion.Trigger
+	isDroppedByRootChart := argocd.IsOwner(trigger.Kind) && trigger.DependsOnGuessedValues()
+	if isDroppedByRootChart && certainty.Unless != compare.GuessedValuesCondition {
+		certainty.Unless += ", or " + compare.GuessedValuesCondition
+	}
+
+	return objectFinding(node, edit, fault, certainty)
 }
 
 // neverAppliedCondition returns an "unless" clause if the files suggest that no cluster ever got an object of the

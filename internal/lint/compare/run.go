@@ -13,6 +13,8 @@ import (
 // Run compares the base revision, which the clusters run, with the head revision, which has the change.
 // Each cluster that the change affects is rendered and checked as a whole, in both revisions.
 func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
+	head.Options.BaseFiles = base.Snapshot.Files
+
 	c, err := compareAsDeployed(ctx, base, head)
 	if err != nil {
 		return nil, err

@@ -111,14 +111,25 @@ func (f *Fleet) collectDocuments() {
 			continue
 		}
 
-		// A chart defines its own values, so its defaults can only be wrong if it passes them to other charts.
-		if !f.chartFolders[doc.ChartFolder] && gitops.InstallsCharts(f.snapshot.Files, doc.ChartFolder) {
+		if !f.chartFolders[doc.ChartFolder] && f.isCheckedWithDefaults(doc.ChartFolder) {
 			f.chartFolders[doc.ChartFolder] = true
 			charts = append(charts, chartAsResource(doc))
 		}
 	}
 
 	f.documents = append(f.documents, charts...)
+}
+
+// isCheckedWithDefaults reports whether a chart is checked even if no release installs it.
+//
+// A chart defines its own values, so its defaults can only be wrong if it passes them to other charts. An app of apps
+// also counts in the change that removes its last Application, which may delete that Application's objects.
+func (f *Fleet) isCheckedWithDefaults(folder string) bool {
+	if gitops.InstallsCharts(f.snapshot.Files, folder) {
+		return true
+	}
+
+	return f.options.BaseFiles != nil && gitops.DeclaresReleases(f.options.BaseFiles, folder)
 }
 
 // Survey finds the releases of every cluster with their charts and values, but renders as few as possible.
