@@ -7,6 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // The chart has one ACME issuer for Ingresses and one for its Gateway. Both use the same email address.
@@ -35,10 +36,10 @@ func (in Input) FixesFor(dottedPaths []string) []finding.Fix {
 	}
 
 	giveEmail := "set " + r.Settings.PathOf(issuerEmail).String()
-	if slices.Contains(switches, gatewayIssuerSwitch) && isGatewayIssuerOverlooked(r) {
+	if isGatewayIssuerOverlooked(r) {
 		dropUnusedIssuer := turnOffAdvice(r, gatewayIssuerSwitch) +
 			", since the Gateway API is off but its issuer is on by default"
-		if len(switches) == 1 {
+		if !slices.Contains(switches, ingressIssuerSwitch) {
 			return []finding.Fix{{When: "to need no email", Do: dropUnusedIssuer}}
 		}
 		giveEmail += ", and " + dropUnusedIssuer
@@ -67,10 +68,16 @@ func switchesThatRequireEmail(r *review) []string {
 	})
 }
 
-// isGatewayIssuerOverlooked reports whether the Gateway API is off, while the switch of its issuer is left unset.
+// isGatewayIssuerOverlooked reports whether the Gateway API is off, while the user has left the switch of its issuer
+// unset. The operator's default does not count, because it keeps that issuer off only until an address is set.
 func isGatewayIssuerOverlooked(r *review) bool {
+	if versioning.Older(r.Version, firstChartWithGatewayEmail) {
+		return false
+	}
+
 	_, isWritten := r.Settings.Written(gatewayIssuerSwitch)
-	return !isWritten && r.Settings.Value("global.gatewayApi.enabled") == false
+	isDecidedByUser := isWritten && r.originOf(gatewayIssuerSwitch).Kind != values.Derived
+	return !isDecidedByUser && r.Settings.Value("global.gatewayApi.enabled") == false
 }
 
 // turnOffAdvice tells the user to turn off some switches of GitLab's chart.

@@ -1,6 +1,8 @@
 package routes_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -18,9 +20,9 @@ func TestBothFixesForAMissingIssuerEmailAreAdmitted(t *testing.T) {
 		refused := reviewCreate(t, webhook, gitLabCore(t, "10.3.0", withIssuer...))
 
 		faults := withCode(refused.Verdict.Errors(), finding.RenderFailed)
-		expectMessage(t, faults, "to use the chart's issuer, set certmanager-issuer.email;")
+		expectMessage(t, faults, "to use the chart's issuer, set certmanager-issuer.email")
 		// The operator has turned off the issuer of the Gateway, which chart 10 turns on.
-		expectMessage(t, faults, "set "+issuerSwitch+" to false")
+		expectMessage(t, faults, "yourself, set "+issuerSwitch+" to false")
 
 		fixes := []string{
 			withChartValue("certmanager-issuer.email", "admin@example.com"),
@@ -33,6 +35,38 @@ func TestBothFixesForAMissingIssuerEmailAreAdmitted(t *testing.T) {
 			requireRender(t, corrected)
 		}
 	})
+}
+
+// The operator keeps the Gateway's issuer off only until an email address is set.
+func TestTheAdviceToGiveAnEmailAddsNoUnusedIssuer(t *testing.T) {
+	const gatewayIssuerSwitch = "global.gatewayApi.configureCertmanager"
+	webhook := asWebhook(newReviewer(t, publishedCharts(t)))
+	spec := []string{
+		nginxIngress, sshLoadBalancer, backupStorage, withChartValue("global.ingress.configureCertmanager", "true"),
+	}
+
+	for _, version := range []string{"9.11.4", "10.0.2", "10.3.0"} {
+		t.Run(version, func(t *testing.T) {
+			skipWithoutChart(t, version)
+
+			refused := reviewCreate(t, webhook, gitLabCore(t, version, spec...))
+
+			followed := append(slices.Clone(spec), withChartValue("certmanager-issuer.email", "admin@example.com"))
+			for _, fault := range withCode(refused.Verdict.Errors(), finding.RenderFailed) {
+				if strings.Contains(fault.RemedyText(), "email, and set "+gatewayIssuerSwitch+" to false") {
+					followed = append(followed, withChartValue(gatewayIssuerSwitch, "false"))
+				}
+			}
+			corrected := reviewCreate(t, webhook, gitLabCore(t, version, followed...))
+
+			expectAdmitted(t, corrected)
+			expectRendered(t, corrected, anyComponent, "gitlab-issuer")
+			rendered := configurationsByConsumer(corrected.Plan.Rendered.Objects)[anyComponent]
+			if strings.Contains(rendered, "gitlab-gw-issuer") {
+				t.Error("the chart creates an issuer for a Gateway that does not exist")
+			}
+		})
+	}
 }
 
 func TestARouteSettingWorksOnceTheGatewayAPIIsTurnedOnAsAdvised(t *testing.T) {
