@@ -7,6 +7,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
 func TestBothFixesForAMissingIssuerEmailAreAdmitted(t *testing.T) {
@@ -67,6 +69,25 @@ func TestTheAdviceToGiveAnEmailAddsNoUnusedIssuer(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAHiddenSwitchDoesNotWithholdTheDemandForAnEmail(t *testing.T) {
+	configMap := plan.Content{
+		Presence: plan.Present,
+		Labels:   map[string]string{"operator.gitlab.com/config-source": "true"},
+		Data:     map[string]string{"values.yaml": "global: {gatewayApi: {configureCertmanager: true}}"},
+	}
+	webhook := asWebhook(newReviewer(t, publishedCharts(t)), func(facts *build.Facts) {
+		facts.Objects = map[string]plan.Content{"ConfigMap more": configMap}
+	})
+	instance := gitLabCore(t, "10.3.0", nginxIngress, sshLoadBalancer, backupStorage,
+		withChartValue("global.ingress.configureCertmanager", "true"),
+		`chart: {valuesFrom: [{kind: ConfigMap, name: more}]}`)
+
+	faults := withCode(reviewCreate(t, webhook, instance).Verdict.Errors(), finding.RenderFailed)
+
+	expectMessage(t, faults, "You must provide an email")
+	expectNoFindingText(t, faults, "gatewayApi")
 }
 
 func TestARouteSettingWorksOnceTheGatewayAPIIsTurnedOnAsAdvised(t *testing.T) {

@@ -127,7 +127,9 @@ func (p *Plan) Check() chartcheck.Release {
 	release.UnusedRoutes = gitlabchart.UnusedRoutes(p.Resource.Object().GetAnnotations())
 	release.UnknownSources = p.unknownSources()
 	release.Omitted = p.omittedServers()
-	if p.Release.Kind == ReleaseKindGitLabCore {
+	// Advice that depends on hidden values would get the chart's own message withheld with it.
+	mayReadAllValues := !slices.ContainsFunc(p.References, func(ref Referenced) bool { return !p.mayRead(ref) })
+	if p.Release.Kind == ReleaseKindGitLabCore && mayReadAllValues {
 		release.FixesFor = func(named []string) []finding.Fix { return p.ChartInput().FixesFor(named) }
 	}
 	if siphon, ok := p.Resource.(siphonResource); ok {
