@@ -162,17 +162,16 @@ type changedNumber struct {
 func (r Release) findChangedNumbers(rendered, marked render.Result) []changedNumber {
 	var changes []changedNumber
 	for _, original := range r.AppliedObjects(rendered) {
-		var inObject []changedNumber
+		start := len(changes)
 		for _, markedObject := range findCounterparts(original, marked) {
 			for field, markedValue := range values.All[any](markedObject.Object, nil) {
 				if values.IsScalar(markedValue) {
-					inObject = append(inObject, compareField(original, field, markedValue)...)
+					changes = append(changes, compareField(original, field, markedValue)...)
 				}
 			}
 		}
 
-		slices.SortStableFunc(inObject, func(a, b changedNumber) int { return slices.Compare(a.field, b.field) })
-		changes = append(changes, inObject...)
+		slices.SortStableFunc(changes[start:], func(a, b changedNumber) int { return slices.Compare(a.field, b.field) })
 	}
 
 	return changes

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"testing"
 
 	"helm.sh/helm/v3/pkg/chartutil"
@@ -25,7 +26,7 @@ func TestAStringThatArithmeticReadsAsZeroIsReportedAndANumberCuresIt(t *testing.
 	}
 	for seed, computation := range computations {
 		random := rand.New(rand.NewPCG(uint64(seed), 0))
-		number := fmt.Sprint(2 + random.IntN(400))
+		number := strconv.Itoa(2 + random.IntN(400))
 		text := number + []string{"s", "m", "Gi", " seconds", "%"}[random.IntN(5)]
 
 		t.Run(fmt.Sprintf("seed %d: %s with %s", seed, computation, text), func(t *testing.T) {

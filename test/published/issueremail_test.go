@@ -36,12 +36,13 @@ func TestTheDemandForAnIssuersEmailNamesTheSwitchesThatCauseIt(t *testing.T) {
 			userValues := withValues(valuesWithoutIssuer(t), written)
 			causes := bench.switchesThatFailTheRender(userValues)
 
-			var remedy string
+			var remedies []string
 			for _, found := range bench.allFindings(t, encodeValues(t, userValues)) {
 				if found.Code == "RenderFailed" {
-					remedy += found.Remedy
+					remedies = append(remedies, found.Remedy)
 				}
 			}
+			remedy := strings.Join(remedies, "\n")
 
 			named := slices.Compact(slices.Sorted(slices.Values(issuerSwitch.FindAllString(remedy, -1))))
 			if !slices.Equal(named, causes) {

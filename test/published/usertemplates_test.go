@@ -98,7 +98,11 @@ func TestKeysAreNotReportedIfATemplateReadsThemFromAnotherDot(t *testing.T) {
 		{name: "a subchart's map", values: `worker: {pool: {zone: %s}, settings: %q}`, read: "toYaml .Values.pool"},
 		{name: "a global value", values: `{global: {zone: %s}, worker: {settings: %q}}`, read: ".Values.global.zone"},
 		{name: "a global template", values: `{worker: {zone: %s}, global: {settings: %q}}`, read: ".Values.zone"},
-		{name: "through Subcharts", values: `{worker: {zone: %s}, settings: %q}`, read: ".Subcharts.worker.Values.zone"},
+		{
+			name:   "through Subcharts",
+			values: `{worker: {zone: %s}, settings: %q}`,
+			read:   ".Subcharts.worker.Values.zone",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
