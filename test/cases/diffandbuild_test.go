@@ -51,6 +51,7 @@ var incomparableCases = []string{
 	"changed-files/gap-blocks-a-file-it-cannot-read-ok",
 	"changed-files/namespace-edit-hides-a-loss",
 	"changes/unread-values-file-edited-helmignore",
+	"root-charts/old-build-failure-without-cluster",
 	"unknown-inputs/override-in-unknown-repository",
 }
 
