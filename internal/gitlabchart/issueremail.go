@@ -20,7 +20,7 @@ const (
 	firstChartWithGatewayEmail = "10.0.0"
 )
 
-// FixesFor returns advice on the values that the chart names when it refuses to render, or nil if there is none.
+// FixesFor returns advice on the values that the chart names when it refuses to render. It may return nil.
 //
 // The chart asks for certmanager-issuer.email without naming the switches that make it ask. One of them is on by
 // default, so a user who wants no issuer would otherwise give an address and get one.

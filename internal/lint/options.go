@@ -38,7 +38,7 @@ type Options struct {
 	// Cache keeps the results of expensive checks. It may be nil.
 	Cache *memo.Cache
 
-	// BaseFiles are the files of the base revision. They are nil if there is none.
+	// BaseFiles are the files of the base revision. They are nil without a base.
 	BaseFiles fs.FS
 	// ChartFiles returns the files from which an entry's HelmRelease loads its chart.
 	// If the function or its result is nil, the files of the checked revision are used.
