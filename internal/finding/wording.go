@@ -57,8 +57,11 @@ func Nearest(wrong string, names []string) string {
 		if strings.EqualFold(name, wrong) || WithoutSeparators(name) == plainWrong {
 			return name
 		}
-		if d := Distance(wrong, name, bestDistance); d <= bestDistance && (best == "" || d < bestDistance) {
-			best, bestDistance = name, d
+
+		distance := Distance(wrong, name, bestDistance)
+		isFirstMatch := best == "" && distance == bestDistance
+		if isFirstMatch || distance < bestDistance {
+			best, bestDistance = name, distance
 		}
 	}
 	return best

@@ -31,8 +31,8 @@ type Suspect struct {
 	// WithoutSuggestion replaces Fault if the suggested key has no effect either. Only InCopiedMaps sets it.
 	WithoutSuggestion finding.Fault
 
-	// isMentioned is true if a template in the user's values has the key in its text. Earlier versions did not report
-	// such a key, so it gives way to a warning about a map around it, which an ignore may name.
+	// isMentioned is true if a template in the user's values has the key in its text. Such a key gives way to a
+	// warning about a map around it, which an ignore may name.
 	isMentioned bool
 }
 
@@ -208,9 +208,10 @@ func (s *unknownFinder) checkKey(ctx context.Context, parent mapDeclaration, key
 	// If the schema has a rule for additional keys, or refers to another file, they are left to Check.
 	mayBeUnknown := !isDeclared && !isAnchorHolder(key) && !parent.schemaKeys().closed
 	isWrongSwitch := !isDeclared && parent.isChart && s.failsToEnableSubchart(path, value)
-	// A null that a template mentions keeps the code NullWithoutEffect, which an ignore may name.
 	isUselessNull := value == nil && !hasDefault && !s.canTemplateSeeNull(path)
-	isUnknown := mayBeUnknown && !s.isRead(path, parent.defaults) && (!isUselessNull || !s.isMentioned(key))
+	// A null that a template mentions keeps the code NullWithoutEffect, which an ignore may name.
+	staysUselessNull := isUselessNull && s.isMentioned(key)
+	isUnknown := mayBeUnknown && !staysUselessNull && !s.isRead(path, parent.defaults)
 	if isWrongSwitch || isUnknown {
 		suspect := s.newUnknownKeySuspect(path)
 		suspect.Likely = true

@@ -66,7 +66,7 @@ func uncertainUpgradeCondition(upgrade *compare.Upgrade, node *compare.Node, fie
 		return "the change upgrades the Argo CD of another cluster"
 	}
 
-	// The release of an undeclared root chart always lacks its values, which DependsOnGuessedValues has judged.
+	// The release of an undeclared root chart never has its values. DependsOnGuessedValues has judged that.
 	isOfRootChart := node.Entry.UsesGuessedValues() && node.Entry.Parent == nil
 	if source := upgrade.SourceThatMayPrevent(node, fields); source != "" && !isOfRootChart {
 		return unknownSourceCondition(source)
