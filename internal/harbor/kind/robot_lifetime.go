@@ -77,5 +77,8 @@ func (b robotBody) lifetimeStart(live robotBody) time.Time {
 	if b.givenToken == "" || b.keepsExpiry || b.Duration < 0 || !b.recordedExpiry.IsZero() {
 		return b.made
 	}
+	if live.Duration != b.days(live) {
+		return b.made // Harbor has not accepted the duration yet.
+	}
 	return laterTime(b.made, b.issued(live, b.now))
 }

@@ -109,6 +109,21 @@ var _ = Describe("On any Harbor, the expiry of a Robot", func() {
 	)
 })
 
+var _ = Describe("A Robot whose added duration Harbor does not accept", func() {
+	It("keeps the start of its token while it retries", func(ctx context.Context) {
+		env, _ := openAgedRobot(ctx, agedRobot{365, 200, "," + fromMine})
+		before := env.ci.Status.LastRotatedAt.Time
+
+		together(setDuration(30), refuseUpdates)(ctx, env)
+		for range 2 {
+			env.passTime(ctx, time.Minute)
+			env.reconcileDespiteErrors(ctx)
+		}
+
+		Expect(env.ci.Status.LastRotatedAt.Time).To(BeTemporally("==", before))
+	})
+})
+
 var _ = Describe("On any Harbor, a Robot whose nonce a person's Secret blocks", func() {
 	It("still extends a token that works", func(ctx context.Context) {
 		env, token := openAgedRobot(ctx, agedRobot{90, 85, `,"duration":90`})
