@@ -129,7 +129,9 @@ func (f *Fleet) isCheckedWithDefaults(folder string) bool {
 		return true
 	}
 
-	return f.options.BaseFiles != nil && gitops.DeclaresReleases(f.options.BaseFiles, folder)
+	declaredReleasesInBase := f.options.BaseFiles != nil && gitops.DeclaresReleases(f.options.BaseFiles, folder)
+
+	return declaredReleasesInBase && !gitops.IsLibrary(f.snapshot.Files, folder)
 }
 
 // Survey finds the releases of every cluster with their charts and values, but renders as few as possible.
