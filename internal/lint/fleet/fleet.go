@@ -111,7 +111,7 @@ func (f *Fleet) collectDocuments() {
 			continue
 		}
 
-		if !f.chartFolders[doc.ChartFolder] && f.isCheckedWithDefaults(doc.ChartFolder) {
+		if !f.chartFolders[doc.ChartFolder] && f.isCheckedWithDefaults(doc) {
 			f.chartFolders[doc.ChartFolder] = true
 			charts = append(charts, chartAsResource(doc))
 		}
@@ -124,14 +124,15 @@ func (f *Fleet) collectDocuments() {
 //
 // A chart defines its own values, so its defaults can only be wrong if it passes them to other charts. An app of apps
 // also counts in the change that removes its last Application, which may delete that Application's objects.
-func (f *Fleet) isCheckedWithDefaults(folder string) bool {
+func (f *Fleet) isCheckedWithDefaults(chartFile *repo.Document) bool {
+	folder := chartFile.ChartFolder
 	if gitops.InstallsCharts(f.snapshot.Files, folder) {
 		return true
 	}
 
 	declaredReleasesInBase := f.options.BaseFiles != nil && gitops.DeclaresReleases(f.options.BaseFiles, folder)
 
-	return declaredReleasesInBase && !gitops.IsLibrary(f.snapshot.Files, folder)
+	return declaredReleasesInBase && chartFile.Object["type"] != "library"
 }
 
 // Survey finds the releases of every cluster with their charts and values, but renders as few as possible.
