@@ -22,7 +22,7 @@ var update = flag.Bool("update", false, "rewrite released.txt from the released 
 // releases are the released commits, oldest first. Where they conflict, the later one counts.
 var releases = []string{
 	"71d5dbc", "67f62d7", "268d0ed", "fe1b9290", "bbbcee83", "14ee4862", "7a5bacce", "6096d4f5", "1600aa5e", "9dc171c8",
-	"b0f17313", "265b9eb3", "e78dc5fa",
+	"b0f17313", "265b9eb3", "e78dc5fa", "afe9943c",
 }
 
 // constraintPrefix starts a feature that narrows what a CRD field accepts.
