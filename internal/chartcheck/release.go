@@ -94,6 +94,9 @@ type Tools struct {
 	Passed *objectcheck.Passed
 	// Unfinished, unless it is nil, is set when a check runs out of time. The search for the value behind a finding does not count.
 	Unfinished *atomic.Bool
+	// Untraced, unless it is nil, is set when the search for the value behind a finding is cut short. The finding may
+	// then have another field or be split into several, so that it does not match the same finding of another check.
+	Untraced *atomic.Bool
 }
 
 // MarkUnfinished sets Unfinished.
@@ -105,10 +108,17 @@ func (t Tools) MarkUnfinished() {
 
 // markIfSkipped sets Unfinished if the error of a render says nothing about the chart or the values.
 func (t Tools) markIfSkipped(err error) {
-	failure, answered := errors.AsType[*render.Error](err)
-	if !answered || CodeOf(failure) == finding.RenderSkipped {
+	if IsSkipped(err) {
 		t.MarkUnfinished()
 	}
+}
+
+// IsSkipped reports whether a render ended with an error that says nothing about the chart or the values.
+func IsSkipped(err error) bool {
+	if failure, answered := errors.AsType[*render.Error](err); answered {
+		return CodeOf(failure) == finding.RenderSkipped
+	}
+	return err != nil
 }
 
 // Request returns what is rendered, so that it can be rendered again with live objects for lookup.

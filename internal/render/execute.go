@@ -93,7 +93,13 @@ func (p *Prepared) helm3Data(req Request) (*helmchart.Chart, chartutil.Values, e
 
 func (p *Prepared) runTemplates(ctx context.Context, req Request, release *templates.Release, c *helmchart.Chart) (output, error) {
 	lookups := newRecorder(req.Found)
-	ran, err := p.engine.Render(ctx, release, templates.Options{Limit: req.Limits.Output, Lookup: lookups.lookup, Comparable: req.probe, ClockOffset: req.ClockOffset})
+	ran, err := p.engine.Render(ctx, release, templates.Options{
+		Limit:          req.Limits.Output,
+		Lookup:         lookups.lookup,
+		Comparable:     req.probe,
+		ClockOffset:    req.ClockOffset,
+		IgnoreRefusals: req.IgnoreRefusals,
+	})
 	out := output{Output: ran, chart: c, lookups: lookups.keys()}
 	switch {
 	case ctx.Err() != nil:

@@ -28,6 +28,8 @@ type Request struct {
 	Found map[LookupKey]map[string]any
 	// Limits bound what the render may produce. A zero field takes its default.
 	Limits Limits
+	// IgnoreRefusals turns the template functions fail and required off, to see what a chart makes of refused values.
+	IgnoreRefusals bool
 	// Helm4 renders as Flux, Argo CD and Kustomize do. The operator's own releases use Helm 3, and so does package sandbox.
 	Helm4 bool
 	// ForArgoCD says that Helm 3 renders for Argo CD, so that the limits and lookups are not those of the operator.

@@ -34,6 +34,8 @@ type question struct {
 	Capabilities render.Capabilities
 	Found        []foundObject
 	Limits       render.Limits
+	// IgnoreRefusals is as in render.Request.
+	IgnoreRefusals bool
 	// Files is the chart itself. It is sent when the process asks for it.
 	Files []chart.File
 }
@@ -74,6 +76,7 @@ func ask(req render.Request) (question, error) {
 	}
 	q := question{
 		Release: req.Release, Chart: req.Chart.Digest, Values: tree, Limits: req.Limits,
+		IgnoreRefusals: req.IgnoreRefusals,
 		Capabilities: render.Capabilities{
 			KubeVersion: req.Capabilities.KubeVersion,
 			APIVersions: slices.Compact(slices.Sorted(slices.Values(req.Capabilities.APIVersions))),

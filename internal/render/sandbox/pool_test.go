@@ -67,6 +67,21 @@ func TestARefusalInAProcessEqualsOneInPlace(t *testing.T) {
 	}
 }
 
+func TestAProcessIgnoresRefusalsOnlyOnRequest(t *testing.T) {
+	pool := poolOf(t, roleWorker, Config{Workers: 1})
+	request := oneTemplate(t, `{{ fail "refused" }}{{ required "needed" nil }}`, nil)
+
+	for _, ignore := range []bool{false, true, false} {
+		request.IgnoreRefusals = ignore
+
+		_, err := pool.Render(t.Context(), request)
+
+		if rendered := err == nil; rendered != ignore {
+			t.Errorf("Render() with IgnoreRefusals %t: error = %v", ignore, err)
+		}
+	}
+}
+
 // needsHardLimits skips a test whose template would run without end, or take all memory, where nothing stops it.
 func needsHardLimits(t *testing.T) {
 	t.Helper()

@@ -17,6 +17,7 @@ import (
 // request turns a question back into a request. The chart is not part of it.
 func (q question) request() (render.Request, error) {
 	req := render.Request{Release: q.Release, Capabilities: q.Capabilities, Limits: q.Limits, Found: map[render.LookupKey]map[string]any{}}
+	req.IgnoreRefusals = q.IgnoreRefusals
 	if err := json.Unmarshal(q.Values, &req.Values); err != nil {
 		return render.Request{}, fmt.Errorf("reading the values: %w", err)
 	}

@@ -1,6 +1,7 @@
 package templates
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -62,6 +63,11 @@ func (r *run) buildFuncMap(engine *Engine) template.FuncMap {
 		"has":             has,
 		recordAPIFunction: r.recordAPI,
 	})
+
+	if r.options.IgnoreRefusals {
+		functions["fail"] = func(string) string { return "" }
+		functions["required"] = func(_ string, value any) any { return cmp.Or[any](value, "") }
+	}
 
 	shiftClock(functions, r.options.ClockOffset)
 	r.recordVolatileCalls(functions)

@@ -45,6 +45,8 @@ type Options struct {
 	Comparable bool
 	// ClockOffset is added to the result of the template function now.
 	ClockOffset time.Duration
+	// IgnoreRefusals turns the template functions fail and required off.
+	IgnoreRefusals bool
 }
 
 // Output is the result of a render. After a failure it covers the templates that ran.
