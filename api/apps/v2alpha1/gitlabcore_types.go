@@ -275,7 +275,7 @@ type GitLabCoreStatus struct {
 	// +optional
 	UpgradeHops []UpgradeHop `json:"upgradeHops,omitempty"`
 	// RequestedVersion is spec.version, such as "10.4.1" or "Patch 10.4". It is absent while values that may belong to it are not applied.
-	// Changed values are postponed if spec.version differs from it, or if they end a rejection. The reconciler reads it back.
+	// Changed values are postponed if spec.version differs from it, or if the upgrade would undo their effect. The reconciler reads it back.
 	// +optional
 	RequestedVersion string `json:"requestedVersion,omitempty"`
 	// RejectedVersion is a requested version that does not render, or that the cluster refused in a dry run.

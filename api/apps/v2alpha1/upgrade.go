@@ -49,7 +49,7 @@ type UpgradeStatus struct {
 	// NextWindow is when the maintenance window opens next. It is absent while the window is open, and once the upgrade step has begun.
 	// +optional
 	NextWindow *metav1.Time `json:"nextWindow,omitempty"`
-	// ValuesHeld says that the values changed together with the version, so they are postponed until the upgrade begins.
+	// ValuesHeld says that changed values are postponed until the upgrade begins, because they came with the version or are written for its chart.
 	// +optional
 	ValuesHeld bool `json:"valuesHeld,omitempty"`
 }

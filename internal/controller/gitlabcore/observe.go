@@ -27,8 +27,8 @@ type observer struct {
 	dryRun func(context.Context, apply.Owner, release.Rendering) (refusal string, err error)
 	// preflights caches, for each GitLabCore, the result of trying out the next version.
 	preflights *memo.Latest[types.UID, preflight]
-	// suited has, for each GitLabCore, the last applied values that the next version has accepted.
-	suited *memo.Latest[types.UID, suitedValues]
+	// edits caches, for each GitLabCore, the examination of values that are not applied yet.
+	edits *memo.Latest[types.UID, examinedEdit]
 	// lastFailureOf returns the last failure of a GitLabCore's preflight or backup Job, or nil.
 	lastFailureOf func(types.UID) *decision.Failure
 }
@@ -41,7 +41,7 @@ func (r *Reconciler) observer() observer {
 		reviewer:      r.Reviewer,
 		dryRun:        r.Engine.DryRun,
 		preflights:    &r.preflights,
-		suited:        &r.suited,
+		edits:         &r.edits,
 		lastFailureOf: r.failures.Load,
 	}
 }
@@ -99,7 +99,7 @@ func (o observation) state() decision.State {
 		RequestedVersion: o.target.requestedVersion(),
 		Upgradeable:      o.target.upgradeable,
 		Path:             o.target.path,
-		NeededNoEdit:     o.target.neededNoEdit,
+		Comparison:       o.target.edit.comparison,
 	}
 	if o.unresolved.Stops() {
 		return state

@@ -26,17 +26,30 @@ const preflightInterval = 10 * time.Minute
 // maxUnfinished is how many dry runs in a row may get no answer before the version counts as rejected.
 const maxUnfinished = 3
 
+// moveKeysAdvice precedes a chart's refusal of the values. Removing the old keys alone would reach the running chart,
+// because no rule can tell that edit from a revert.
+const moveKeysAdvice = "if keys have moved, remove the old keys and add the new keys in one edit: "
+
 // preflight is the last check of a version. It is lost with the process, which then makes another one.
 type preflight struct {
 	digest  string
 	at      time.Time
 	outcome outcome.Outcome
-	// valuesSuit is true if every chart on the way accepts the values. The cluster may still refuse the dry run.
-	valuesSuit bool
+	// appliedDigest identifies the values that ran at the time.
+	appliedDigest string
 	// warnings are those of the requested chart with the current values. They are nil if it was not reviewed.
 	warnings *condition.Warnings
 	// unfinished counts the dry runs since then that got no answer.
 	unfinished int
+}
+
+// holdsFor reports whether the check can stand in for a new one. A rejection ends with the values that ran, because an
+// upgrade may be refused until the running chart has got an edit, such as a move off a bundled server.
+func (p preflight) holdsFor(inst instance, digest string) bool {
+	if decision.IsRejection(p.outcome) && p.appliedDigest != inst.Core.Status.EffectiveValuesDigest {
+		return false
+	}
+	return p.digest == digest && inst.Now.Sub(p.at) < preflightInterval
 }
 
 // preflight says whether the running chart may be left. Every chart on the way has to render, and the cluster has to accept the first
@@ -47,7 +60,7 @@ func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs)
 		return nil, preflight{outcome: outcome.Continue{}}
 	}
 	digest := in.Digest() + inst.Core.Annotations[accept.Annotation]
-	if known := ob.preflights.Load(inst.UID()); known.digest == digest && inst.Now.Sub(known.at) < preflightInterval {
+	if known := ob.preflights.Load(inst.UID()); known.holdsFor(inst, digest) {
 		return nil, known
 	}
 	review, o := ob.tryPlan(ctx, inst, in, "")
@@ -59,7 +72,6 @@ func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs)
 			secrets = cmp.Or(secretsOf(review), secrets)
 		}
 	}
-	valuesSuit := !o.Stops()
 	if !o.Stops() && decision.Cancelable(status) {
 		first := in.AtHop(in.Path[0])
 		review, o = ob.tryPlan(ctx, inst, first, "")
@@ -72,7 +84,7 @@ func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs)
 		return secrets, preflight{outcome: o}
 	}
 
-	finished := preflight{digest: digest, at: inst.Now, outcome: o, valuesSuit: valuesSuit, warnings: warnings}
+	finished := preflight{digest: digest, at: inst.Now, outcome: o, appliedDigest: status.EffectiveValuesDigest, warnings: warnings}
 	ob.preflights.Store(inst.UID(), finished)
 	return secrets, finished
 }
@@ -96,7 +108,11 @@ func (ob observer) tryPlan(ctx context.Context, inst instance, in plan.Inputs, p
 	case outcome.Wait:
 		return &review, notChecked(in.Target, o.Message)
 	case outcome.Refuse:
-		rejection := rejected(in.Target, o.Message)
+		why := o.Message
+		if review.Plan.Rendered == nil {
+			why = moveKeysAdvice + why
+		}
+		rejection := rejected(in.Target, why)
 		rejection.Codes = o.Codes
 		return &review, rejection
 	case outcome.Fail:

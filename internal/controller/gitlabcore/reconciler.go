@@ -52,7 +52,7 @@ type Reconciler struct {
 
 	data       storeddata.Cache
 	preflights memo.Latest[types.UID, preflight]
-	suited     memo.Latest[types.UID, suitedValues]
+	edits      memo.Latest[types.UID, examinedEdit]
 	// failures has the last finding of the Jobs before a hop. A retry names it, and no event repeats it.
 	failures memo.Latest[types.UID, *decision.Failure]
 }
@@ -72,7 +72,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	if !core.DeletionTimestamp.IsZero() {
 		r.preflights.Delete(core.UID)
-		r.suited.Delete(core.UID)
+		r.edits.Delete(core.UID)
 		r.failures.Delete(core.UID)
 		r.guard().SaveAtDeletion(ctx, core)
 		owner := release.OwnerOf(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore)
@@ -86,6 +86,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	r.Engine.Track(stored)
 	if stored.Requested() {
 		r.preflights.Delete(core.UID)
+		r.edits.Delete(core.UID)
 	}
 	stored = r.Engine.Announce(ctx, stored, r.Cached)
 

@@ -71,7 +71,7 @@ func newReport(observed observation, done results) report {
 	updated := in.core.DeepCopy()
 	status := &updated.Status
 	status.ReleaseStatus = release.Status(inst.Instance, evidence, in.gitlabConditions())
-	status.RequestedVersion = done.Request.Version
+	status.RequestedVersion = done.Request
 	status.RejectedVersion = observed.target.rejectedVersion
 	status.GitLabSecretsMissing = observed.data.GeneratorMissing
 	status.NewerPatch = done.patches.newerPatch
@@ -82,7 +82,7 @@ func newReport(observed observation, done results) report {
 		status.LastAppliedDigest = *digest
 	}
 
-	status.Upgrade = done.upgraded.Status(&in.core.Status, &in.next, in.begunHop(), done.Request, inst.Now)
+	status.Upgrade = done.upgraded.Status(&in.core.Status, &in.next, in.begunHop(), inst.Now)
 	history, preparationEvents := in.preparedHistory()
 	status.UpgradeHops = in.finishHistory(history, status.Upgrade)
 
@@ -110,7 +110,7 @@ func collectEvidence(observed observation, done results) release.Evidence {
 
 	waitsForUpgrade := done.upgraded.Holds() && done.upgraded.Upgrade.ValuesHeld
 	if waitsForUpgrade || done.HeldValues != nil {
-		evidence.PostponedWarnings = observed.target.warnings
+		evidence.PostponedWarnings = release.JoinWarnings(observed.target.warnings, observed.target.edit.runningWarnings)
 	}
 
 	return evidence

@@ -41,8 +41,8 @@ type target struct {
 	triedSecrets *values.Redactor
 	// warnings are those of the requested chart. They are nil if the preflight has not reviewed it.
 	warnings *condition.Warnings
-	// neededNoEdit is true if the requested chart is known to accept values that the running chart has had.
-	neededNoEdit bool
+	// edit is the examination of values that the running chart has not got. It is zero if there are none.
+	edit examinedEdit
 	// jobPatches stop the sidecars of succeeded migration Jobs. The reconciler sends them later.
 	jobPatches []release.JobPatch
 }
@@ -64,11 +64,13 @@ func (ob observer) resolveRequestedVersion(ctx context.Context, inst instance) (
 	}
 
 	goal := target{requested: &inputs, inputs: inputs, upgradeable: ob.checkVersion(inputs)}
-	goal.neededNoEdit = ob.suitsRequestedChart(inst, inputs)
 
 	// No chart can be tried with incomplete values. The reconcile then stops later, at missingInput.
-	needsPreflight := len(inputs.Path) > 0 && !goal.upgradeable.Stops() && !inputs.Incomplete()
-	if needsPreflight {
+	needsPreflight := len(inputs.Path) > 0 && !goal.upgradeable.Stops()
+	if needsPreflight && inputs.Incomplete() && inst.Core.Status.RejectedVersion == inputs.Target {
+		goal.upgradeable = rejected(inputs.Target, "it cannot be checked while a source of values is missing")
+	}
+	if needsPreflight && !inputs.Incomplete() {
 		history, err := plan.ReadHistory(ctx, ob.reviewer.Facts, inst.Core)
 		if err != nil {
 			goal.upgradeable = nil
@@ -79,15 +81,19 @@ func (ob observer) resolveRequestedVersion(ctx context.Context, inst instance) (
 		if !goal.upgradeable.Stops() {
 			secrets, tried := ob.preflight(ctx, inst, inputs)
 			goal.triedSecrets, goal.upgradeable, goal.warnings = secrets, tried.outcome, tried.warnings
-			if tried.valuesSuit {
-				ob.rememberSuitedValues(inst, inputs)
-			}
 		}
 
+		// An upgrade that waits, or is between two hops, keeps its target instead of falling back to the running chart.
 		_, preflightPending := goal.upgradeable.(outcome.Wait)
-		if preflightPending && mustAwaitPreflight(inst.Core, inputs) {
+		if preflightPending && inst.Core.Status.Upgrade != nil {
 			return goal, decision.Gathering.End(goal.upgradeable)
 		}
+	}
+
+	var examined outcome.Outcome
+	if goal.edit, examined = ob.examineEdit(ctx, inst, inputs); examined.Stops() {
+		goal.upgradeable = examined
+		return goal, decision.Gathering.End(examined)
 	}
 
 	if inst.Recovered && goal.upgradeable.Stops() {
@@ -95,16 +101,6 @@ func (ob observer) resolveRequestedVersion(ctx context.Context, inst instance) (
 	}
 
 	return goal, decision.Ending{}
-}
-
-// mustAwaitPreflight reports whether a reconcile waits for an unfinished preflight instead of falling back to the
-// running chart. Between two hops, the upgrade keeps its target. After a rejection, only the preflight can tell
-// which chart an edit is for.
-func mustAwaitPreflight(core *v2alpha1.GitLabCore, inputs plan.Inputs) bool {
-	if core.Status.Upgrade != nil {
-		return true
-	}
-	return decision.AwaitsNewValues(&core.Status) && valuesChanged(core, inputs)
 }
 
 // checkVersion checks that the spec resolves to a chart version, that this version is not a downgrade,

@@ -198,5 +198,5 @@ func (r *Reviewer) Handles(gvk schema.GroupVersionKind) bool { return r.Definiti
 // Verdict checks an object in front of what is stored, for the webhooks.
 func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
 	review, err := r.Review(ctx, Request{New: next, Old: stored, ofWebhook: true})
-	return review.Verdict, err
+	return withoutPostponements(review.Verdict), err
 }

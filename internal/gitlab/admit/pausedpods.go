@@ -71,7 +71,18 @@ func (s *subject) valuesComeWithUpgrade(ctx context.Context) bool {
 	}
 
 	appliesNoValues := oldCore.Spec.Suspend || decision.ValuesPostponed(status) || runsPreflightOrBackup(status)
-	return appliesNoValues || hasVersionChanged(oldCore, core) || s.endsRejection(ctx)
+	return appliesNoValues || hasVersionChanged(oldCore, core) || s.startsRejectedUpgrade(ctx, oldCore)
+}
+
+// startsRejectedUpgrade reports whether the edit makes a rejected chart render, and its upgrade waits for nothing else.
+func (s *subject) startsRejectedUpgrade(ctx context.Context, oldCore *v2alpha1.GitLabCore) bool {
+	rendersRejectedChart := oldCore.Status.RejectedVersion == s.plan.Target && s.plan.Rendered != nil
+	if !rendersRejectedChart || s.describeEdit(oldCore).waitsAtGate() {
+		return false
+	}
+
+	stored := s.baseline.Plan(ctx)
+	return stored != nil && stored.Rendered == nil
 }
 
 func runsPreflightOrBackup(status *v2alpha1.GitLabCoreStatus) bool {

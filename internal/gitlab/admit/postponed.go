@@ -22,7 +22,7 @@ import (
 
 // checkPostponed warns the author of an edit that the new values will not be applied at once, for example because an
 // upgrade is waiting for its maintenance window. The warning says how to apply them sooner.
-func checkPostponed(ctx context.Context, s *subject) ([]finding.Fault, error) {
+func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
 	newCore := s.core()
 	oldCore, isUpdate := s.oldResource.(*v2alpha1.GitLabCore)
 	if newCore == nil || !isUpdate || newCore.Spec.Suspend {
@@ -43,11 +43,12 @@ func checkPostponed(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if err != nil {
 		return nil, err
 	}
-	if apiequality.Semantic.DeepEqual(oldFields, newFields) {
+	revertsToAppliedValues := s.plan.WrittenDigest() == oldCore.Status.WrittenValuesDigest
+	if revertsToAppliedValues || apiequality.Semantic.DeepEqual(oldFields, newFields) {
 		return nil, nil
 	}
 
-	until, fix := postponement(s.describeEdit(ctx, oldCore))
+	until, fix := postponement(s.describeEdit(oldCore))
 	if until == "" {
 		return nil, nil
 	}
@@ -59,6 +60,16 @@ func checkPostponed(ctx context.Context, s *subject) ([]finding.Fault, error) {
 		Message:  "this edit is not applied until " + until,
 	}
 	return []finding.Fault{fault.WithFix(fix)}, nil
+}
+
+// withoutPostponements drops the warnings about a postponed edit from a refusal, because a refused edit is not stored.
+func withoutPostponements(verdict finding.Verdict) finding.Verdict {
+	if verdict.Refused() {
+		verdict.Faults = slices.DeleteFunc(verdict.Faults, func(fault finding.Fault) bool {
+			return fault.Code == finding.ChangePostponed
+		})
+	}
+	return verdict
 }
 
 // comparableValueFields returns the fields that become chart values, without the defaults. An edit that only adds or
@@ -81,13 +92,11 @@ type valuesEdit struct {
 	targetVersion string
 	// awaitsApproval is true if the first hop to that version waits for an approval.
 	awaitsApproval bool
-	// endsRejection is true if the edit makes that chart accept the values.
-	endsRejection bool
 	// runningChartMissing is true if the operator neither has the running chart nor can pull it.
 	runningChartMissing bool
 }
 
-func (s *subject) describeEdit(ctx context.Context, oldCore *v2alpha1.GitLabCore) valuesEdit {
+func (s *subject) describeEdit(oldCore *v2alpha1.GitLabCore) valuesEdit {
 	approval := decision.Approval{
 		Core:           s.core(),
 		Version:        s.plan.Target,
@@ -104,21 +113,8 @@ func (s *subject) describeEdit(ctx context.Context, oldCore *v2alpha1.GitLabCore
 		newCore:             s.core(),
 		targetVersion:       s.plan.Target,
 		awaitsApproval:      approval.Awaited(),
-		endsRejection:       s.endsRejection(ctx),
 		runningChartMissing: err == nil && !slices.Contains(available, oldCore.Status.Version),
 	}
-}
-
-// endsRejection reports whether the rejected chart renders the new values, and did not render the stored values.
-// It is false for a rejection by the reconciler's dry run or by another chart on the way, which it cannot judge.
-func (s *subject) endsRejection(ctx context.Context) bool {
-	rendersOnlyHop := s.plan.Rendered != nil && len(s.plan.Path) == 1
-	if !rendersOnlyHop || !decision.AwaitsNewValues(&s.core().Status) {
-		return false
-	}
-
-	stored := s.baseline.Plan(ctx)
-	return stored != nil && stored.Rendered == nil
 }
 
 // postponement returns the event that changed values wait for, worded to follow "until", and a way to end the wait.
@@ -153,7 +149,7 @@ func postponement(edit valuesEdit) (until string, fix finding.Fix) {
 	return until, finding.Fix{
 		When: "to apply it now",
 		Do: "set spec.version to " + status.Version + " (the running version) with type Static, " +
-			"which cancels the upgrade, and remove any values that need the newer chart",
+			"which cancels the upgrade, and revert any values that need the newer chart",
 	}
 }
 
@@ -161,8 +157,9 @@ func postponement(edit valuesEdit) (until string, fix finding.Fix) {
 func (e valuesEdit) describeUpgradeWait() string {
 	status := &e.oldCore.Status
 
-	requestsNewUpgrade := hasVersionChanged(e.oldCore, e.newCore) && e.targetVersion != status.TargetVersion
-	if requestsNewUpgrade || e.endsRejection {
+	request := decision.RequestOf(e.newCore.Spec.Version, e.targetVersion)
+	comesWithRequest := request.IsNew(status, e.targetVersion)
+	if comesWithRequest && hasVersionChanged(e.oldCore, e.newCore) {
 		if !e.waitsAtGate() {
 			return ""
 		}
@@ -176,11 +173,21 @@ func (e valuesEdit) describeUpgradeWait() string {
 		return "the backup before the upgrade has ended"
 	case !decision.ValuesPostponed(status):
 		return ""
+	case !comesWithRequest && e.mayRevertPostponedValues():
+		return ""
 	case decision.HeldValues(status) != nil:
 		return "the requested version can be deployed (see the condition Upgradeable)"
 	default:
 		return e.describeUpgradeStart()
 	}
+}
+
+// mayRevertPostponedValues reports whether the edit changes a field that can hold values for the newer chart.
+// Only the reconciler can compare the result with the applied objects, so the status then tells whether the edit waits.
+func (e valuesEdit) mayRevertPostponedValues() bool {
+	before, after := e.oldCore.Spec, e.newCore.Spec
+	return !apiequality.Semantic.DeepEqual(before.Chart, after.Chart) ||
+		!apiequality.Semantic.DeepEqual(before.Networking, after.Networking)
 }
 
 // waitsAtGate reports whether the upgrade waits for an approval, or may have to wait for a maintenance window.

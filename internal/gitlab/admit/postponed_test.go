@@ -22,7 +22,8 @@ func TestPostponementNamesWhatAnEditWaitsFor(t *testing.T) {
 		upgradeStatus       *v2alpha1.UpgradeStatus
 		condition           metav1.Condition
 		awaitsApproval      bool
-		endsRejection       bool
+		recordedRequest     string
+		editsChartValues    bool
 		runningChartMissing bool
 		wantUntil           string // Empty if the edit is applied at once.
 	}{
@@ -52,12 +53,22 @@ func TestPostponementNamesWhatAnEditWaitsFor(t *testing.T) {
 			wantUntil:      "the upgrade begins, after its approval",
 		},
 		{
-			name:           "the edit ends a rejection",
-			oldVersion:     newer,
-			newVersion:     newer,
-			awaitsApproval: true,
-			endsRejection:  true,
-			wantUntil:      "the upgrade begins, after its approval",
+			name:            "a failover follows values that the upgrade would undo",
+			oldVersion:      newer,
+			newVersion:      newer,
+			upgradeStatus:   &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeWindow, ValuesHeld: true},
+			awaitsApproval:  true,
+			recordedRequest: newer,
+			wantUntil:       "the upgrade begins, after its approval",
+		},
+		{
+			name:             "the edit may revert values that the upgrade would undo",
+			oldVersion:       newer,
+			newVersion:       newer,
+			upgradeStatus:    &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeWindow, ValuesHeld: true},
+			awaitsApproval:   true,
+			recordedRequest:  newer,
+			editsChartValues: true,
 		},
 		{
 			name:                "the running chart is missing while the version waits",
@@ -128,10 +139,11 @@ func TestPostponementNamesWhatAnEditWaitsFor(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			stored := &v2alpha1.GitLabCore{}
-			stored.Spec.Version.Version = tt.oldVersion
+			stored.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: tt.oldVersion}
 			stored.Spec.Upgrade = tt.upgradeSpec
 			stored.Status.Version = running
 			stored.Status.TargetVersion = tt.oldVersion
+			stored.Status.RequestedVersion = tt.recordedRequest
 			stored.Status.Conditions = []metav1.Condition{tt.condition}
 			if tt.upgradeStatus != nil {
 				stored.Status.Upgrade = tt.upgradeStatus
@@ -140,13 +152,15 @@ func TestPostponementNamesWhatAnEditWaitsFor(t *testing.T) {
 			}
 			edited := stored.DeepCopy()
 			edited.Spec.Version.Version = tt.newVersion
+			if tt.editsChartValues {
+				edited.Spec.Chart = &v2alpha1.Chart{}
+			}
 
 			until, fix := postponement(valuesEdit{
 				oldCore:             stored,
 				newCore:             edited,
 				targetVersion:       tt.newVersion,
 				awaitsApproval:      tt.awaitsApproval,
-				endsRejection:       tt.endsRejection,
 				runningChartMissing: tt.runningChartMissing,
 			})
 

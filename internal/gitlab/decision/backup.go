@@ -102,7 +102,7 @@ func (p preparation) userWantsRetry(job Job) bool {
 func (p preparation) failBackup(job Job, message string, failure Failure) Action {
 	if p.mustPostponeValues() {
 		message += ". To get a fix in the values to the backup, " + pinVersionAdvice(p.Core) +
-			", wait for Ready, and then request the upgrade again"
+			", revert any values that need the newer chart, wait for Ready, and then request the upgrade again"
 	}
 
 	workaround := "set spec.upgrade.backup.enabled to false to continue without a backup"

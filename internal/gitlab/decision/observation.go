@@ -42,9 +42,8 @@ type Observation struct {
 	LastBackup time.Time
 	// ValuesChanged is true if the user has changed the values since the running version was applied.
 	ValuesChanged bool
-	// NeededNoEdit is true if the target is known to accept the applied values, or the earlier values to which an edit
-	// goes back. A rejection then had another cause, such as a quota or a typo. It is kept in memory.
-	NeededNoEdit bool
+	// Comparison tells whether those values are written for the requested chart.
+	Comparison Comparison
 	// RunningChartMissing is true if the running version cannot be rendered.
 	RunningChartMissing bool
 

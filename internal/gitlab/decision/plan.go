@@ -25,8 +25,8 @@ type State struct {
 	Incomplete bool
 	// ValuesChanged is true if the user has changed the values since the running version was applied.
 	ValuesChanged bool
-	// NeededNoEdit is as in Observation.
-	NeededNoEdit bool
+	// Comparison tells whether those values are written for the requested chart.
+	Comparison Comparison
 	// Data tells whether the stored data of the instance is safe.
 	Data Data
 }
@@ -67,8 +67,8 @@ type Plan struct {
 	Ending Ending
 	// HeldValues is the Progressing condition while changed values wait for a version that cannot be deployed, or nil.
 	HeldValues *metav1.Condition
-	// Request tells which requested version the status records.
-	Request RequestRecord
+	// Request is the new value of status.requestedVersion.
+	Request string
 }
 
 // Choose decides whether a reconcile stops, applies the current version or upgrades.
@@ -92,7 +92,7 @@ func Choose(state State) Plan {
 	return plan
 }
 
-// postponeValues stops the reconcile if the values were changed together with a version that cannot be deployed.
+// postponeValues stops the reconcile if the changed values belong to a version that cannot be deployed.
 func (s State) postponeValues() (progressing *metav1.Condition, end Ending) {
 	status := &s.Core.Status
 	switch {
@@ -110,6 +110,7 @@ func (s State) postponeValues() (progressing *metav1.Condition, end Ending) {
 		version:       s.RequestedVersion,
 		cause:         s.Upgradeable,
 		valuesChanged: s.ValuesChanged,
+		comparison:    s.Comparison,
 	}
 	progressing, result := refused.postponeValues()
 	if !result.Stops() {

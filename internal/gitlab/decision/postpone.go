@@ -54,7 +54,7 @@ func (p preparation) describePostponement() string {
 
 	message := fmt.Sprintf("the upgrade %s has changed nothing yet", FromTo(runningVersion, p.hop.Version))
 	if p.mustPostponeValues() {
-		message += ", and the changed values are postponed (" + applyValuesAdvice(p.Core) + ")"
+		message += ", and the changed values are postponed (" + p.Comparison.explainPostponement(p.Core) + ")"
 	}
 	if p.RunningChartMissing {
 		message += fmt.Sprintf(", and edits are not applied until chart %s is available "+
@@ -78,19 +78,18 @@ func JobRuns(cause outcome.Outcome) bool {
 // canApplyValues reports whether the running version can be applied with the current values.
 func (d decider) canApplyValues() bool { return !d.mustPostponeValues() && !d.RunningChartMissing }
 
-// mustPostponeValues reports whether the values were changed together with the version, or have ended its rejection.
-// Such values may suit only the new chart, so they are not applied to the running chart.
+// mustPostponeValues reports whether the values were changed together with the version, or the upgrade would undo their
+// effect. Such values may suit only the new chart, so they are not applied to the running chart.
 //
-// The correction of a typo that was never applied postpones nothing, nor does a rejection that only the cluster has
-// caused. A new default of the operator waits only while the user's own values wait.
+// A new default of the operator waits only while the user's own values wait.
 func (d decider) mustPostponeValues() bool {
 	if !d.ValuesChanged {
 		return false
 	}
 
 	status := &d.Core.Status
-	endsRejection := AwaitsNewValues(status) && !d.NeededNoEdit
-	if !endsRejection && !d.Request.mayHaveValues(status, d.targetVersion()) {
+	cameWithRequest := d.Request.IsNew(status, d.targetVersion())
+	if !cameWithRequest && !d.Comparison.postponesValues(status) {
 		return false
 	}
 

@@ -201,6 +201,7 @@ func TestBackupWaitsUntilChangedValuesAreApplied(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			observed := beforePatchUpgrade(decision.Job{})
 			observed.Jobs = nil
+			observed.Core.Status.RequestedVersion = "10.4.1"
 			observed.Core.Status.TargetVersion = "10.4.1"
 			observed.Core.Status.Upgrade = &v2alpha1.UpgradeStatus{
 				Version:       "10.4.1",

@@ -11,7 +11,7 @@ import (
 
 // refusedVersion is a requested chart version that cannot be deployed: it was rejected, is a downgrade, or has no
 // chart. Values that the user changed together with that version may break the running chart, so they are postponed.
-// Values that the user changes only after the refusal are applied as usual, for as long as the refusal lasts.
+// Values that the user changes only after the refusal are applied as usual, unless the upgrade would undo them.
 type refusedVersion struct {
 	// core is the resource, with the status that it had when the reconcile began.
 	core *v2alpha1.GitLabCore
@@ -21,6 +21,8 @@ type refusedVersion struct {
 	cause outcome.Outcome
 	// valuesChanged is true if the user has changed the values since the running version was applied.
 	valuesChanged bool
+	// comparison tells whether those values are written for the requested chart.
+	comparison Comparison
 }
 
 // postponeValues returns the outcome that stops the reconcile, and the Progressing condition that tells the next
@@ -30,7 +32,7 @@ func (r refusedVersion) postponeValues() (*metav1.Condition, outcome.Outcome) {
 		return nil, outcome.Continue{}
 	}
 
-	advice := applyValuesAdvice(r.core)
+	advice := r.comparison.explainPostponement(r.core)
 	progressing := &metav1.Condition{
 		Type:    v2alpha1.ConditionProgressing,
 		Status:  metav1.ConditionFalse,
@@ -40,7 +42,7 @@ func (r refusedVersion) postponeValues() (*metav1.Condition, outcome.Outcome) {
 	return progressing, WithIntro("the changed values are postponed ("+advice+")", r.cause)
 }
 
-// mustPostponeValues reports whether the values were changed together with the refused version.
+// mustPostponeValues reports whether the values were changed together with the refused version, or for it.
 func (r refusedVersion) mustPostponeValues() bool {
 	status := &r.core.Status
 	if !r.valuesChanged || !Cancelable(status) || r.version == status.Version {
@@ -48,7 +50,7 @@ func (r refusedVersion) mustPostponeValues() bool {
 	}
 
 	switch {
-	case ValuesPostponed(status):
+	case r.comparison.postponesValues(status):
 		return true
 	case status.HooksVersion == "":
 		// A restored instance has no other values to start with.
@@ -56,22 +58,9 @@ func (r refusedVersion) mustPostponeValues() bool {
 	case r.version == "" && r.followsRunningVersion():
 		// The spec still covers the running version. The chart repository just does not answer.
 		return false
-	case r.replacesRejectedPatch():
-		return false
 	default:
-		return RequestOf(r.core.Spec.Version, r.version).mayHaveValues(status, r.version)
+		return RequestOf(r.core.Spec.Version, r.version).IsNew(status, r.version)
 	}
-}
-
-// replacesRejectedPatch reports whether a new release, and not the user, has replaced the rejected version by a later
-// patch. The status cannot show that while an edit keeps the request from being recorded.
-func (r refusedVersion) replacesRejectedPatch() bool {
-	status := &r.core.Status
-	followsReleases := r.core.Spec.Version.Type != v2alpha1.VersionStatic
-	if !followsReleases || status.RequestedVersion != "" || status.RejectedVersion == "" {
-		return false
-	}
-	return version.LaterPatch(r.version, status.RejectedVersion)
 }
 
 // followsRunningVersion reports whether the spec asks for automatic updates within the running major or minor version.
@@ -87,11 +76,6 @@ func HeldValues(status *v2alpha1.GitLabCoreStatus) *metav1.Condition {
 		return nil
 	}
 	return progressing
-}
-
-// applyValuesAdvice tells the user how to apply postponed values to the running chart.
-func applyValuesAdvice(core *v2alpha1.GitLabCore) string {
-	return "to apply them now, " + pinVersionAdvice(core)
 }
 
 // pinVersionAdvice tells the user how to stay on the running version.

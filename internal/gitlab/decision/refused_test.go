@@ -18,6 +18,7 @@ func TestChooseHoldsValuesThatCameWithARefusedVersion(t *testing.T) {
 		version       v2alpha1.VersionSpec
 		refusedBefore string // The version that the old status refuses.
 		valuesChanged bool
+		comparison    decision.Comparison
 		wantHeld      bool
 	}{
 		{
@@ -35,6 +36,21 @@ func TestChooseHoldsValuesThatCameWithARefusedVersion(t *testing.T) {
 			version:       withoutChart,
 			refusedBefore: "10.4.9",
 			valuesChanged: true,
+		},
+		{
+			name:          "holds later values that the upgrade would undo",
+			version:       withoutChart,
+			refusedBefore: "10.4.9",
+			valuesChanged: true,
+			comparison:    decision.Comparison{Made: true, Objection: "chart 10.3.0 refuses them"},
+			wantHeld:      true,
+		},
+		{
+			name:          "holds values that came with the version, although the upgrade would undo nothing",
+			version:       withoutChart,
+			valuesChanged: true,
+			comparison:    decision.Comparison{Made: true},
+			wantHeld:      true,
 		},
 		{
 			name:          "holds values if the earlier refusal was of another version",
@@ -65,6 +81,7 @@ func TestChooseHoldsValuesThatCameWithARefusedVersion(t *testing.T) {
 			state.RequestedVersion = tt.version.Version
 			state.Upgradeable = outcome.Refuse{Reason: reason, Message: "no chart " + tt.version.Version}
 			state.ValuesChanged = tt.valuesChanged
+			state.Comparison = tt.comparison
 			state.Core.Status.RequestedVersion = tt.refusedBefore
 
 			choice := decision.Choose(state)

@@ -2,10 +2,6 @@ package decision
 
 import (
 	"fmt"
-	"slices"
-
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -30,50 +26,18 @@ func RequestOf(spec v2alpha1.VersionSpec, resolved string) Request {
 	}
 }
 
-// mayHaveValues reports whether changed values have to be taken as a part of the request. The target is the chart
-// version that the request selects, or "" if it is unknown.
-func (r Request) mayHaveValues(status *v2alpha1.GitLabCoreStatus, target string) bool {
-	if ValuesPostponed(status) {
-		return true
-	}
-	if string(r) == status.RequestedVersion {
+// IsNew reports whether the status has not recorded the request, so that changed values have come with it.
+// The target is the chart version that the request selects, or "" if it is unknown.
+func (r Request) IsNew(status *v2alpha1.GitLabCoreStatus, target string) bool {
+	// The status of an older operator names only the rejected version while a later edit is not applied yet.
+	// A restored instance has applied no values, so its values may well belong to that version.
+	isRecordedAsRejected := status.RequestedVersion == "" && target != "" && status.RejectedVersion == target
+	hasAppliedValues := status.EffectiveValuesDigest != ""
+	if isRecordedAsRejected && hasAppliedValues && !ValuesPostponed(status) {
 		return false
 	}
 
-	// Another way to ask for the version that already waits is no new request.
-	// This also decides for the status of an older operator, which has recorded no request.
-	alreadyWaiting := isPreparingHop(status) && status.TargetVersion == target
-	alreadyRejected := target != "" && status.RejectedVersion == target
-	return !alreadyWaiting && !alreadyRejected
-}
-
-// AwaitsNewValues reports whether the requested chart has rejected values that suit the running chart.
-// The first values that it accepts are then written for it, and may have keys that the running chart ignores.
-//
-// A typo that both charts refuse does not count, because its correction has to reach the running chart.
-func AwaitsNewValues(status *v2alpha1.GitLabCoreStatus) bool {
-	if status.RejectedVersion == "" {
-		return false
-	}
-
-	// A later edit may have a typo. The request is then not recorded, so that the rejection is not forgotten.
-	return status.RequestedVersion == "" || runningChartTakesValues(status)
-}
-
-// runningChartTakesValues reports whether the last reconcile has applied the values, or was about to.
-func runningChartTakesValues(status *v2alpha1.GitLabCoreStatus) bool {
-	initialized := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionInitialized)
-	if initialized == nil {
-		return false
-	}
-
-	passedChecks := initialized.Status == metav1.ConditionTrue ||
-		initialized.Reason == v2alpha1.ReasonHooksRunning ||
-		initialized.Reason == v2alpha1.ReasonWaitingForSecrets
-	applyFailed := slices.ContainsFunc(status.Conditions, func(c metav1.Condition) bool {
-		return c.Reason == v2alpha1.ReasonApplyFailed
-	})
-	return passedChecks && !applyFailed
+	return string(r) != status.RequestedVersion
 }
 
 // IsRejection reports whether the outcome for the condition Upgradeable is a rejection of the requested chart.
@@ -82,36 +46,22 @@ func IsRejection(upgradeable outcome.Outcome) bool {
 	return refused && refusal.Reason == v2alpha1.ReasonPreflightRejected
 }
 
-// RequestRecord is the effect of a reconcile on status.requestedVersion.
-type RequestRecord struct {
-	// Version is the new value of the field. It is empty if Deferred is true.
-	Version string
-	// Deferred is true if the request is not recorded, because values that are not applied may belong to it.
-	Deferred bool
-}
-
-// recordRequest records the request as soon as no values can belong to it. Until then, every reconcile finds the
-// request new, so it does not matter which reconcile first gets far enough to postpone the values.
-func (s State) recordRequest(valuesHeld bool) RequestRecord {
-	recorded := s.Core.Status.RequestedVersion
+// recordRequest returns the new value of status.requestedVersion. A request is recorded as soon as no values can belong
+// to it. Until then, every reconcile finds the request new, so it does not matter which reconcile first gets far enough
+// to postpone the values.
+func (s State) recordRequest(valuesHeld bool) string {
 	if s.Unresolved.Stops() {
-		return RequestRecord{Version: recorded}
+		return s.Core.Status.RequestedVersion
 	}
 
-	request := string(RequestOf(s.Core.Spec.Version, s.RequestedVersion))
+	request := RequestOf(s.Core.Spec.Version, s.RequestedVersion)
 	upgrades := len(s.Path) > 0
 	valuesUnknown := s.Incomplete && (upgrades || s.Upgradeable.Stops())
 	valuesUnapplied := s.ValuesChanged && (upgrades || valuesHeld)
-	if request != recorded && (valuesUnknown || valuesUnapplied) {
+	if request.IsNew(&s.Core.Status, s.RequestedVersion) && (valuesUnknown || valuesUnapplied) {
 		// The earlier request is dropped too. Going back to it would be another change that comes with these values.
-		return RequestRecord{Deferred: true}
+		return ""
 	}
 
-	hasPendingEdit := s.ValuesChanged || s.Incomplete
-	wantsOtherChart := upgrades || IsRejection(s.Upgradeable)
-	if AwaitsNewValues(&s.Core.Status) && !s.NeededNoEdit && hasPendingEdit && wantsOtherChart {
-		return RequestRecord{Deferred: true}
-	}
-
-	return RequestRecord{Version: request}
+	return string(request)
 }

@@ -3,8 +3,6 @@ package decision_test
 import (
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -37,62 +35,46 @@ func TestChooseRecordsARequestOnlyIfNoValuesCanBelongToIt(t *testing.T) {
 			state.ValuesChanged = tt.valuesChanged
 			state.Incomplete = tt.incomplete
 
-			if got := decision.Choose(state).Request.Version; got != tt.want {
+			if got := decision.Choose(state).Request; got != tt.want {
 				t.Errorf("recorded request = %q, want %q", got, tt.want)
 			}
 		})
 	}
 }
 
-func TestAwaitsNewValuesOnlyIfTheRunningChartTakesTheRejectedValues(t *testing.T) {
-	initialized := metav1.Condition{Type: v2alpha1.ConditionInitialized, Status: metav1.ConditionTrue}
-	notInitialized := func(reason string) metav1.Condition {
-		return metav1.Condition{Type: v2alpha1.ConditionInitialized, Status: metav1.ConditionFalse, Reason: reason}
-	}
-	applyFailed := metav1.Condition{Type: v2alpha1.ConditionReady, Reason: v2alpha1.ReasonApplyFailed}
-
+func TestARequestIsNewUntilTheStatusRecordsIt(t *testing.T) {
+	const target = "10.4.1"
 	tests := []struct {
-		name       string
-		accepted   bool
-		unrecorded bool
-		conditions []metav1.Condition
-		want       bool
+		name      string
+		recorded  string
+		rejected  string
+		postponed bool
+		restored  bool
+		want      bool
 	}{
-		{name: "the next chart accepts the values", accepted: true, conditions: []metav1.Condition{initialized}},
-		{name: "only the next chart rejects them", conditions: []metav1.Condition{initialized}, want: true},
-		{
-			name:       "their hooks run on the running chart",
-			conditions: []metav1.Condition{notInitialized(v2alpha1.ReasonHooksRunning)},
-			want:       true,
-		},
-		{name: "both charts refuse them", conditions: []metav1.Condition{notInitialized(v2alpha1.ReasonRenderFailed)}},
-		{name: "the API server refuses them", conditions: []metav1.Condition{initialized, applyFailed}},
-		{
-			name:       "a typo has followed the rejection",
-			unrecorded: true,
-			conditions: []metav1.Condition{notInitialized(v2alpha1.ReasonRenderFailed)},
-			want:       true,
-		},
+		{name: "recorded", recorded: target},
+		{name: "recorded, and values wait", recorded: target, postponed: true},
+		{name: "another request is recorded", recorded: "Patch 10.4", rejected: target, want: true},
+		{name: "nothing is recorded", want: true},
+		{name: "only the rejection is recorded", rejected: target},
+		{name: "only the rejection is recorded, and values wait", rejected: target, postponed: true, want: true},
+		{name: "only the rejection is recorded, after a restore", rejected: target, restored: true, want: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			status := &v2alpha1.GitLabCoreStatus{}
-			status.Conditions = tt.conditions
-			if !tt.accepted {
-				status.RejectedVersion = "10.4.1"
-			}
-			if !tt.unrecorded {
-				status.RequestedVersion = "Patch 10.4"
+			status := &v2alpha1.GitLabCoreStatus{RequestedVersion: tt.recorded, RejectedVersion: tt.rejected}
+			status.Upgrade = &v2alpha1.UpgradeStatus{Step: v2alpha1.UpgradeWindow, ValuesHeld: tt.postponed}
+			if !tt.restored {
+				status.EffectiveValuesDigest = "applied"
 			}
 
-			if got := decision.AwaitsNewValues(status); got != tt.want {
-				t.Errorf("AwaitsNewValues() = %t, want %t", got, tt.want)
+			if got := decision.Request(target).IsNew(status, target); got != tt.want {
+				t.Errorf("IsNew() = %t, want %t", got, tt.want)
 			}
 		})
 	}
 }
 
-// An edit during a rejection leaves the request unrecorded until the edit is applied.
 func TestAPatchThatIsReleasedDuringARejectionPostponesNoEdit(t *testing.T) {
 	tests := []struct {
 		name          string
@@ -113,7 +95,7 @@ func TestAPatchThatIsReleasedDuringARejectionPostponesNoEdit(t *testing.T) {
 			state.Core.Status.Version = "10.4.0"
 			state.Core.Status.HooksVersion = "10.4.0"
 			state.Core.Status.RejectedVersion = "10.4.1"
-			state.Core.Status.RequestedVersion = ""
+			state.Core.Status.RequestedVersion = "Patch 10.4"
 			state.RequestedVersion = "10.4.2"
 			state.Upgradeable = outcome.Refuse{Reason: v2alpha1.ReasonPreflightRejected}
 			state.ValuesChanged = true

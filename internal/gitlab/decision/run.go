@@ -41,8 +41,8 @@ type Summary struct {
 	Ending Ending
 	// HeldValues is the Progressing condition while changed values are postponed, or nil.
 	HeldValues *metav1.Condition
-	// Request tells which requested version the status records.
-	Request RequestRecord
+	// Request is the new value of status.requestedVersion.
+	Request string
 	// Keys is the KeysPresent condition, or nil to leave the condition unchanged.
 	Keys *metav1.Condition
 }

@@ -18,7 +18,6 @@ func (r UpgradeResult) Status(
 	oldStatus *v2alpha1.GitLabCoreStatus,
 	newStatus *v2alpha1.ReleaseStatus,
 	begun *v2alpha1.UpgradeStatus,
-	request RequestRecord,
 	now time.Time,
 ) *v2alpha1.UpgradeStatus {
 	switch {
@@ -29,18 +28,13 @@ func (r UpgradeResult) Status(
 	case begun != nil:
 		return begun
 	default:
-		return carryOver(oldStatus, newStatus.TargetVersion, request, now)
+		return carryOver(oldStatus, now)
 	}
 }
 
 // carryOver returns status.upgrade after a reconcile that neither postponed the hop nor began it,
 // for example because its hooks are still running.
-func carryOver(
-	oldStatus *v2alpha1.GitLabCoreStatus,
-	targetVersion string,
-	request RequestRecord,
-	now time.Time,
-) *v2alpha1.UpgradeStatus {
+func carryOver(oldStatus *v2alpha1.GitLabCoreStatus, now time.Time) *v2alpha1.UpgradeStatus {
 	if oldStatus.Upgrade == nil {
 		return nil
 	}
@@ -48,13 +42,6 @@ func carryOver(
 	hop := oldStatus.Upgrade.DeepCopy()
 	if hop.NextWindow != nil && !hop.NextWindow.After(now) {
 		hop.NextWindow = nil
-	}
-
-	// Values that change together with the request have to wait for it. They are marked now, because this reconcile
-	// stores the target, which would otherwise look as if it had been waiting without values.
-	targetChanged := targetVersion != oldStatus.TargetVersion
-	if hop.Step.Prepares() && targetChanged && request.Deferred {
-		hop.ValuesHeld = true
 	}
 
 	return hop

@@ -52,6 +52,13 @@ func (in Inputs) withOtherFacts(ctx context.Context, facts Facts) (Inputs, error
 		}
 		in.References = append(in.References, r)
 	}
+
+	return in.withSurroundings(ctx, facts)
+}
+
+// withSurroundings adds the facts about the cluster and about the objects that the spec and its values name.
+func (in Inputs) withSurroundings(ctx context.Context, facts Facts) (Inputs, error) {
+	resource := in.Resource
 	in.Missing = missingObjects(ctx, facts, resource)
 	in.SecretFaults = secretFaults(ctx, facts, in)
 
@@ -62,7 +69,7 @@ func (in Inputs) withOtherFacts(ctx context.Context, facts Facts) (Inputs, error
 	if in.Capabilities, err = facts.Capabilities(ctx); err != nil {
 		return Inputs{}, fmt.Errorf("read what the cluster serves: %w", err)
 	}
-	policies, err := facts.Policies(ctx, namespace)
+	policies, err := facts.Policies(ctx, resource.Object().GetNamespace())
 	if err != nil {
 		return Inputs{}, fmt.Errorf("read the policies: %w", err)
 	}
@@ -170,15 +177,7 @@ func reference(
 	if ref.Kind == v2alpha1.ValuesReferenceSecret {
 		read = facts.Secret
 	}
-	out := Referenced{
-		Reference: derive.Reference{
-			Kind: string(ref.Kind), Name: ref.Name, Key: ref.Key(),
-			Sensitive: ref.Kind == v2alpha1.ValuesReferenceSecret,
-			Missing:   true,
-		},
-		Field:    fmt.Sprintf("spec.chart.valuesFrom[%d]", index),
-		Optional: ref.Optional,
-	}
+	out := emptyReference(index, ref)
 	content, err := read(ctx, namespace, ref.Name)
 	if err != nil {
 		return Referenced{}, fmt.Errorf("read %s %s for chart values: %w", ref.Kind, ref.Name, err)
@@ -195,17 +194,37 @@ func reference(
 		}
 		return out, nil
 	}
+	return out.withText(text, budget), nil
+}
+
+// emptyReference returns an entry of spec.chart.valuesFrom that gives no values yet.
+func emptyReference(index int, ref v2alpha1.ValuesReference) Referenced {
+	return Referenced{
+		Reference: derive.Reference{
+			Kind: string(ref.Kind), Name: ref.Name, Key: ref.Key(),
+			Sensitive: ref.Kind == v2alpha1.ValuesReferenceSecret,
+			Missing:   true,
+		},
+		Field:    fmt.Sprintf("spec.chart.valuesFrom[%d]", index),
+		Optional: ref.Optional,
+	}
+}
+
+// withText returns the entry with the values of a YAML document, or with the reason why the document has none.
+func (r Referenced) withText(text string, budget *values.Budget) Referenced {
 	tree, err := budget.Decode([]byte(text))
 	if err != nil {
 		// The decoder's errors never quote the document, so this sentence is safe for a Secret too.
-		out.Problem, out.Invalid = fmt.Sprintf("key %s of %s %s %s", ref.Key(), ref.Kind, ref.Name, err), true
-		out.Fix = finding.Fix{Do: values.SyntaxRemedy(err)}
-		return out, nil
+		r.Problem, r.Invalid = fmt.Sprintf("key %s of %s %s %s", r.Key, r.Kind, r.Name, err), true
+		r.Fix = finding.Fix{Do: values.SyntaxRemedy(err)}
+		return r
 	}
-	out.Tree, out.Missing = tree, false
-	out.repeated = values.Duplicates([]byte(text))
-	out.unreadPart = values.FindUnread([]byte(text), values.FirstDocument)
-	return out, nil
+
+	r.Tree, r.Missing = tree, false
+	r.text = text
+	r.repeated = values.Duplicates([]byte(text))
+	r.unreadPart = values.FindUnread([]byte(text), values.FirstDocument)
+	return r
 }
 
 // usable returns the text of a reference, or what keeps it from being read.

@@ -73,6 +73,8 @@ type Referenced struct {
 	Unread bool
 	// Closed says that the object exists without the label or annotation that allows reading it.
 	Closed bool
+	// text is the document that Tree was decoded from.
+	text string
 	// repeated are the keys that its text sets twice.
 	repeated []values.Duplicate
 	// unreadPart is the part of its text that gives no values, such as a second YAML document.

@@ -138,6 +138,7 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 		recordDigest := e.saveLastApplied(ctx, inst, rendering, lastApplied{
 			Version:               req.Target.Version(),
 			Checked:               &req.Check.checked,
+			Written:               req.Target.Inputs.Written(),
 			KeptConfigMaps:        mounts.keptConfigMaps,
 			ConfigMapsBeforePause: mounts.configMapsBeforePause,
 			Generators:            req.Rendering.Generators,

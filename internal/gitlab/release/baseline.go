@@ -36,7 +36,7 @@ func (r Reader) Baseline(inst Instance, facts plan.Facts) *Baseline {
 	return &Baseline{reader: r, inst: inst, facts: facts}
 }
 
-// Plan always returns nil, because the operator does not keep the values that it has applied.
+// Plan always returns nil, because the checks compare with the applied objects, and not with a new render.
 func (*Baseline) Plan(context.Context) *plan.Plan { return nil }
 
 // Applied returns the live objects and the stored copy of the last apply. Both are empty for a new release.

@@ -1,6 +1,7 @@
 package release
 
 import (
+	"cmp"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -96,6 +97,33 @@ func WarningsWhilePostponed(reviewed plan.Plan, verdict finding.Verdict) conditi
 		return fault.Code == finding.ExternalGitalyNotUpgraded
 	})
 	return configCondition(slices.Concat(check.configWarnings, changeWarnings))
+}
+
+// WarningsOfRunning returns the ConfigWarning condition for the values that run while other values wait.
+func WarningsOfRunning(reviewed plan.Plan, verdict finding.Verdict) condition.Warnings {
+	var check Check
+	check.addFindings(verdict.Faults, reviewed.Missing)
+
+	// An entry of the annotation may accept a finding of the values that wait.
+	return configCondition(slices.DeleteFunc(check.configWarnings, func(fault finding.Fault) bool {
+		return fault.Code == finding.AcceptUnused
+	}))
+}
+
+// JoinWarnings returns one ConfigWarning condition for the postponed and the running values, which lists a finding of
+// both once. It returns nil if both are nil.
+func JoinWarnings(postponed, running *condition.Warnings) *condition.Warnings {
+	if postponed == nil || running == nil {
+		return cmp.Or(postponed, running)
+	}
+
+	findings := slices.Clone(postponed.Findings)
+	for i, isListed := range finding.Existing(postponed.Findings, running.Findings) {
+		if !isListed {
+			findings = append(findings, running.Findings[i])
+		}
+	}
+	return new(configCondition(findings))
 }
 
 // addFindings sorts findings by the condition or event that reports them.

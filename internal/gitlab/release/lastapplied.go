@@ -49,6 +49,8 @@ type lastApplied struct {
 	Generators []*unstructured.Unstructured `json:"generators,omitempty"`
 	// Checked records the validation of the release. It is nil if an older operator wrote the copy.
 	Checked *plan.Checked `json:"checked,omitempty"`
+	// Written holds the values that Objects were rendered from. It is nil if an older operator wrote the copy.
+	Written *plan.Written `json:"written,omitempty"`
 }
 
 // LastApplied returns the objects that were applied last. It returns no objects if the stored copy is
@@ -56,6 +58,15 @@ type lastApplied struct {
 func (r Reader) LastApplied(ctx context.Context, inst Instance) ([]*unstructured.Unstructured, error) {
 	content, err := r.loadLastApplied(ctx, inst)
 	return content.Objects, err
+}
+
+// LastAppliedWithValues is like LastApplied, but includes the GitLabSecrets, and also returns the values that the
+// objects were rendered from. The values are nil if they were not stored.
+func (r Reader) LastAppliedWithValues(
+	ctx context.Context, inst Instance,
+) ([]*unstructured.Unstructured, *plan.Written, error) {
+	content, err := r.loadLastApplied(ctx, inst)
+	return slices.Concat(content.Objects, content.Generators), content.Written, err
 }
 
 // loadLastApplied returns the stored copy if the status confirms it, and otherwise the zero value.

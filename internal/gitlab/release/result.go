@@ -84,7 +84,7 @@ type Evidence struct {
 	// TriedSecrets masks the secrets of a trial render, such as the preflight of an upgrade. It may be
 	// nil, and is used only if Result has no Check.
 	TriedSecrets *values.Redactor
-	// PostponedWarnings is the ConfigWarning condition for values that wait for another chart, or nil.
+	// PostponedWarnings is the ConfigWarning condition while values wait for another chart, or nil.
 	PostponedWarnings *condition.Warnings
 	// Provisional is true if the status must not be stored after an edit that the reconcile has not seen.
 	Provisional bool

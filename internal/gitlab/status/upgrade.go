@@ -170,7 +170,7 @@ func (r *reader) addPostponedValuesWarning(instance *Instance, core *v2alpha1.Gi
 
 	cause := "your changes to the values are not applied until the upgrade to chart " + upgrade.Version + " begins"
 	remedy := "Wait. To apply them now, set spec.version to " + runningVersion +
-		" (the running version) with type Static, and remove any values that need the newer chart"
+		" (the running version) with type Static, and revert any values that need the newer chart"
 	instance.Problems = append(instance.Problems, Problem{
 		Severity: severityWarning,
 		Kind:     instance.Kind,

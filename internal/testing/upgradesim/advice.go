@@ -84,6 +84,11 @@ func (m *Model) correctValues(message string) {
 		return
 	}
 
+	if strings.Contains(message, "revert the values that are written for the newer chart") {
+		m.Do(Event{Kind: SetValues, N: m.values})
+		return
+	}
+
 	asked := m.core.Spec.Version
 	advice := applyFirst.FindStringSubmatch(message)
 	// The definition refuses a version beside another type.

@@ -45,6 +45,7 @@ const (
 	Restore        Kind = "Restore"        // drops the status, and with N 0 all but Secrets and records
 	Reject         Kind = "Reject"         // lets the cluster refuse later charts, until it is fixed
 	SetValuesFrom  Kind = "SetValuesFrom"  // writes the values number N into valuesFrom; the generation stays
+	TidyValues     Kind = "TidyValues"     // does the same with values whose effect an upgrade would undo
 	NewDefault     Kind = "NewDefault"     // replaces the operator with one that has another default value
 	ChangePassword Kind = "ChangePassword" // changes a Secret of every pod but Gitaly's
 	EnlargeVolume  Kind = "EnlargeVolume"  // grows Gitaly's volume by the manual; with N 1 the hook fails once
@@ -201,7 +202,7 @@ func randomCourse(r *rand.Rand, h History) []Event {
 func randomProcedure(r *rand.Rand) Event {
 	switch n := r.IntN(10); {
 	case n < 3:
-		return Event{Kind: SetValuesFrom, N: r.IntN(migrationsImageMissing + 1)}
+		return Event{Kind: pick(r, SetValuesFrom, TidyValues), N: r.IntN(migrationsImageMissing + 1)}
 	case n < 6:
 		return Event{Kind: ChangePassword}
 	case n < 7:

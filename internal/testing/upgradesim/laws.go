@@ -250,6 +250,9 @@ func (m *Model) checkValuesFit() {
 	if changes && m.facts.valuesForTarget && asksOther && !m.awaitsStart() {
 		m.violate("the running chart gets values that came with version %s", m.target())
 	}
+	if m.valuesChanged() && m.comparison().Objection != "" && !m.awaitsStart() {
+		m.violate("the running chart gets values whose effect the upgrade to %s would undo", m.target())
+	}
 }
 
 // checkValuesApplied checks, after a complete reconcile, that the values are applied or the status says why not.

@@ -19,6 +19,7 @@ type Model struct {
 	core     *v2alpha1.GitLabCore
 	spec     string // The digest of the spec.
 	values   int    // The number that stands for the spec's values.
+	tidied   bool   // An upgrade would undo the effect of those values.
 	defaults int    // How often the operator's own values have changed.
 	size     int    // How often Gitaly's volume has grown.
 
@@ -182,7 +183,7 @@ func (m *Model) Do(e Event) {
 		m.restore(e.N > 0)
 	case Reject:
 		m.rejects = true
-	case SetValuesFrom, NewDefault, ChangePassword, EnlargeVolume, MoveKeys:
+	case SetValuesFrom, TidyValues, NewDefault, ChangePassword, EnlargeVolume, MoveKeys:
 		m.doProcedure(e)
 	case Release:
 		m.facts.valuesForTarget = false
@@ -218,7 +219,7 @@ func (m *Model) edited(e Event) {
 		m.facts.valuesForTarget = e.Kind == AskWithValues && m.versionAndValuesAreNew(e.N)
 	}
 	if e.Kind == SetValues || e.Kind == AskWithValues {
-		m.values, m.facts.valuesEdited = e.N, true
+		m.values, m.tidied, m.facts.valuesEdited = e.N, false, true
 	}
 
 	spec := upgrade.SpecDigest(m.core.Spec)

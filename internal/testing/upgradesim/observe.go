@@ -20,6 +20,7 @@ func (p *pass) observe(stepApplied bool) decision.Observation {
 		StepApplied:      stepApplied,
 		LastBackup:       p.hops.LastBackup(p.path[0]),
 		ValuesChanged:    p.valuesChanged(),
+		Comparison:       p.comparison(),
 		WorkloadsMissing: p.workloadGone(),
 		ExternalGitaly:   p.history.ExternalGitaly,
 		NoWebservice:     p.workload("webservice").gone,
@@ -121,6 +122,20 @@ func (m *Model) digests() (effective, written string) {
 func (m *Model) valuesChanged() bool {
 	effective, written := m.digests()
 	return decision.ValuesChanged(m.core, effective, written)
+}
+
+// comparison stands for the renders with which the operator compares changed values on both charts.
+func (m *Model) comparison() decision.Comparison {
+	awaitsNewerChart := decision.Cancelable(&m.core.Status) && m.target() != m.core.Status.Version
+	hasConfirmedCopy := m.copyKept && m.core.Status.EffectiveValuesDigest != ""
+	switch {
+	case !awaitsNewerChart || !hasConfirmedCopy:
+		return decision.Comparison{}
+	case m.tidied:
+		return decision.Comparison{Made: true, Objection: "the running chart would create a server"}
+	default:
+		return decision.Comparison{Made: true}
+	}
 }
 
 // message is what the status says of a Job that is not complete.

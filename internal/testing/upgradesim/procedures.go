@@ -18,8 +18,8 @@ type keyMove struct {
 // doProcedure plays an event that is routine work of an administrator.
 func (m *Model) doProcedure(e Event) {
 	switch e.Kind {
-	case SetValuesFrom:
-		m.values = e.N
+	case SetValuesFrom, TidyValues:
+		m.values, m.tidied = e.N, e.Kind == TidyValues
 		m.facts.valuesEdited = true
 		m.facts.valuesForTarget = false
 	case NewDefault:

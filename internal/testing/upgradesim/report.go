@@ -15,7 +15,7 @@ import (
 // report stores the status at the end of a reconcile. A status that shows progress counts as a write.
 func (p *pass) report(summary decision.Summary, upgraded decision.UpgradeResult) {
 	status, stored := &p.status, &p.core.Status
-	status.RequestedVersion = summary.Request.Version
+	status.RequestedVersion = summary.Request
 	p.reportUpgrade(summary, upgraded)
 	if hop := status.Upgrade; hop != nil && hop.Version != status.Version {
 		p.hops.Enter(hop.Version, hop.Step, hop.StepStartedAt.Time)
@@ -79,7 +79,7 @@ func (p *pass) reportUpgrade(summary decision.Summary, upgraded decision.Upgrade
 		p.failure = upgraded.Failure
 	}
 
-	p.status.Upgrade = upgraded.Status(&p.core.Status, &p.status.ReleaseStatus, begun, summary.Request, p.now)
+	p.status.Upgrade = upgraded.Status(&p.core.Status, &p.status.ReleaseStatus, begun, p.now)
 }
 
 // reportInitialized returns the reason of the condition Initialized. After a failure the hooks have to run again.

@@ -22,6 +22,7 @@ func (p *pass) read() decision.State {
 	state.Recovered = p.recovered
 	state.Path = p.path
 	state.ValuesChanged = p.valuesChanged()
+	state.Comparison = p.comparison()
 	keys := p.readKeys()
 	p.keys = storeddata.CheckKeys(*keys)
 	noClaims := storeddata.ClaimsVerdict{Outcome: outcome.Continue{}}

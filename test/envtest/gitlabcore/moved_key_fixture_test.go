@@ -20,8 +20,8 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 )
 
-// This file has two charts between which a key moves, as the Gateway's keys did between 9.10 and 9.11.
-// The old chart ignores the new key, and the new chart refuses the old key.
+// This file has two charts between which two keys move, as the Gateway's keys did between 9.10 and 9.11.
+// The old chart ignores the new keys, and the new chart refuses the old keys.
 
 const (
 	chartWithOldKey = "10.2.4"
@@ -41,15 +41,17 @@ kind: ConfigMap
 metadata: {name: {{ .Release.Name }}-door}
 data:
   address: {{ (.Values.%s).address | default "none" | quote }}
+  volume: {{ (.Values.%s).volume | default 12 | quote }}
 `
-	refuseOldKey = `{{ if .Values.door }}{{ fail "door has moved to entrance" }}{{ end }}`
+	refuseOldKeys = `{{ if .Values.door }}{{ fail "door has moved to entrance" }}{{ end }}
+{{ if .Values.bell }}{{ fail "bell has moved to chime" }}{{ end }}`
 )
 
 var chartsWithMovedKey = sync.OnceValue(func() fstest.MapFS {
 	return fstest.MapFS{
-		"gitlab-" + chartWithOldKey + ".tgz": standInWith(chartWithOldKey, fmt.Sprintf(doorConfigMap, "door")),
+		"gitlab-" + chartWithOldKey + ".tgz": standInWith(chartWithOldKey, fmt.Sprintf(doorConfigMap, "door", "bell")),
 		"gitlab-" + chartWithNewKey + ".tgz": standInWith(
-			chartWithNewKey, refuseOldKey+fmt.Sprintf(doorConfigMap, "entrance")),
+			chartWithNewKey, refuseOldKeys+fmt.Sprintf(doorConfigMap, "entrance", "chime")),
 	}
 })
 
@@ -76,23 +78,30 @@ func standInWith(version, template string) *fstest.MapFile {
 	return &fstest.MapFile{Data: archive}
 }
 
-// runningWithOldKey installs the old chart with the old key. The instance has the ConfigMap "values" in valuesFrom,
-// and the ConfigMap "version" names the running chart. Patches are merged into the GitLabCore.
+// runningWithOldKey installs the old chart with the old key, as runningWithSources does.
 func runningWithOldKey(ctx context.Context, patches ...string) *twin {
 	GinkgoHelper()
+	patches = append([]string{"spec: {chart: {values: {" + oldKey + "}}}"}, patches...)
+	return runningWithSources(ctx, releasesWithMovedKey(), chartWithOldKey, patches...)
+}
+
+// runningWithSources installs a chart version. The instance has the ConfigMap "values" in valuesFrom, and the
+// ConfigMap "version" names the running chart. Patches are merged into the GitLabCore.
+func runningWithSources(ctx context.Context, releases *engines.Releases, version string, patches ...string) *twin {
+	GinkgoHelper()
 	t := &twin{administrator: newAdmin(ctx)}
-	t.releases = releasesWithMovedKey()
+	t.releases = releases
 	t.startOperator()
 
-	contents := map[string]map[string]string{"values": {"values.yaml": "{}"}, "version": {"version": chartWithOldKey}}
+	contents := map[string]map[string]string{"values": {"values.yaml": "{}"}, "version": {"version": version}}
 	for name, data := range contents {
 		source := &corev1.ConfigMap{ObjectMeta: objectMeta(t.namespace, name), Data: data}
 		source.Labels = map[string]string{"operator.gitlab.com/config-source": "true"}
 		mustCreate(ctx, source)
 	}
 
-	sources := "spec: {chart: {valuesFrom: [{kind: ConfigMap, name: values}], values: {" + oldKey + "}}}"
-	t.createAndSettle(ctx, chartWithOldKey, append([]string{sources}, patches...)...)
+	const sources = "spec: {chart: {valuesFrom: [{kind: ConfigMap, name: values}]}}"
+	t.createAndSettle(ctx, version, append([]string{sources}, patches...)...)
 	t.expectReady(ctx)
 	return t
 }
@@ -101,10 +110,12 @@ func runningWithOldKey(ctx context.Context, patches ...string) *twin {
 const useVersionRef = "spec: {version: {version: null, versionRef: {kind: ConfigMap, name: version, key: version}}}"
 
 // writeNextVersion puts the new chart into the ConfigMap "version".
-func writeNextVersion(ctx context.Context, t *twin) {
+func writeNextVersion(ctx context.Context, t *twin) { t.writeVersion(ctx, chartWithNewKey) }
+
+func (t *twin) writeVersion(ctx context.Context, version string) {
 	GinkgoHelper()
 	source := &corev1.ConfigMap{ObjectMeta: objectMeta(t.namespace, "version")}
-	mustPatch(ctx, source, "data: {version: "+chartWithNewKey+"}")
+	mustPatch(ctx, source, "data: {version: "+version+"}")
 }
 
 // expectDoorOnChart expects a chart to run, and the live object to have the address that both keys name.

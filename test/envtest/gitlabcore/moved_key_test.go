@@ -67,7 +67,9 @@ var _ = Describe("A key that has moved in the next chart", Label("waits"), func(
 
 		gitlab.administrator.patchAndSettle(ctx, movedKey)
 
-		Expect(gitlab.webhookWarnings).To(ContainElement(HavePrefix("ChangePostponed: ")))
+		message := gitlab.expectFalse(ctx, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonWaitingForWindow)
+		Expect(message).To(ContainSubstring("ConfigMap gitlab-door"))
+		Expect(message).NotTo(ContainSubstring(doorAddress))
 		expectMoveToWaitFor(ctx, gitlab, windowGate)
 	})
 
@@ -98,7 +100,7 @@ var _ = Describe("A key that has moved in the next chart", Label("waits"), func(
 			gitlab := rejectedForOldKey(ctx, byLatest, approvalGate)
 			gitlab.writeValues(ctx, "values", slip)
 			gitlab.patchAndSettle(ctx, movedKey)
-			Expect(gitlab.core(ctx).Status.Phase).To(Equal(v2alpha1.PhaseFailed))
+			gitlab.expectDoorOnChart(ctx, chartWithOldKey)
 
 			gitlab.writeValues(ctx, "values", "{}")
 			gitlab.settle(ctx)

@@ -2,10 +2,12 @@ package gitlabcore_test
 
 import (
 	"context"
+	"strings"
 	"testing/fstest"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
@@ -124,4 +126,77 @@ var _ = Describe("An edit that a waiting upgrade keeps from being applied", Labe
 			"metadata: {annotations: {operator.gitlab.com/approve-upgrade: 10.4.1}}", false),
 		Entry("if Gitaly is kept ahead", Label("slow"), "spec: {upgrade: {externalGitalyKeptAhead: true}}", false),
 	)
+})
+
+var _ = Describe("The reports of a wait", Label("waits"), func() {
+	const (
+		misspelled    = "gitlab: {gitaly: {resorces: {}}}"
+		misspelledKey = "gitlab.gitaly.resorces"
+		newTimeZone   = "spec: {chart: {values: {global: {time_zone: Europe/Berlin}}}}"
+	)
+
+	It("keep a fault of the running instance whose fix is postponed", func(ctx context.Context) {
+		gitlab := runningWithOldKey(ctx, requireApproval, withoutOldKey)
+		gitlab.writeValues(ctx, "values", misspelled)
+		gitlab.settle(ctx)
+		Expect(configWarningOf(gitlab.core(ctx))).To(ContainSubstring(misspelledKey))
+
+		byStaticVersion.request(ctx, gitlab)
+		gitlab.writeValues(ctx, "values", "gitlab: {gitaly: {persistense: {}}}")
+		gitlab.settle(ctx)
+		gitlab.startOperator()
+		gitlab.settle(ctx)
+
+		warnings := configWarningOf(gitlab.core(ctx))
+		Expect(strings.Count(warnings, misspelledKey)).To(Equal(1), warnings)
+		Expect(warnings).To(ContainSubstring("persistense"))
+
+		gitlab.approveAndExpectUpgrade(ctx, chartWithNewKey)
+		Expect(configWarningOf(gitlab.core(ctx))).NotTo(ContainSubstring(misspelledKey))
+	})
+
+	It("name a fault once if the running and the postponed values have it", Label("slow"), func(ctx context.Context) {
+		gitlab := runningWithOldKey(ctx, requireApproval, withoutOldKey, "spec: {chart: {values: {"+misspelled+"}}}")
+
+		byStaticVersion.request(ctx, gitlab)
+		gitlab.patchAndSettle(ctx, newTimeZone)
+
+		warnings := configWarningOf(gitlab.core(ctx))
+		Expect(strings.Count(warnings, misspelledKey)).To(Equal(1), warnings)
+	})
+
+	It("keep a chart rejected while a source of values is missing", func(ctx context.Context) {
+		gitlab := rejectedForOldKey(ctx, byLatest, approvalGate)
+
+		mustDelete(ctx, &corev1.ConfigMap{ObjectMeta: objectMeta(gitlab.namespace, "values")})
+		gitlab.settle(ctx)
+
+		gitlab.expectFalse(ctx, v2alpha1.ConditionInitialized, v2alpha1.ReasonValuesReferenceNotFound)
+		gitlab.expectFalse(ctx, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
+	})
+
+	It("promise no later apply to an edit that is refused, or that is a revert", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.3.0")
+		mustPatch(ctx, gitlab.read(ctx), requireApproval)
+		applied := gitlab.reconcile(ctx)
+		gitlab.setVersion(ctx, "10.4.1")
+		mustPatch(ctx, gitlab.read(ctx), newTimeZone)
+		stored := gitlab.reconcileTwice(ctx)
+		Expect(stored.Status.Upgrade).To(HaveField("ValuesHeld", true))
+		postponed := ContainElement(HaveField("Code", "ChangePostponed"))
+
+		edited := stored.DeepCopy()
+		edited.Spec.PostgreSQL.Host = "standby.example.com"
+		Expect(gitlab.webhookFindings(ctx, edited, stored)).To(postponed)
+
+		refused := stored.DeepCopy()
+		refused.Spec.Chart.Values.Raw = toJSON("gitlab: {webservice: {maxReplicas: six}}")
+		findings := gitlab.webhookFindings(ctx, refused, stored)
+		Expect(findings).To(ContainElement(HaveField("Severity", "error")))
+		Expect(findings).NotTo(postponed)
+
+		reverted := stored.DeepCopy()
+		reverted.Spec.Chart = applied.Spec.Chart
+		Expect(gitlab.webhookFindings(ctx, reverted, stored)).NotTo(postponed)
+	})
 })

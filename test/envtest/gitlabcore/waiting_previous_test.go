@@ -3,6 +3,7 @@ package gitlabcore_test
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,6 +27,26 @@ var _ = Describe("A change that the previous release left waiting", Label("waits
 	}
 })
 
+var _ = Describe("A moved key that the previous release has postponed", Label("waits", "slow"), func() {
+	It("stays away from the running chart, and is applied by the upgrade", func(ctx context.Context) {
+		if os.Getenv("PREVIOUS_MANAGER") == "" {
+			Skip("PREVIOUS_MANAGER is not set")
+		}
+		gitlab := rejectedForOldKey(ctx, byVersionRef, approvalGate)
+		gitlab.patch(ctx, movedKey)
+
+		stop := gitlab.startPreviousManager(ctx, chartsWithMovedKey())
+		awaitsApproval := kindOfWait{condition: v2alpha1.ConditionUpgradeable, reason: v2alpha1.ReasonWaitingForApproval}
+		gitlab.awaitPreviousManager(ctx, awaitsApproval)
+		stop()
+		Expect(gitlab.core(ctx).Status.Upgrade).To(HaveField("ValuesHeld", true))
+
+		gitlab.startOperator()
+		gitlab.settle(ctx)
+		expectMoveToWaitFor(ctx, gitlab, approvalGate)
+	})
+})
+
 func replaceManagerDuring(ctx context.Context, minor string, wait kindOfWait) {
 	if os.Getenv("PREVIOUS_MANAGER") == "" {
 		Skip("PREVIOUS_MANAGER is not set")
@@ -34,13 +55,13 @@ func replaceManagerDuring(ctx context.Context, minor string, wait kindOfWait) {
 	By("installing and beginning the wait with the previous release")
 	gitlab := uninstalledTwin(ctx, minor)
 	gitlab.repositoryDown = wait.reason == v2alpha1.ReasonRepositoryUnreachable
-	stop := gitlab.startPreviousManager(ctx)
+	stop := gitlab.startPreviousManager(ctx, twinCharts())
 	gitlab.install(ctx)
 	stop()
 
 	// The process is stopped, so that it sees the change as one edit.
 	wait.begin(ctx, gitlab)
-	stop = gitlab.startPreviousManager(ctx)
+	stop = gitlab.startPreviousManager(ctx, twinCharts())
 	gitlab.awaitPreviousManager(ctx, wait)
 	stop()
 	before := gitlab.podsAndKeys(ctx)
@@ -52,7 +73,7 @@ func replaceManagerDuring(ctx context.Context, minor string, wait kindOfWait) {
 	Expect(differences(before, gitlab.podsAndKeys(ctx))).To(BeEmpty())
 
 	By("rolling the operator back")
-	stop = gitlab.startPreviousManager(ctx)
+	stop = gitlab.startPreviousManager(ctx, twinCharts())
 	gitlab.awaitPreviousManager(ctx, wait)
 	stop()
 	Expect(differences(before, gitlab.podsAndKeys(ctx))).To(BeEmpty())
@@ -65,11 +86,11 @@ func replaceManagerDuring(ctx context.Context, minor string, wait kindOfWait) {
 }
 
 // startPreviousManager runs PREVIOUS_MANAGER on the twin's namespace, in place of the current reconcilers.
-func (t *twin) startPreviousManager(ctx context.Context) (stop func()) {
+func (t *twin) startPreviousManager(ctx context.Context, charts fs.FS) (stop func()) {
 	GinkgoHelper()
 	t.stopOperator()
 	folder := GinkgoT().TempDir()
-	Expect(os.CopyFS(folder, twinCharts())).To(Succeed())
+	Expect(os.CopyFS(folder, charts)).To(Succeed())
 
 	manager := exec.CommandContext(ctx, os.Getenv("PREVIOUS_MANAGER"),
 		"--kubeconfig", filepath.Join(t.dir, "kubeconfig"), "--watch-namespaces", t.namespace,

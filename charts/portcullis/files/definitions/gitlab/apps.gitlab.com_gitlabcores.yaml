@@ -1067,7 +1067,7 @@ spec:
               requestedVersion:
                 description: |-
                   RequestedVersion is spec.version, such as "10.4.1" or "Patch 10.4". It is absent while values that may belong to it are not applied.
-                  Changed values are postponed if spec.version differs from it, or if they end a rejection. The reconciler reads it back.
+                  Changed values are postponed if spec.version differs from it, or if the upgrade would undo their effect. The reconciler reads it back.
                 type: string
               serving:
                 description: Serving says that every workload that users need serves,
@@ -1122,8 +1122,9 @@ spec:
                     format: date-time
                     type: string
                   valuesHeld:
-                    description: ValuesHeld says that the values changed together
-                      with the version, so they are postponed until the upgrade begins.
+                    description: ValuesHeld says that changed values are postponed
+                      until the upgrade begins, because they came with the version
+                      or are written for its chart.
                     type: boolean
                   version:
                     description: Version is the chart version that is being applied,
