@@ -86,7 +86,7 @@ func (r Release) findDefaultSymptoms(ctx context.Context, tools Tools, symptoms 
 		return slices.Repeat([]bool{true}, len(symptoms))
 	}
 
-	ctx, cancel := tracingContext(ctx)
+	ctx, cancel := tools.tracingContext(ctx)
 	defer cancel()
 
 	trial := r

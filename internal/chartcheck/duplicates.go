@@ -44,7 +44,7 @@ func (r Release) duplicateKeys(ctx context.Context, tools Tools, rendered render
 		return nil
 	}
 
-	ctx, cancel := tracingContext(ctx)
+	ctx, cancel := tools.tracingContext(ctx)
 	defer cancel()
 
 	search := trace{release: r, tools: tools, left: maxTrials}

@@ -53,7 +53,7 @@ func (r Release) locateInTime(ctx context.Context, tools Tools, symptoms []Sympt
 		return nil, false
 	}
 
-	ctx, cancel := tracingContext(ctx)
+	ctx, cancel := tools.tracingContext(ctx)
 	defer cancel()
 
 	search := locator{
@@ -86,12 +86,20 @@ func (r Release) originOfCause(cause values.Path) values.Origin {
 
 // tracingContext limits a search to at most half of the remaining time, so that the caller can still answer.
 // Without a deadline the limit is generous, so that a slow machine reports the same lines as a fast machine.
-func tracingContext(ctx context.Context) (context.Context, context.CancelFunc) {
+// The returned function ends the search, and sets Untraced if the limit was reached.
+func (t Tools) tracingContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	limit := time.Minute
 	if deadline, ok := ctx.Deadline(); ok {
-		return context.WithTimeout(ctx, min(maxTracing, time.Until(deadline)/2))
+		limit = min(maxTracing, time.Until(deadline)/2)
 	}
 
-	return context.WithTimeout(ctx, time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	return ctx, func() {
+		if ctx.Err() != nil && t.Untraced != nil {
+			t.Untraced.Store(true)
+		}
+		cancel()
+	}
 }
 
 // trialOutcome says how a symptom responds to the removal of some values.

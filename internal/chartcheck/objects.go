@@ -222,7 +222,7 @@ func (p objectProblem) violation() string {
 
 // addRemediesForRepeatedItems sets the remedy where a user's value repeats a list item that the chart writes itself.
 func (r Release) addRemediesForRepeatedItems(ctx context.Context, tools Tools, problems []objectProblem) {
-	ctx, cancel := tracingContext(ctx)
+	ctx, cancel := tools.tracingContext(ctx)
 	defer cancel()
 
 	search := trace{release: r, tools: tools, left: maxTrials}

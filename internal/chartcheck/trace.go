@@ -47,7 +47,7 @@ func (r Release) traced(ctx context.Context, tools Tools, err error) []finding.F
 	if len(problems) == 0 {
 		return nil
 	}
-	ctx, cancel := tracingContext(ctx)
+	ctx, cancel := tools.tracingContext(ctx)
 	defer cancel()
 	t := &trace{release: r, tools: tools, left: maxTrials, mismatched: r.mismatches(tools), first: map[string]bool{}}
 	for _, one := range problems {

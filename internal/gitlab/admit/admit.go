@@ -91,6 +91,8 @@ type Review struct {
 	emptyKeys emptyKeys
 	// unread is why a part of the check was not made.
 	unread error
+	// untraced says that an error may lack its cause, and so may not match the record of the same error.
+	untraced bool
 	// invalid says that the definition refuses the object.
 	invalid bool
 	// breaksOwnRule says that a rule refuses it whatever other objects hold.
@@ -113,6 +115,7 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 	own.Tools.Unfinished = &atomic.Bool{}
 	renderer := &interruptionWatcher{Renderer: r.Tools.Renderer}
 	own.Tools.Renderer = renderer
+	own.Tools.Untraced = &renderer.untraced
 	s, err := own.subjectOf(req)
 	if err != nil {
 		return Review{}, err
@@ -124,7 +127,7 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 	} else if req.ofWebhook && timedOut(ctx, err) {
 		review, err = s.refusalSoFar(err)
 	}
-	unfinished := own.Tools.Unfinished.Load() || timedOut(ctx, s.unread) || s.plan.AwaitsDownload()
+	unfinished := s.isUnfinished(ctx)
 	if err == nil && !unfinished {
 		review.emptyKeys = r.traceEmptyKeys(ctx, s, review)
 		review.Verdict.Faults = review.emptyKeys.explain(review.Verdict.Faults)

@@ -117,10 +117,16 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 		}
 
 		verdict.Add(faults...)
-		s.recordCertainErrors(ctx, check, faults)
+		if err := s.recordCertainErrors(ctx, check, faults); err != nil {
+			return Review{}, err
+		}
 
 		checkErrors := finding.Verdict{Faults: faults}.Errors()
 		errorsByHolding[check.holds] = append(errorsByHolding[check.holds], checkErrors...)
+	}
+
+	if s.stored != nil && s.stored.Tools.Unfinished.Load() {
+		s.Tools.MarkUnfinished()
 	}
 
 	verdict.Faults = withoutRepeatedRemovals(verdict.Faults)
@@ -135,6 +141,7 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 		History:       s.history,
 		errors:        errorsByHolding,
 		unread:        s.unread,
+		untraced:      s.Tools.Untraced.Load(),
 		breaksOwnRule: s.breaksOwnRule(),
 		invalid:       finding.Refused(s.faultsByCheck[definitionCheck]),
 	}, nil
@@ -158,7 +165,7 @@ func (s *subject) runCheck(ctx context.Context, check check) ([]finding.Fault, e
 }
 
 // ratchet runs the check on the stored resource too, and lowers the errors that both have to warnings.
-// If the stored resource cannot be checked in time, any error may be new, so all errors stay.
+// If the stored resource cannot be checked, all errors stay, and recordCertainErrors decides whether they count.
 func (s *subject) ratchet(ctx context.Context, check check, faults []finding.Fault) []finding.Fault {
 	stored := s.storedSubject(ctx, check.needs)
 	if stored == nil {
@@ -167,7 +174,16 @@ func (s *subject) ratchet(ctx context.Context, check check, faults []finding.Fau
 
 	storedFaults, err := check.run(ctx, stored)
 	if err != nil {
+		stored.recordReadError(err)
 		return faults
 	}
-	return finding.Ratchet(storedFaults, faults)
+
+	ratcheted := finding.Ratchet(storedFaults, faults)
+
+	// The errors of the two resources may differ only in how far they were traced to their values.
+	errorsDiffer := finding.Refused(storedFaults) && finding.Refused(ratcheted)
+	if errorsDiffer && s.Tools.Untraced.Load() {
+		stored.Tools.MarkUnfinished()
+	}
+	return ratcheted
 }

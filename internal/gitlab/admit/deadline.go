@@ -54,21 +54,37 @@ func (s *subject) checkTransitionWithoutCluster() {
 }
 
 // recordCertainErrors saves a check's errors, so that refusalSoFar can return them after a timeout.
-func (s *subject) recordCertainErrors(ctx context.Context, check check, faults []finding.Fault) {
-	// An error that the stored resource has too is only a warning. After the deadline that comparison may have been
-	// cut short, so only errors about the change itself are certain.
-	ratchetUnfinished := check.ratchets && s.request.Old != nil && ctx.Err() != nil
-
+//
+// An error that the stored resource has too is only a warning. If that comparison was cut short, the check's error may
+// be no reason to refuse, so the review ends with a timeout.
+func (s *subject) recordCertainErrors(ctx context.Context, check check, faults []finding.Fault) error {
 	if !finding.Refused(faults) {
-		return
+		return nil
 	}
 
-	for _, fault := range s.acceptList().Apply(faults) {
-		isCertain := fault.Transition || !ratchetUnfinished
-		if fault.Severity == finding.Error && isCertain {
+	storedUnfinished := s.stored != nil && s.stored.isUnfinished(ctx)
+
+	var timeout error
+	for _, fault := range (finding.Verdict{Faults: s.acceptList().Apply(faults)}).Errors() {
+		if storedUnfinished && check.comparesWithStored(fault) {
+			timeout = fmt.Errorf("check %q on the stored resource: %w", check.name, context.DeadlineExceeded)
+		} else {
 			s.certainErrors = append(s.certainErrors, fault)
 		}
 	}
+	return timeout
+}
+
+// comparesWithStored reports whether an error of the check can depend on the findings or objects of the stored
+// resource. Ratcheting never lowers an error about the change itself, but a check of objects compares both renders.
+func (c check) comparesWithStored(fault finding.Fault) bool {
+	return c.needs == rendered || (c.ratchets && !fault.Transition)
+}
+
+// isUnfinished reports whether a part of the subject's review is missing for lack of time.
+func (s *subject) isUnfinished(ctx context.Context) bool {
+	readTimedOut := timedOut(ctx, errors.Join(s.prepareErr, s.unread))
+	return s.Tools.Unfinished.Load() || readTimedOut || s.plan.AwaitsDownload()
 }
 
 // breaksOwnRule reports whether the rules check found a certain error that no change to a ConfigMap can resolve.

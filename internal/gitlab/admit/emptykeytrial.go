@@ -108,6 +108,7 @@ func (r *Reviewer) reviewWithoutNulls(
 ) (verdict finding.Verdict, isComplete bool) {
 	reviewer := *r
 	reviewer.Tools.Unfinished = &atomic.Bool{}
+	reviewer.Tools.Untraced = &atomic.Bool{}
 
 	request, err := s.requestWithoutNulls(paths)
 	if err != nil {

@@ -2,6 +2,7 @@ package admit
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -42,11 +43,17 @@ func (r Review) Hold(ctx context.Context, last LastCheck) outcome.Outcome {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
 
-	blocking = append(blocking, tolerance.NewErrors(r.errors[unlessTolerated])...)
+	newErrors := tolerance.NewErrors(r.errors[unlessTolerated])
 	if tolerance.Known {
-		blocking = append(blocking, r.withoutAccepted(tolerance.NewErrors(r.errors[whenNew]))...)
+		newErrors = append(newErrors, r.withoutAccepted(tolerance.NewErrors(r.errors[whenNew]))...)
 	}
-	return r.refusal(blocking)
+
+	// Without its cause, a tolerated error can look like a new error.
+	mayBeTolerated := r.untraced && len(tolerance.Errors) > 0
+	if len(blocking) == 0 && len(newErrors) > 0 && mayBeTolerated {
+		return plan.RenderOutcome(fmt.Errorf("compare the errors with the last apply: %w", context.DeadlineExceeded))
+	}
+	return r.refusal(append(blocking, newErrors...))
 }
 
 // refusal is Refusal with the warnings about the annotation that accepts findings. A blocked change does not update

@@ -16,6 +16,8 @@ import (
 type interruptionWatcher struct {
 	chartcheck.Renderer
 	interruption atomic.Pointer[error]
+	// untraced is the review's Tools.Untraced. Any skipped render sets it, since the render may be part of a search.
+	untraced atomic.Bool
 }
 
 // Render implements chartcheck.Renderer.
@@ -23,6 +25,9 @@ func (w *interruptionWatcher) Render(ctx context.Context, req render.Request) (r
 	result, err := w.Renderer.Render(ctx, req)
 	if errors.Is(err, render.ErrInterrupted) {
 		w.interruption.Store(&err)
+	}
+	if chartcheck.IsSkipped(err) {
+		w.untraced.Store(true)
 	}
 	return result, err
 }

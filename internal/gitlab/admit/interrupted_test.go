@@ -57,21 +57,30 @@ func TestUpdateIsNeitherAdmittedNorRefusedIfARenderIsInterrupted(t *testing.T) {
 	}
 }
 
-// interruptingRenderer is the real renderer, except for one call that is interrupted.
+// interruptingRenderer is the real renderer, except for one call.
 type interruptingRenderer struct {
 	calls       atomic.Int32
-	interrupted int32
+	replaced    int32
+	replacement build.Renderer
 }
 
 // interruptCall interrupts the nth call from now, counted from 1.
 func (r *interruptingRenderer) interruptCall(n int32) {
+	r.replaceCall(n, func(context.Context, render.Request) (render.Result, error) {
+		return render.Result{}, render.ErrInterrupted
+	})
+}
+
+// replaceCall passes the nth call from now, counted from 1, to another renderer.
+func (r *interruptingRenderer) replaceCall(n int32, replacement build.Renderer) {
 	r.calls.Store(0)
-	r.interrupted = n
+	r.replaced = n
+	r.replacement = replacement
 }
 
 func (r *interruptingRenderer) render(ctx context.Context, request render.Request) (render.Result, error) {
-	if r.calls.Add(1) == r.interrupted {
-		return render.Result{}, render.ErrInterrupted
+	if r.calls.Add(1) == r.replaced {
+		return r.replacement(ctx, request)
 	}
 
 	return render.Render(ctx, request)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
@@ -82,10 +83,13 @@ func (r Review) Outcome(ran bool, never ...finding.Code) outcome.Outcome {
 	forbidden := slices.ContainsFunc(r.Verdict.Errors(), func(f finding.Fault) bool {
 		return f.Code == finding.RouteRemoved || slices.Contains(never, f.Code)
 	})
-	if r.Plan.Rendered != nil && !forbidden && (ran || !r.Verdict.Refused()) {
+	errorsTolerated := !forbidden && (ran || !r.Verdict.Refused())
+	if r.Plan.Rendered != nil && errorsTolerated {
 		return outcome.Continue{}
 	}
-	if err := r.Plan.RenderErr; err != nil && !r.Verdict.Refused() {
+
+	lacksOnlyRender := errorsTolerated && chartcheck.IsSkipped(r.Plan.RenderErr)
+	if err := r.Plan.RenderErr; lacksOnlyRender || (err != nil && !r.Verdict.Refused()) {
 		// A render that could not be made for want of time is tried again; everything else is the input's.
 		return plan.RenderOutcome(fmt.Errorf("render chart %s: %w", r.Plan.Target, err))
 	}

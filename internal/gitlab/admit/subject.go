@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -245,7 +246,12 @@ func (s *subject) storedSubject(ctx context.Context, wanted stage) *subject {
 		if s.request.Old == nil {
 			return
 		}
-		stored, err := s.subjectOf(Request{
+
+		// With a flag of its own, the stored resource shows whether its findings are complete.
+		reviewer := *s.Reviewer
+		reviewer.Tools.Unfinished = &atomic.Bool{}
+
+		stored, err := reviewer.subjectOf(Request{
 			New:      s.request.Old,
 			NoRender: s.request.NoRender,
 			staged:   s.request.staged,
