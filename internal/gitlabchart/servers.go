@@ -11,11 +11,13 @@ import (
 )
 
 // checkRemovedServers refuses a change that removes a server which GitLab still needs, such as the bundled PostgreSQL.
-// There are two cases:
+// There are three cases:
 //
 //   - The pods of the new revision are still configured to use the server.
 //   - A major upgrade drops the server, and GitLab leaves it only in that same change. If the data was not copied
 //     first, the new chart cannot bring the server back.
+//   - The operator changes the chart version, and GitLab leaves the server only in that same change. The first step of
+//     the upgrade would delete the server while the old pods still serve, so no annotation accepts this.
 func checkRemovedServers(r *review) []finding.Fault {
 	const notRead = " could not be read, so the removal of bundled servers is not checked"
 
@@ -30,19 +32,23 @@ func checkRemovedServers(r *review) []finding.Fault {
 	}
 
 	removals := binding.StillUsed(servers, r.Rendered.Objects, r.Key.Namespace)
-	if changesMajor(r.Previous.Version, r.Version) {
+	if isOperatorUpgrade(r) || changesMajor(r.Previous.Version, r.Version) {
 		previousBindings, err := r.readPreviousBindings()
 		if err != nil {
 			return notCompared("the record of GitLab's databases and stores" + notRead)
 		}
 
 		dataMoves := binding.Compare(previousBindings, r.readBindings(r.Revision))
-		removals = append(removals, binding.RemovedWithData(servers, dataMoves)...)
+		if r.Operator {
+			removals = append(removals, binding.RemovedInUse(servers, dataMoves)...)
+		} else {
+			removals = append(removals, binding.RemovedWithData(servers, dataMoves)...)
+		}
 	}
 
 	var faults []finding.Fault
 	for _, removed := range removals {
-		if !removed.Accepted(r.Annotations[binding.AnnotationAccept]) {
+		if isRemovedUnderOldPods(r, removed) || !isAccepted(r, removed) {
 			faults = append(faults, removedServerFault(r, removed, existing))
 		}
 	}
@@ -53,6 +59,10 @@ func checkRemovedServers(r *review) []finding.Fault {
 // refusing this change would prevent it.
 func removedServerFault(r *review, removed binding.Removal, existing []*unstructured.Unstructured) finding.Fault {
 	removed.AcceptedBy = r.AcceptedBy
+	if isRemovedUnderOldPods(r, removed) {
+		removed.RunningVersion = r.Previous.Version
+		removed.IsUnacceptable = !isVersionRequestedEarlier(r)
+	}
 	cause := removed.Cause(r.Effective)
 	fault := removed.Fault()
 
@@ -70,7 +80,8 @@ func removedServerFault(r *review, removed binding.Removal, existing []*unstruct
 	}
 
 	fault = r.placeAtValue(r.Revision, fault, cause)
-	if cause == nil && changesMajor(r.Previous.Version, r.Version) {
+	isCausedByVersion := isDroppedWithData(removed) || changesMajor(r.Previous.Version, r.Version)
+	if cause == nil && isCausedByVersion {
 		fault.Field = r.Fields.Version
 	}
 
@@ -81,11 +92,37 @@ func removedServerFault(r *review, removed binding.Removal, existing []*unstruct
 		// Blocking the upgrade now would not bring the server back.
 		return fault.Lower(finding.Because("the upgrade has begun"))
 	}
+	if isAccepted(r, removed) && !removed.IsUnacceptable {
+		// The reconciler applies this edit to the running chart, and rejects the upgrade until it has done so.
+		return fault.Lower(finding.Because("the upgrade waits until the move is applied to the running version"))
+	}
 	if isRemovedByPreviousEdit(r, removed, existing) {
 		// Allow unrelated edits while the earlier edit is blocked.
 		return fault.Lower(NotByThisEdit())
 	}
 	return fault
+}
+
+// isAccepted reports whether the user has written the entry that accepts the removal.
+func isAccepted(r *review, removed binding.Removal) bool {
+	return removed.Accepted(r.Annotations[binding.AnnotationAccept])
+}
+
+// isOperatorUpgrade reports whether the operator would change the chart version, even by a patch release.
+func isOperatorUpgrade(r *review) bool {
+	return r.Operator && r.Version != r.Previous.Version
+}
+
+// isRemovedUnderOldPods reports whether the operator's upgrade would delete the server before it replaces the pods
+// that use the server.
+func isRemovedUnderOldPods(r *review, removed binding.Removal) bool {
+	return r.Operator && isDroppedWithData(removed)
+}
+
+// isVersionRequestedEarlier reports whether the revision before this edit already asks for the same chart version.
+// It is false in a reconcile, which compares with the running release alone.
+func isVersionRequestedEarlier(r *review) bool {
+	return r.Previous.Edited().Version == r.Version
 }
 
 // isDroppedWithData reports whether the server holds GitLab's data right up to the upgrade that drops it.
@@ -108,7 +145,7 @@ func isRemovedByPreviousEdit(r *review, removed binding.Removal, existing []*uns
 	}
 
 	if isDroppedWithData(removed) {
-		return len(matching) > 0 && changesMajor(r.Previous.Version, previous.Version)
+		return len(matching) > 0 && isVersionRequestedEarlier(r)
 	}
 	stillUsed := binding.StillUsed(matching, previous.Rendered.Objects, previous.Key.Namespace)
 	return len(stillUsed) > 0

@@ -1,8 +1,10 @@
 package routes_test
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -13,10 +15,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 )
 
-// removalCase is a change of an instance that runs chart 9.11.4 with its bundled servers, which chart 10 removes.
+// removalCase is a change of an instance that runs chart 9 with its bundled servers, which chart 10 removes.
 // The instance uses external servers, unless the case says otherwise.
 type removalCase struct {
 	name         string
+	oldChart     string // The default is 9.11.4.
 	newChart     string
 	oldSpec      string
 	oldSpecLacks string // A field without which the old instance uses the bundled server.
@@ -104,9 +107,44 @@ func TestUpdateIsRefusedIfItRemovesAServerOfThePublishedChartInUse(t *testing.T)
 			wantErrorAt: "spec.redis.host",
 		},
 		{
-			name:         "accepts a move to an external Redis along with the upgrade",
+			name:         "refuses a move to an external Redis along with the upgrade",
 			newChart:     "10.0.2",
 			oldSpecLacks: "redis",
+			wantErrorAt:  "spec.version.version",
+		},
+		{
+			name:        "refuses a move off a Redis that is named by its pod along with the upgrade",
+			newChart:    "10.0.2",
+			oldSpec:     redisPod,
+			wantErrorAt: "spec.version.version",
+		},
+		{
+			name:        "refuses a move off a database that is named by its pod along with the upgrade",
+			newChart:    "10.0.2",
+			oldSpec:     "postgresql: {host: gitlab-postgresql-0.gitlab-postgresql-hl}",
+			wantErrorAt: "spec.version.version",
+		},
+		{
+			name:         "refuses to move and turn the database off along with a minor upgrade",
+			oldChart:     "9.10.0",
+			newChart:     "9.11.4",
+			oldSpecLacks: "postgresql",
+			newSpec:      chartValues("postgresql: {install: false}"),
+			wantErrorAt:  "spec.version.version",
+		},
+		{
+			name:         "accepts a move along with a minor upgrade that keeps the database",
+			oldChart:     "9.10.0",
+			newChart:     "9.11.4",
+			oldSpecLacks: "postgresql",
+		},
+		{
+			name:        "refuses to delete the MinIO that has the images if the registry gets no other storage",
+			oldChart:    "9.10.0",
+			newChart:    "9.11.4",
+			oldSpec:     chartValues("registry: {enabled: true}"),
+			newSpec:     chartValues("registry: {enabled: true}, global: {minio: {enabled: false}}"),
+			wantErrorAt: "spec.version.version",
 		},
 		{
 			name:         "refuses to delete the MinIO that has the uploads",
@@ -128,21 +166,20 @@ func TestUpdateIsRefusedIfItRemovesAServerOfThePublishedChartInUse(t *testing.T)
 	})
 }
 
-// checkRemovals reviews each change in a subtest. A refused one must pass with the annotation that its error advises.
+// checkRemovals reviews each change in a subtest. A refused change must pass once its error's advice is followed.
 func checkRemovals(t *testing.T, reviewer *admit.Reviewer, tests []removalCase) {
 	t.Helper()
 
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			stored := gitLabCore(t, "9.11.4", backupStorage, nginxIngress, tt.oldSpec)
+			oldChart := cmp.Or(tt.oldChart, "9.11.4")
+			stored := gitLabCore(t, oldChart, backupStorage, nginxIngress, tt.oldSpec)
 			unstructured.RemoveNestedField(stored.Object, "spec", tt.oldSpecLacks)
 			installed := reviewCreate(t, reviewer, stored)
 			requireRender(t, installed)
 
 			updated := gitLabCore(t, tt.newChart, backupStorage, nginxIngress, tt.newSpec)
-			updated.Object["status"] = map[string]any{"version": "9.11.4"}
-			baseline := admit.Planned(func() *plan.Plan { return &installed.Plan })
-			request := admit.Request{New: updated, Baseline: baseline}
+			request := changeOf(installed, updated)
 
 			faults := removedServers(t, reviewer, request)
 
@@ -150,17 +187,49 @@ func checkRemovals(t *testing.T, reviewer *admit.Reviewer, tests []removalCase) 
 				expectNoFindings(t, faults)
 				return
 			}
-			if want := []string{"error ServerRemoved " + tt.wantErrorAt}; !slices.Equal(summarize(faults), want) {
+			want := []string{"error ServerRemoved " + tt.wantErrorAt}
+			if !slices.Equal(summarize(faults), want) {
 				t.Fatalf("findings = %v, want %q", faults, want)
 			}
 
-			advised := regexp.MustCompile(`server\.[\w-]+`).FindString(faults[0].RemedyText())
-			updated.SetAnnotations(map[string]string{binding.AnnotationAccept: advised})
-			if got := removedServers(t, reviewer, request); len(got) > 0 {
-				t.Errorf("findings with the advised annotation = %v, want none", got)
+			service := regexp.MustCompile(`Service ([\w-]+)`).FindStringSubmatch(faults[0].Message)[1]
+			entry := "server." + service
+			updated.SetAnnotations(map[string]string{binding.AnnotationAccept: entry})
+			annotated := removedServers(t, reviewer, request)
+
+			advice := faults[0].RemedyText()
+			if movesWithUpgrade := tt.wantErrorAt == "spec.version.version"; !movesWithUpgrade {
+				if !strings.Contains(advice, entry) {
+					t.Errorf("advice = %q, want it to contain %q", advice, entry)
+				}
+				expectNoFindings(t, annotated)
+				return
 			}
+
+			if !slices.Equal(summarize(annotated), want) {
+				t.Errorf("findings with the annotation = %v, want %q", annotated, want)
+			}
+			if strings.Contains(advice, entry) {
+				t.Errorf("advice = %q, want it not to offer %q", advice, entry)
+			}
+			if pin := "set spec.version to " + oldChart; !strings.Contains(advice, pin) {
+				t.Errorf("advice = %q, want it to contain %q", advice, pin)
+			}
+
+			pinned := gitLabCore(t, oldChart, backupStorage, nginxIngress, tt.newSpec)
+			moved := reviewRequest(t, reviewer, changeOf(installed, pinned))
+			expectNoFindings(t, withCode(moved.Verdict.Faults, finding.ServerRemoved))
+
+			updated.SetAnnotations(nil)
+			expectNoFindings(t, removedServers(t, reviewer, changeOf(moved, updated)))
 		})
 	}
+}
+
+// changeOf returns the request to replace a running release. It writes the running version into the new status.
+func changeOf(running admit.Review, updated *unstructured.Unstructured) admit.Request {
+	updated.Object["status"] = map[string]any{"version": running.Plan.Target}
+	return admit.Request{New: updated, Baseline: admit.Planned(func() *plan.Plan { return &running.Plan })}
 }
 
 // removedServers returns the ServerRemoved findings of a request, which must render.

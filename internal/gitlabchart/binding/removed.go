@@ -27,6 +27,10 @@ type Removal struct {
 	Clients []string
 	// Data describes the data that the server holds until this update, such as "the database".
 	Data string
+	// RunningVersion is set if the user should pin this version to move off the server.
+	RunningVersion string
+	// IsUnacceptable means that no entry of AnnotationAccept lets the update pass, so the finding suggests none.
+	IsUnacceptable bool
 }
 
 // StillUsed returns the removed servers that the new objects of a release are still configured to connect to.
@@ -69,27 +73,37 @@ func StillUsed(servers []removal.Server, newObjects []*unstructured.Unstructured
 // RemovedWithData returns the servers that hold a database or objects until the same update that removes them.
 // If the update is an upgrade to a chart without these servers, they cannot be brought back to copy the data.
 func RemovedWithData(servers []removal.Server, changes []Change) []Removal {
+	return removedIf(leavesDataOn, servers, changes)
+}
+
+// RemovedInUse returns the servers that the running pods use until the same update that removes them.
+// Unlike RemovedWithData, it includes Redis, and a change whose loss of data the user can accept.
+func RemovedInUse(servers []removal.Server, changes []Change) []Removal {
+	return removedIf(disconnectsFrom, servers, changes)
+}
+
+// removedIf returns a Removal for each server that at least one change leaves.
+func removedIf(leaves func(Change, removal.Server) bool, servers []removal.Server, changes []Change) []Removal {
 	var removals []Removal
 	for _, server := range servers {
-		if data := describeDataOn(server, changes); data != "" {
+		changesByKind := map[Kind][]Change{}
+		for _, change := range changes {
+			if leaves(change, server) {
+				changesByKind[change.Kind] = append(changesByKind[change.Kind], change)
+			}
+		}
+
+		if data := describeData(changesByKind); data != "" {
 			removals = append(removals, Removal{Service: server.Service.GetName(), Data: data})
 		}
 	}
 	return removals
 }
 
-// describeDataOn names the data whose old location is the server, or returns "" if there is none.
-func describeDataOn(server removal.Server, changes []Change) string {
-	changesByKind := map[Kind][]Change{}
-	for _, change := range changes {
-		// A refused change has its own error already.
-		if !change.Refused && leavesServer(change, server) {
-			changesByKind[change.Kind] = append(changesByKind[change.Kind], change)
-		}
-	}
-
+// describeData names the data that some changes move, or returns "" if there is none.
+func describeData(changesByKind map[Kind][]Change) string {
 	var subjects []string
-	for _, kind := range []Kind{Database, ObjectStore, RegistryStorage} {
+	for _, kind := range []Kind{Database, Redis, ObjectStore, RegistryStorage} {
 		if len(changesByKind[kind]) > 0 {
 			subjects = append(subjects, rules()[kind].subjectFor(changesByKind[kind]))
 		}
@@ -97,13 +111,28 @@ func describeDataOn(server removal.Server, changes []Change) string {
 	return strings.Join(subjects, ", and ")
 }
 
-// leavesServer reports whether the old location of a change is a PostgreSQL database or a MinIO store on the server.
-func leavesServer(change Change, server removal.Server) bool {
+// leavesDataOn reports whether the old location of a change is a PostgreSQL database or a MinIO store on the server.
+// A refused change does not count, because it has its own error already.
+func leavesDataOn(change Change, server removal.Server) bool {
 	isPostgreSQL := change.Kind == Database && change.From.Port != "" // ClickHouse is recorded without a port.
-	if isPostgreSQL && change.From.Host == server.Service.GetName() {
-		return true
+	isDatabaseOnServer := isPostgreSQL && change.From.Host == server.Service.GetName()
+	return !change.Refused && (isDatabaseOnServer || isMinIOStoreOn(change.From, server))
+}
+
+// disconnectsFrom reports whether the old location of a change is any database or store on the server.
+func disconnectsFrom(change Change, server removal.Server) bool {
+	service := server.Service.GetName()
+	namesServiceOrItsPod := func(host string) bool {
+		pod, domain, _ := strings.Cut(host, ".")
+		return host == service || (domain == service && podOrdinal.MatchString(pod))
 	}
-	return server.IsMinIO() && change.From.Type == typeMinIO
+
+	hosts := append(strings.Split(change.From.Nodes, ","), change.From.Host)
+	return slices.ContainsFunc(hosts, namesServiceOrItsPod) || isMinIOStoreOn(change.From, server)
+}
+
+func isMinIOStoreOn(place Place, server removal.Server) bool {
+	return server.IsMinIO() && place.Type == typeMinIO
 }
 
 // Accepted reports whether the given value of AnnotationAccept allows the removal.
@@ -119,7 +148,10 @@ func (r Removal) Fault() finding.Fault {
 	if r.Data != "" {
 		fault.Message = "the upgrade removes the server behind Service " + r.Service +
 			", which the running release uses as " + r.Data
-		fault.Remedy = "move GitLab to the new server with the running version first, and upgrade once that works"
+		fault.Remedy = r.adviseMovingFirst()
+		if r.IsUnacceptable {
+			return fault
+		}
 		return fault.WithFix(r.AcceptedBy.fixFor("if the data is moved already", acceptEntry))
 	}
 
@@ -128,6 +160,14 @@ func (r Removal) Fault() finding.Fault {
 	return fault.Advise("keep the server").
 		Advise("first point GitLab to another server or turn off the feature that uses it").
 		WithFix(r.AcceptedBy.fixFor("if the Service is provided outside the release", acceptEntry))
+}
+
+func (r Removal) adviseMovingFirst() string {
+	if r.RunningVersion == "" {
+		return "move GitLab to the new server with the running version first, and upgrade once that works"
+	}
+	return "set spec.version to " + r.RunningVersion + " (the running version) with type Static, " +
+		"move GitLab to the new server, and upgrade once that works"
 }
 
 // Cause returns the path of the user's value that names the server's host, or else of a value that turns the server

@@ -7,9 +7,11 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/test/charts"
 	"github.com/portcullis-operator/portcullis/test/envtest/engines"
@@ -19,34 +21,19 @@ import (
 var _ = Describe("A GitLabCore that uses a bundled server by the name of its Service", func() {
 	It("upgrades to a chart without that server only after it has moved to another", func(ctx context.Context) {
 		By("installing chart 9.11.4 on its bundled PostgreSQL")
-		gitlab := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
-			const ingress = "global: {ingress: {enabled: true, class: nginx, tls: {secretName: tls}}}"
-			core := coreWithValues(namespace, "9.11.4", ingress)
-			core.Spec.PostgreSQL.Host = "instance-postgresql"
-			return core
-		})
-		catalogue := build.Catalogue(GinkgoTB(), build.Archives(GinkgoTB(), charts.GitLab(), "9.11.4", "10.0.2"))
-		gitlab.reconciler.Reviewer.Facts = facts.WithSecrets{
-			Cluster: engines.Facts(w.Server, gitlab.client, catalogue, time.Hour),
-			Secrets: gitlab.client,
-		}
-		gitlab.createServerSecrets(ctx)
-		core := gitlab.reconcileUntilUpgraded(ctx)
-		Expect(core.Status.Version).To(Equal("9.11.4"))
-		gitlab.finishJobsAndRollouts(ctx)
-		gitlab.reconcile(ctx)
+		gitlab := runningOnChart9(ctx, useBundledDatabase)
 
 		By("refusing the major 10 in the webhook")
 		latest := gitlab.read(ctx)
 		latest.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}
 		findings := gitlab.webhookFindings(ctx, latest, gitlab.read(ctx))
-		Expect(findings).To(ContainElement(And(HaveField("Severity", "error"), HaveField("Code", "ServerRemoved"))))
+		Expect(findings).To(ContainElement(serverRemoved("error")))
 
 		By("holding it in the reconciler")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version = latest.Spec.Version })
 		gitlab.reconcile(ctx)
 		gitlab.finishJobsAndRollouts(ctx)
-		core = gitlab.reconcile(ctx)
+		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
 		Expect(message).To(ContainSubstring("Service instance-postgresql"))
 		Expect(core.Status.LastAttemptedVersion).To(Equal("9.11.4"))
@@ -57,12 +44,138 @@ var _ = Describe("A GitLabCore that uses a bundled server by the name of its Ser
 		gitlab.reconcile(ctx)
 		gitlab.finishJobsAndRollouts(ctx)
 		gitlab.reconcile(ctx)
-		const retries = 3
-		for range retries {
-			gitlab.advanceClock(11 * time.Minute) // A rejected version is tried again after ten minutes.
-			gitlab.finishJobsAndRollouts(ctx)
-			core = gitlab.reconcile(ctx)
-		}
+		core = gitlab.retryPreflight(ctx)
 		Expect(core.Status.LastAttemptedVersion).To(Equal("10.0.2"), "%v", core.Status.Conditions)
 	})
 })
+
+// The first step of an upgrade deletes the server, and the old pods serve until a later step.
+var _ = Describe("A GitLabCore that moves off a bundled server with the annotation", func() {
+	It("keeps the server if the move comes with the version, and upgrades as advised", func(ctx context.Context) {
+		gitlab := runningOnChart9(ctx, useBundledDatabase)
+		moveAndUpgrade := func(core *v2alpha1.GitLabCore) {
+			core.Spec.Version.Version = "10.0.2"
+			core.Spec.PostgreSQL.Host = "postgresql"
+			acceptRemovalOfDatabase(core)
+		}
+
+		By("refusing the edit in the webhook")
+		Expect(gitlab.findingsOfEdit(ctx, moveAndUpgrade)).To(ContainElement(serverRemoved("error")))
+
+		By("holding it in the reconciler")
+		gitlab.edit(ctx, moveAndUpgrade)
+		core := gitlab.retryPreflight(ctx)
+		message := expectFalse(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
+		Expect(message).To(ContainSubstring("set spec.version to 9.11.4 (the running version) with type Static"))
+		Expect(core.Status.LastAttemptedVersion).To(Equal("9.11.4"))
+		gitlab.expectPresent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
+
+		By("moving with the running version")
+		pin := func(core *v2alpha1.GitLabCore) {
+			core.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: "9.11.4"}
+		}
+		Expect(gitlab.findingsOfEdit(ctx, pin)).NotTo(ContainElement(HaveField("Severity", "error")))
+		gitlab.edit(ctx, pin)
+		gitlab.reconcile(ctx)
+		gitlab.finishJobsAndRollouts(ctx)
+		expectReady(gitlab.reconcile(ctx))
+		gitlab.expectPresent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
+
+		By("upgrading afterwards")
+		upgrade := func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.0.2" }
+		Expect(gitlab.findingsOfEdit(ctx, upgrade)).NotTo(ContainElement(HaveField("Severity", "error")))
+		gitlab.edit(ctx, upgrade)
+		gitlab.retryPreflight(ctx)
+		Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("10.0.2"))
+		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
+	})
+
+	It("is admitted with a warning if the upgrade was requested before", func(ctx context.Context) {
+		By("requesting chart 10, which does not render without an object storage")
+		gitlab := runningOnChart9(ctx, func(core *v2alpha1.GitLabCore) {
+			useBundledDatabase(core)
+			core.Spec.ObjectStorage = nil
+		})
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.0.2" })
+		expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
+
+		By("refusing the move without the annotation")
+		move := func(core *v2alpha1.GitLabCore) {
+			core.Spec.PostgreSQL.Host = "postgresql"
+			core.Spec.ObjectStorage = build.GitLabCore().Spec.ObjectStorage
+		}
+		offersAnnotation := HaveField("Message", ContainSubstring("server.instance-postgresql"))
+		Expect(gitlab.findingsOfEdit(ctx, move)).To(ContainElement(And(serverRemoved("error"), offersAnnotation)))
+
+		By("admitting the move with the annotation")
+		acceptedMove := func(core *v2alpha1.GitLabCore) {
+			move(core)
+			acceptRemovalOfDatabase(core)
+		}
+		findings := gitlab.findingsOfEdit(ctx, acceptedMove)
+		Expect(findings).To(ContainElement(serverRemoved("warning")))
+		Expect(findings).NotTo(ContainElement(HaveField("Severity", "error")))
+
+		By("refusing the same move along with another version")
+		findings = gitlab.findingsOfEdit(ctx, func(core *v2alpha1.GitLabCore) {
+			acceptedMove(core)
+			core.Spec.Version.Version = "10.1.2"
+		})
+		Expect(findings).To(ContainElement(serverRemoved("error")))
+	})
+})
+
+// runningOnChart9 installs chart 9.11.4, which bundles PostgreSQL, Redis and MinIO, after a change of the spec.
+func runningOnChart9(ctx context.Context, change func(*v2alpha1.GitLabCore)) *instance {
+	GinkgoHelper()
+	gitlab := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
+		const ingress = "global: {ingress: {enabled: true, class: nginx, tls: {secretName: tls}}}"
+		core := coreWithValues(namespace, "9.11.4", ingress)
+		change(core)
+		return core
+	})
+
+	archives := build.Archives(GinkgoTB(), charts.GitLab(), "9.11.4", "10.0.2", "10.1.2")
+	gitlab.reconciler.Reviewer.Facts = facts.WithSecrets{
+		Cluster: engines.Facts(w.Server, gitlab.client, build.Catalogue(GinkgoTB(), archives), time.Hour),
+		Secrets: gitlab.client,
+	}
+	gitlab.createServerSecrets(ctx)
+
+	Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("9.11.4"))
+	gitlab.finishJobsAndRollouts(ctx)
+	gitlab.reconcile(ctx)
+	return gitlab
+}
+
+func useBundledDatabase(core *v2alpha1.GitLabCore) {
+	core.Spec.PostgreSQL.Host = "instance-postgresql"
+}
+
+func acceptRemovalOfDatabase(core *v2alpha1.GitLabCore) {
+	metav1.SetMetaDataAnnotation(&core.ObjectMeta, binding.AnnotationAccept, "server.instance-postgresql")
+}
+
+func serverRemoved(severity string) OmegaMatcher {
+	return And(HaveField("Severity", severity), HaveField("Code", "ServerRemoved"))
+}
+
+// findingsOfEdit returns what the webhook says of an edit, without storing the edit.
+func (i *instance) findingsOfEdit(ctx context.Context, edit func(*v2alpha1.GitLabCore)) []reportedFinding {
+	GinkgoHelper()
+	edited := i.read(ctx)
+	edit(edited)
+	return i.webhookFindings(ctx, edited, i.read(ctx))
+}
+
+// retryPreflight reconciles until a rejected version has been tried again several times.
+func (i *instance) retryPreflight(ctx context.Context) (core *v2alpha1.GitLabCore) {
+	GinkgoHelper()
+	const retries = 3
+	for range retries {
+		i.advanceClock(11 * time.Minute) // A rejected version is tried again after ten minutes.
+		i.finishJobsAndRollouts(ctx)
+		core = i.reconcile(ctx)
+	}
+	return core
+}
