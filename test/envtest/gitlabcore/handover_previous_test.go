@@ -69,7 +69,7 @@ func (i *instance) pauseWithPreviousManager(ctx context.Context) {
 	GinkgoHelper()
 	admin := newAdmin(ctx)
 	admin.namespace = i.namespace
-	stop := (&twin{administrator: admin}).startPreviousManager(ctx)
+	stop := (&twin{administrator: admin}).startPreviousManager(ctx, twinCharts())
 	defer stop()
 
 	for range 2 {
