@@ -32,7 +32,8 @@ type Renders struct {
 func (r Renders) UndoneEffect() string {
 	applied, edited, upgraded := factsByObject(r.Applied), factsByObject(r.Edited), factsByObject(r.Upgraded)
 
-	for _, obj := range r.Edited {
+	// Workloads come late in the order of installation, and tell the user more than their ConfigMaps do.
+	for _, obj := range slices.Backward(r.Edited) {
 		name := kindAndName(obj)
 		existsOnlyUntilUpgrade := edited[name] != nil && applied[name] == nil && upgraded[name] == nil
 		if existsOnlyUntilUpgrade && r.addsComponent(obj.GetKind()) {
