@@ -85,12 +85,11 @@ var _ = Describe("A GitLabCore that moves off a bundled server with the annotati
 		upgrade := func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.0.2" }
 		Expect(gitlab.findingsOfEdit(ctx, upgrade)).NotTo(ContainElement(HaveField("Severity", "error")))
 		gitlab.edit(ctx, upgrade)
-		gitlab.retryPreflight(ctx)
 		Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("10.0.2"))
 		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
 	})
 
-	It("is admitted with a warning if the upgrade was requested before", func(ctx context.Context) {
+	It("moves first, and then upgrades, if the upgrade was requested before", func(ctx context.Context) {
 		By("requesting chart 10, which does not render without an object storage")
 		gitlab := runningOnChart9(ctx, func(core *v2alpha1.GitLabCore) {
 			useBundledDatabase(core)
@@ -122,6 +121,15 @@ var _ = Describe("A GitLabCore that moves off a bundled server with the annotati
 			core.Spec.Version.Version = "10.1.2"
 		})
 		Expect(findings).To(ContainElement(serverRemoved("error")))
+
+		By("moving with the running chart before the upgrade begins")
+		gitlab.edit(ctx, acceptedMove)
+		Expect(gitlab.reconcile(ctx).Status.LastAttemptedVersion).To(Equal("9.11.4"))
+		gitlab.finishJobsAndRollouts(ctx)
+		gitlab.expectPresent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
+
+		Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("10.0.2"))
+		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
 	})
 })
 
