@@ -5,6 +5,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
 func TestUpgradeIsRefusedIfItRemovesTheLastRoute(t *testing.T) {
@@ -145,7 +146,7 @@ func TestTheReconcilerDoesNotFollowAVersionThatLosesTheRoute(t *testing.T) {
 				// The reconciler has no old object, and asks with the inputs of its plan.
 				review := reviewRequest(t, reviewer, admit.Request{Inputs: &inputs})
 
-				outcome := review.Outcome(true)
+				outcome := review.Decide(t.Context(), admit.Terms{Last: build.Unrecorded{}, HasRun: true}).Outcome
 				if got := outcome.Stops(); got != tt.wantStop {
 					t.Errorf("Stops() = %t, want %t; outcome: %v", got, tt.wantStop, outcome)
 				}

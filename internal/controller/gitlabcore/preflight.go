@@ -100,11 +100,8 @@ func (ob observer) tryPlan(ctx context.Context, inst instance, in plan.Inputs, p
 	if !inst.Core.Status.Upgrading() { // No policy stops an upgrade under way.
 		stops = inst.CheckPolicies(review.Plan, part)
 	}
-	o := review.Outcome(true, stops...)
-	if !o.Stops() {
-		o = review.Hold(ctx, baseline)
-	}
-	switch o := o.(type) {
+	decided := review.Decide(ctx, admit.Terms{Last: baseline, HasRun: true, AlwaysBlocking: stops})
+	switch o := decided.Outcome.(type) {
 	case outcome.Wait:
 		return &review, notChecked(in.Target, o.Message)
 	case outcome.Refuse:

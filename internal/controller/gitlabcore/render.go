@@ -69,19 +69,16 @@ func (r *Reconciler) prepare(ctx context.Context, inst instance, req deployReque
 		return deployed.endAt(decision.Planning.End(dataOutcome)), rendered{}
 	}
 
-	blockingCodes := inst.CheckPolicies(review.Plan, req.target.Part)
-	reviewOutcome := review.Outcome(inst.Ran(), blockingCodes...)
-
 	deployed.result.Check = release.NewCheck(inst.Instance, release.CheckRequest{
 		Target:   req.target,
 		Plan:     review.Plan,
 		Verdict:  review.Verdict,
 		Checked:  review.Checked(),
 		Accepted: review.Accepted,
-		Outcome:  reviewOutcome,
+		Outcome:  review.outcome,
 	})
-	if reviewOutcome.Stops() {
-		return deployed.endAt(decision.Planning.End(reviewOutcome)), rendered{}
+	if review.outcome.Stops() {
+		return deployed.endAt(decision.Planning.End(review.outcome)), rendered{}
 	}
 
 	rendering, checkpoint, ending := r.Engine.Prepare(ctx, inst.Instance, review.Plan)
@@ -98,34 +95,50 @@ func (r *Reconciler) recheckClaims(ctx context.Context, deployed deployment, man
 	return deployed.endAt(ending)
 }
 
+// decidedReview is the review of a plan that is no blocked change.
+type decidedReview struct {
+	admit.Review
+	// outcome stops the reconcile if the plan cannot be applied. The status still gets the review's warnings.
+	outcome outcome.Outcome
+}
+
 // review renders the chart and blocks a change that the webhook would have refused. The webhook does not
 // see every change, such as an edit of a ConfigMap in valuesFrom.
-func (ob observer) review(ctx context.Context, inst instance, req deployRequest) (admit.Review, deployment) {
+func (ob observer) review(ctx context.Context, inst instance, req deployRequest) (decidedReview, deployment) {
 	deployed := deployment{inst: inst}
 	if missing := missingInput(inst, req); missing.Stops() {
-		return admit.Review{}, deployed.endAt(decision.Planning.End(missing))
+		return decidedReview{}, deployed.endAt(decision.Planning.End(missing))
 	}
 
 	baseline := ob.Baseline(inst.Instance, ob.reviewer.Facts)
 	review, err := ob.reviewer.Review(ctx, admit.Request{Inputs: &req.target.Inputs, Baseline: baseline})
 	if err != nil {
-		return review, deployed.endAt(decision.Planning.Fail(v2alpha1.ReasonRenderFailed, err))
+		return decidedReview{}, deployed.endAt(decision.Planning.Fail(v2alpha1.ReasonRenderFailed, err))
 	}
 	if valuesNeedNewChart(inst, req, review) {
-		return review, deployed.endAt(decision.Planning.End(req.upgradeable))
+		return decidedReview{}, deployed.endAt(decision.Planning.End(req.upgradeable))
 	}
 
-	verdict := review.Hold(ctx, baseline)
-	refusal, refused := verdict.(outcome.Refuse)
+	decided := review.Decide(ctx, admit.Terms{
+		Last:           baseline,
+		HasRun:         inst.Ran(),
+		AlwaysBlocking: inst.CheckPolicies(review.Plan, req.target.Part),
+	})
+	if !decided.KeepsRunningRelease {
+		passed := decision.Gathering.End(outcome.Continue{})
+		return decidedReview{Review: review, outcome: decided.Outcome}, deployed.endAt(passed)
+	}
+
+	refusal, refused := decided.Outcome.(outcome.Refuse)
 	if !refused {
-		// Either the change may proceed, or a read has failed, which says nothing about the spec.
-		return review, deployed.endAt(decision.Gathering.End(verdict))
+		// A read has failed, which says nothing about the spec.
+		return decidedReview{}, deployed.endAt(decision.Gathering.End(decided.Outcome))
 	}
 
 	if refusal.Reason == v2alpha1.ReasonDowngradeRefused || refusal.Reason == v2alpha1.ReasonUpgradePathBroken {
 		deployed.refusedVersion = refusal
 	}
-	return review, deployed.endAt(decision.Planning.End(refusal))
+	return decidedReview{}, deployed.endAt(decision.Planning.End(refusal))
 }
 
 // valuesNeedNewChart reports whether the user has raised the GitLab version in the values together with

@@ -136,20 +136,24 @@ func Review(
 	if err != nil {
 		return review, release.Result{Ending: decision.Planning.Fail(v2alpha1.ReasonRenderFailed, err)}
 	}
-	if blocked := review.Hold(ctx, baseline); blocked.Stops() {
-		return review, release.Result{Ending: decision.Planning.End(blocked)}
+
+	decided := review.Decide(ctx, admit.Terms{
+		Last:           baseline,
+		HasRun:         inst.Ran(),
+		AlwaysBlocking: append(inst.CheckPolicies(review.Plan, ""), alwaysBlocking...),
+	})
+	result := release.Result{Ending: decision.Planning.End(decided.Outcome)}
+	if decided.KeepsRunningRelease {
+		return review, result
 	}
 
-	blockingCodes := append(inst.CheckPolicies(review.Plan, ""), alwaysBlocking...)
-	reviewOutcome := review.Outcome(inst.Ran(), blockingCodes...)
-	check := release.NewCheck(inst, release.CheckRequest{
+	result.Check = release.NewCheck(inst, release.CheckRequest{
 		Target:  observed.Target,
 		Plan:    review.Plan,
 		Verdict: review.Verdict,
-		Outcome: reviewOutcome,
+		Outcome: decided.Outcome,
 	})
-
-	return review, release.Result{Ending: decision.Planning.End(reviewOutcome), Check: check}
+	return review, result
 }
 
 // Deploy runs the hooks, records the attempt and applies a rendering, until one of these steps has to

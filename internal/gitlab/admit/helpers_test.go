@@ -18,6 +18,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
@@ -116,4 +117,16 @@ func withValue(t *testing.T, resource *unstructured.Unstructured, path []string,
 	}
 
 	return edited
+}
+
+// outcomeIfRunning returns the reconciler's decision about a release that runs, and has no record of its last apply.
+func outcomeIfRunning(t *testing.T, review admit.Review) outcome.Outcome {
+	t.Helper()
+	return review.Decide(t.Context(), admit.Terms{Last: build.Unrecorded{}, HasRun: true}).Outcome
+}
+
+// outcomeIfNew returns the reconciler's decision about a release that has never run.
+func outcomeIfNew(t *testing.T, review admit.Review) outcome.Outcome {
+	t.Helper()
+	return review.Decide(t.Context(), admit.Terms{Last: build.Unrecorded{}}).Outcome
 }

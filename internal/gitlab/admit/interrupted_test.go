@@ -48,10 +48,10 @@ func TestUpdateIsNeitherAdmittedNorRefusedIfARenderIsInterrupted(t *testing.T) {
 		t.Run(fmt.Sprintf("the reconciler waits if render %d is interrupted", call), func(t *testing.T) {
 			renderer.interruptCall(call)
 
-			got := mustReview(t, reviewer, admit.Request{New: updated, Old: stored}).Outcome(true)
+			got := outcomeIfRunning(t, mustReview(t, reviewer, admit.Request{New: updated, Old: stored}))
 
 			if wait, ok := got.(outcome.Wait); !ok || wait.Reason != v2alpha1.ReasonRenderPending {
-				t.Errorf("Outcome() = %#v, want a Wait with the reason RenderPending", got)
+				t.Errorf("outcome = %#v, want a Wait with the reason RenderPending", got)
 			}
 		})
 	}

@@ -47,10 +47,10 @@ func TestReviewOfEachKindRefusesObjectsThatKubernetesWouldRefuse(t *testing.T) {
 			t.Log("An invalid value is refused, but does not stop the reconciler of a running instance.")
 			review := mustReview(t, reviewer, admit.Request{New: invalid})
 			requireErrors(t, review, "ObjectInvalid spec.chart.values.store.pull")
-			if got := review.Outcome(true); got != (outcome.Continue{}) {
+			if got := outcomeIfRunning(t, review); got != (outcome.Continue{}) {
 				t.Errorf("outcome for a running instance = %#v, want Continue", got)
 			}
-			if got := review.Outcome(false); got == (outcome.Continue{}) {
+			if got := outcomeIfNew(t, review); got == (outcome.Continue{}) {
 				t.Errorf("outcome for a new instance = %#v, want a stop", got)
 			}
 

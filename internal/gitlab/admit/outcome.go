@@ -1,11 +1,9 @@
 package admit
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
@@ -28,71 +26,88 @@ func (r *Reviewer) Transition(resource plan.Resource, target string) outcome.Out
 	return outcome.Continue{}
 }
 
-// Explain turns a verdict that refuses into the reason and message of a condition. Faults that Helm would find too make
-// a failed render, and those of an Orbit's options have reasons of their own; any other means that a webhook was away
-// when the object was written.
-func Explain(v finding.Verdict) (outcome.Reason, string) {
-	codes := make([]finding.Code, 0, len(v.Faults))
-	findings := make([]string, 0, len(v.Faults))
-	for _, f := range finding.StandInOnce(v.Errors()) {
-		codes = append(codes, f.Code)
-		text := f.Text()
-		if f.Field != "" {
-			text = f.Field + ": " + f.Text()
-		}
-		findings = append(findings, text)
-	}
-	return reason(codes), condition.Join(findings)
-}
-
-// reason names a set of faults: by the one cause they share, else by what they have in common.
-func reason(codes []finding.Code) outcome.Reason {
-	own := map[finding.Code]outcome.Reason{
-		finding.OptionRefused:      v2alpha1.ReasonValueRefused,
-		finding.NoIndexerPool:      v2alpha1.ReasonNoIndexerPool,
-		finding.DuplicateObject:    v2alpha1.ReasonDuplicateObject,
-		finding.OwnerConflict:      v2alpha1.ReasonHelmReleaseExists,
-		finding.SchemaViolation:    v2alpha1.ReasonRenderFailed,
-		finding.ValuesTypeMismatch: v2alpha1.ReasonRenderFailed,
-		finding.RenderFailed:       v2alpha1.ReasonRenderFailed,
-		finding.RenderLimit:        v2alpha1.ReasonRenderFailed,
-		finding.ObjectInvalid:      v2alpha1.ReasonRenderFailed,
-		finding.APINotServed:       v2alpha1.ReasonRenderFailed,
-		finding.ChartFault:         v2alpha1.ReasonRenderFailed,
-	}
-	out := outcome.Reason(v2alpha1.ReasonRenderFailed)
-	for i, code := range codes {
-		why, known := own[code]
-		if !known {
-			return v2alpha1.ReasonAdmissionRefused
-		}
-		if i == 0 || out == v2alpha1.ReasonRenderFailed {
-			out = why
-		}
-	}
-	return out
-}
-
-// Outcome says whether a reviewed plan that is not held may be performed. An object that once ran is stopped only by what Helm would
-// refuse too: a rule that got stricter with a new Operator must not stop a production instance. Never lists the codes
-// that stop it nevertheless, as an upgrade that loses a route does.
-func (r Review) Outcome(ran bool, never ...finding.Code) outcome.Outcome {
-	r.Verdict.Faults = slices.DeleteFunc(slices.Clone(r.Verdict.Faults), func(f finding.Fault) bool {
-		return slices.ContainsFunc(r.errors[byAPIServer], f.Equal)
-	})
-	forbidden := slices.ContainsFunc(r.Verdict.Errors(), func(f finding.Fault) bool {
-		return f.Code == finding.RouteRemoved || slices.Contains(never, f.Code)
-	})
-	errorsTolerated := !forbidden && (ran || !r.Verdict.Refused())
-	if r.Plan.Rendered != nil && errorsTolerated {
+// Refusal turns findings into the outcome of a reconcile: Refuse if any is an error, and Continue otherwise.
+// Like the webhook's response, the message ends each error with its code, such as "[DataLoss]".
+func Refusal(faults []finding.Fault) outcome.Outcome {
+	errorFaults := capped(finding.Verdict{Faults: faults}).Errors()
+	if len(errorFaults) == 0 {
 		return outcome.Continue{}
 	}
 
-	lacksOnlyRender := errorsTolerated && chartcheck.IsSkipped(r.Plan.RenderErr)
-	if err := r.Plan.RenderErr; lacksOnlyRender || (err != nil && !r.Verdict.Refused()) {
-		// A render that could not be made for want of time is tried again; everything else is the input's.
-		return plan.RenderOutcome(fmt.Errorf("render chart %s: %w", r.Plan.Target, err))
+	for i, fault := range errorFaults {
+		errorFaults[i] = fault.WithText(fault.Explanation().Text() + " [" + string(fault.Code) + "]")
 	}
-	why, message := Explain(r.Verdict)
-	return outcome.Refuse{Reason: why, Message: message, Codes: finding.JoinCodes(r.Verdict.Errors())}
+	return refuse(errorFaults)
+}
+
+// refuse returns the outcome that lists some errors.
+func refuse(errorFaults []finding.Fault) outcome.Refuse {
+	var texts []string
+	for _, fault := range finding.StandInOnce(errorFaults) {
+		text := fault.Text()
+		if fault.Field != "" {
+			text = fault.Field + ": " + text
+		}
+		texts = append(texts, text)
+	}
+
+	return outcome.Refuse{
+		Reason:  reasonFor(errorFaults),
+		Message: condition.Join(texts),
+		Codes:   finding.JoinCodes(errorFaults),
+	}
+}
+
+// reasonFor returns the condition reason of the most important error.
+func reasonFor(errorFaults []finding.Fault) outcome.Reason {
+	table := reasonsByImportance()
+	rowOf := func(code finding.Code) int {
+		return slices.IndexFunc(table, func(row codeReason) bool { return row.code == code })
+	}
+
+	mostImportant := len(table) - 1
+	for _, fault := range errorFaults {
+		row := rowOf(fault.Code)
+		if row < 0 {
+			row = rowOf(anyOtherCode)
+		}
+		mostImportant = min(mostImportant, row)
+	}
+	return table[mostImportant].reason
+}
+
+// codeReason is the condition reason for the errors with a code.
+type codeReason struct {
+	code   finding.Code
+	reason outcome.Reason
+}
+
+// anyOtherCode stands for the codes that have no row in reasonsByImportance.
+const anyOtherCode finding.Code = ""
+
+// reasonsByImportance starts with the dangers to a running release, and ends with the errors that Helm would find too.
+func reasonsByImportance() []codeReason {
+	return []codeReason{
+		{code: finding.OwnerConflict, reason: v2alpha1.ReasonHelmReleaseExists},
+		{code: finding.VersionDowngrade, reason: v2alpha1.ReasonDowngradeRefused},
+		{code: finding.UpgradePathBroken, reason: v2alpha1.ReasonUpgradePathBroken},
+		{code: finding.DataDetached, reason: v2alpha1.ReasonDataDetached},
+		{code: finding.ServerRemoved, reason: v2alpha1.ReasonDataDetached},
+		{code: finding.DataLoss, reason: v2alpha1.ReasonDataLoss},
+		{code: finding.UpdateRefused, reason: v2alpha1.ReasonUpdateRefused},
+
+		{code: anyOtherCode, reason: v2alpha1.ReasonAdmissionRefused},
+
+		{code: finding.OptionRefused, reason: v2alpha1.ReasonValueRefused},
+		{code: finding.NoIndexerPool, reason: v2alpha1.ReasonNoIndexerPool},
+		{code: finding.DuplicateObject, reason: v2alpha1.ReasonDuplicateObject},
+
+		{code: finding.SchemaViolation, reason: v2alpha1.ReasonRenderFailed},
+		{code: finding.ValuesTypeMismatch, reason: v2alpha1.ReasonRenderFailed},
+		{code: finding.RenderFailed, reason: v2alpha1.ReasonRenderFailed},
+		{code: finding.RenderLimit, reason: v2alpha1.ReasonRenderFailed},
+		{code: finding.ObjectInvalid, reason: v2alpha1.ReasonRenderFailed},
+		{code: finding.APINotServed, reason: v2alpha1.ReasonRenderFailed},
+		{code: finding.ChartFault, reason: v2alpha1.ReasonRenderFailed},
+	}
 }

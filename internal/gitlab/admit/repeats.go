@@ -121,3 +121,7 @@ func fieldAndParents(field string) iter.Seq[string] {
 		}
 	}
 }
+
+func hasCode(faults []finding.Fault, code finding.Code) bool {
+	return slices.ContainsFunc(faults, func(fault finding.Fault) bool { return fault.Code == code })
+}

@@ -71,10 +71,10 @@ func TestRegistryKeyInTheWrongFormatStopsTheReconcilerOnlyForANewInstance(t *tes
 
 	review := mustReview(t, reviewer, admit.Request{Inputs: &inputs})
 
-	if got := review.Outcome(true); got.Stops() {
+	if got := outcomeIfRunning(t, review); got.Stops() {
 		t.Errorf("outcome for an instance that ran = %#v, want it to continue", got)
 	}
-	if got := review.Outcome(false); !got.Stops() {
+	if got := outcomeIfNew(t, review); !got.Stops() {
 		t.Errorf("outcome for a new instance = %#v, want it to stop", got)
 	}
 	if renders != 1 {

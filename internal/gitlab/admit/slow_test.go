@@ -171,10 +171,7 @@ func reconcileOutcome(
 		t.Fatalf("Review() error = %v", err)
 	}
 
-	if held := review.Hold(ctx, lastApply); held.Stops() {
-		return held
-	}
-	return review.Outcome(true)
+	return review.Decide(ctx, admit.Terms{Last: lastApply, HasRun: true}).Outcome
 }
 
 // delayEachRender runs a subtest for each way of being slow, and each render that the renderer has just counted.

@@ -83,3 +83,11 @@ func Catalogue(tb testing.TB, folder fs.FS) *chart.Catalogue {
 	}
 	return catalogue
 }
+
+// Unrecorded is the admit.LastCheck of a release that has no record of its last apply.
+type Unrecorded struct{}
+
+// Tolerance implements admit.LastCheck.
+func (Unrecorded) Tolerance(context.Context, *plan.Plan) (plan.Tolerance, error) {
+	return plan.Tolerance{}, nil
+}
