@@ -69,10 +69,10 @@ const (
 )
 
 // StopsRender reports whether the faults include an error that makes rendering the chart pointless.
-// An invalid setting or Secret is not such an error: the chart still renders, and the operator must keep
-// correcting drift in an instance that already runs with it.
+// An invalid setting or Secret, or a preventive error, is not such an error: the chart still renders, and the
+// operator must keep correcting drift in an instance that already runs with it.
 func StopsRender(faults []Fault) bool {
 	return slices.ContainsFunc(faults, func(f Fault) bool {
-		return f.Severity == Error && f.Code != SettingInvalid && f.Code != SecretFormat
+		return f.Severity == Error && !f.Preventive && f.Code != SettingInvalid && f.Code != SecretFormat
 	})
 }

@@ -100,7 +100,7 @@ var positionOrVersion = regexp.MustCompile(`\[\d+\]|(?:line |:)\d+|\d+\.\d+\.\d+
 // identity returns a text that stays the same for a finding across revisions.
 func (f Fault) identity() string {
 	field := cmp.Or(f.Source.Path, f.Field)
-	if f.Code == ObjectInvalid {
+	if f.Code == ObjectInvalid || f.Preventive {
 		// Value already identifies the finding, and the chart value that it is traced to can change.
 		field = ""
 	}

@@ -80,6 +80,10 @@ type Fault struct {
 	Reason metav1.StatusReason
 	// Transition marks a fault in an update rather than in the resulting object. Ratchet never lowers it.
 	Transition bool
+	// Preventive marks an error about a state in which a release runs, but would probably lose data or leak a
+	// credential. It refuses only the edit that introduces the state. Set it with AsPreventive.
+	// Stored digests of faults predate it, so JSON omits the zero value.
+	Preventive bool `json:",omitempty"`
 	// Lowered is the reason why Lower turned an error into a warning. Use WarningReason to print it.
 	Lowered string
 	// Minor marks a warning that is true, but whose correction would change little or is up to a chart's publisher.
@@ -123,6 +127,18 @@ func (f Fault) At(origin values.Origin) Fault {
 	f.Field = origin.Field
 	f.Source = origin.In
 	return f
+}
+
+// AsPreventive returns the finding as a Preventive error. Its Value alone must tell it from others with its code.
+func (f Fault) AsPreventive() Fault {
+	f.Severity = Error
+	f.Preventive = true
+	return f
+}
+
+// IsPreventiveError reports whether the finding is a Preventive error that has not been lowered.
+func (f Fault) IsPreventiveError() bool {
+	return f.Preventive && f.Severity == Error
 }
 
 // NeedsMoreValues reports whether values that are not known yet could resolve the finding by adding a key.

@@ -44,7 +44,7 @@ func Codes() []finding.Code {
 }
 
 // ErrorCode is the only code whose errors can be accepted. It predicts the behaviour of GitLab, which can change.
-// Other errors are facts.
+// Other errors are facts, unless they are preventive.
 const ErrorCode = finding.SettingInvalid
 
 // intendedCode returns the acceptable code of which a code is a misspelling, or "".
@@ -66,7 +66,12 @@ func isAcceptable(fault finding.Fault) bool {
 }
 
 // isError also counts an error that was lowered to a warning, for example because the stored resource has it too.
+// A preventive error does not count: it predicts a risk, which the user may take like that of a warning.
 func isError(fault finding.Fault) bool {
+	if fault.Preventive {
+		return false
+	}
+
 	// A permission that only a newer Harbor has is lowered from the start, and no edit could clear its warning.
 	isLoweredError := fault.Lowered != "" && fault.Code != finding.PermissionUnknown
 	return fault.Severity == finding.Error || isLoweredError

@@ -77,7 +77,7 @@ func checks() []check {
 		{name: "hand-over", run: checkHandOver, needs: composed, holds: always},
 		{name: renderCheck, run: checkRender, needs: rendered, ratchets: true},
 		{name: "declared secrets", run: checkDeclaredSecrets, needs: rendered, ratchets: true, holds: byAPIServer},
-		{name: "surroundings", run: checkSurroundings, needs: rendered},
+		{name: "surroundings", run: checkSurroundings, needs: rendered, ratchets: true},
 		{name: "policies", run: checkPolicies, needs: rendered, ratchets: true, holds: byPolicyStatus},
 		{name: "hazards", run: checkHazards, needs: rendered, holds: always},
 		{name: changeCheck, run: checkChange, needs: rendered, holds: always},
@@ -159,9 +159,9 @@ func (s *subject) runCheck(ctx context.Context, check check) ([]finding.Fault, e
 	}
 
 	if check.ratchets && finding.Refused(faults) {
-		return s.ratchet(ctx, check, faults), nil
+		faults = s.ratchet(ctx, check, faults)
 	}
-	return faults, nil
+	return s.spareRunningRelease(ctx, check, faults)
 }
 
 // ratchet runs the check on the stored resource too, and lowers the errors that both have to warnings.

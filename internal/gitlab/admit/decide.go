@@ -126,5 +126,5 @@ func (r Review) refusal(blocking []finding.Fault) outcome.Outcome {
 // Decide uses the record at the next change to tell new errors from tolerated errors.
 func (r Review) Checked() plan.Checked {
 	tolerated := slices.Concat(r.errors[unlessTolerated], r.errors[whenNew])
-	return r.Plan.Checked(tolerated)
+	return r.Plan.Checked(tolerated, r.Verdict.Warnings())
 }

@@ -69,6 +69,9 @@ type subject struct {
 
 	// The cached result of runningPlan.
 	running *plan.Plan
+
+	// The cached result of withRunningChart.
+	onRunningChart *subject
 }
 
 // subjectOf decodes a request into a new subject.

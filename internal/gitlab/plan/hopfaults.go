@@ -51,11 +51,16 @@ func shareOf(ctx context.Context) (context.Context, context.CancelFunc) {
 
 // unsaid returns the errors at fields that nothing was told of yet, and adds these.
 func unsaid(told map[string]bool, faults []finding.Fault) []finding.Fault {
-	errors := slices.DeleteFunc(finding.Verdict{Faults: faults}.Errors(), func(f finding.Fault) bool { return told[f.Field] })
+	errors := slices.DeleteFunc(stoppingErrors(faults), func(f finding.Fault) bool { return told[f.Field] })
 	for _, f := range errors {
 		told[f.Field] = true
 	}
 	return errors
+}
+
+// stoppingErrors returns the errors with which an upgrade cannot pass through a chart. It can with a preventive error.
+func stoppingErrors(faults []finding.Fault) []finding.Fault {
+	return slices.DeleteFunc(finding.Verdict{Faults: faults}.Errors(), finding.Fault.IsPreventiveError)
 }
 
 // passing says why a chart matters that is not the target, and what to do about a value that the target accepts.

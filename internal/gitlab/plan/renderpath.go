@@ -85,8 +85,7 @@ func (p *Plan) renderStep(
 		return nil, false
 	}
 
-	verdict := finding.Verdict{Faults: slices.Concat(stepPlan.Faults, checkUpgrade(&stepPlan))}
-	stepErrors = verdict.Errors()
+	stepErrors = stoppingErrors(slices.Concat(stepPlan.Faults, checkUpgrade(&stepPlan)))
 	return stepErrors, stepPlan.Rendered != nil || len(stepErrors) > 0
 }
 

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -16,11 +18,25 @@ type Checked struct {
 	Errors []string `json:"errors,omitempty"`
 	// Warnings holds the codes in the ConfigWarning condition. It is nil if an older operator wrote the record.
 	Warnings []finding.Code `json:"warnings,omitzero"`
+	// Warned identifies each warning as if it were a preventive error, which a newer operator can make of it.
+	// It is nil if an older operator wrote the record.
+	Warned []string `json:"warned,omitzero"`
 }
 
-// Checked returns the record to store when the plan is applied despite the given errors.
-func (p *Plan) Checked(tolerated []finding.Fault) Checked {
-	return Checked{Inputs: p.checkedInputsDigest(), Errors: finding.Identities(tolerated)}
+// Checked returns the record to store when the plan is applied despite the given errors and warnings.
+func (p *Plan) Checked(tolerated, warnings []finding.Fault) Checked {
+	var raised []finding.Fault
+	for _, warning := range warnings {
+		if !warning.Transition {
+			raised = append(raised, warning.AsPreventive())
+		}
+	}
+
+	return Checked{
+		Inputs: p.checkedInputsDigest(),
+		Errors: finding.Identities(tolerated),
+		Warned: finding.Identities(raised),
+	}
 }
 
 func (p *Plan) checkedInputsDigest() string {
@@ -35,14 +51,20 @@ type Tolerance struct {
 	Known bool
 	// Errors holds the identities of the errors in that record.
 	Errors []string
+	// Warned holds the identities of the preventive errors that were warnings in that record.
+	Warned []string
+	// LacksWarned is true if the record is too old to identify its warnings. Any preventive error may have been one.
+	LacksWarned bool
 }
 
 // Tolerance returns the Tolerance that the record grants to the next plan.
 func (c Checked) Tolerance(next *Plan) Tolerance {
 	return Tolerance{
-		Unchanged: c.Inputs == next.checkedInputsDigest(),
-		Known:     true,
-		Errors:    c.Errors,
+		Unchanged:   c.Inputs == next.checkedInputsDigest(),
+		Known:       true,
+		Errors:      c.Errors,
+		Warned:      c.Warned,
+		LacksWarned: c.Warned == nil,
 	}
 }
 
@@ -54,13 +76,14 @@ func (t Tolerance) NewErrors(faults []finding.Fault) []finding.Fault {
 	}
 
 	toleratedCount := map[string]int{}
-	for _, identity := range t.Errors {
+	for _, identity := range slices.Concat(t.Errors, t.Warned) {
 		toleratedCount[identity]++
 	}
 
 	var newErrors []finding.Fault
 	for i, identity := range finding.Identities(faults) {
-		if toleratedCount[identity] > 0 {
+		mayHaveBeenWarning := faults[i].Preventive && t.LacksWarned
+		if toleratedCount[identity] > 0 || mayHaveBeenWarning {
 			toleratedCount[identity]--
 			continue
 		}
