@@ -14,7 +14,7 @@ import (
 // cluster, because a route, a listener or a certificate is missing. Each finding's Value identifies the problem, so
 // that a caller can tell which findings the previous revision had too.
 func checkAddresses(r *review) []finding.Fault {
-	if r.hasUnknownSwitch([]string{"global.gatewayApi.enabled", "global.gatewayApi.installEnvoy"}) {
+	if r.hasUnknownSwitch(gatewaySwitches()) {
 		return nil // A Gateway can route every address, and decides which certificates and policies are needed.
 	}
 

@@ -6,10 +6,11 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// checkBackupDatabases warns if a backup has no login for the database of the registry or of OpenBao, which it then
+// checkBackupDatabases refuses a backup that has no login for the database of the registry or of OpenBao, which it then
 // skips without failing. It covers the operator's backup before an upgrade and the chart's scheduled backup.
 func checkBackupDatabases(r *review) []finding.Fault {
 	switches := map[string][]string{
@@ -29,16 +30,27 @@ func checkBackupDatabases(r *review) []finding.Fault {
 		}
 
 		message := "the backup leaves out the " + component + " database"
-		faults = append(faults, r.warn(warning{
+		fault := r.warn(warning{
 			code:    finding.BackupIncomplete,
 			id:      message,
 			origin:  origin,
 			message: message,
 			remedy: "under gitlab.toolbox.backups." + component + ".database, set backupUser and restoreUser, " +
 				"and set password.secret to a Secret with the keys backupPassword and restorePassword",
-		}))
+			fixes: []finding.Fix{skipInBackupFix(r, component)},
+		})
+		faults = append(faults, fault.AsPreventive())
 	}
 	return faults
+}
+
+// skipInBackupFix tells the user how to leave a component out of all backups.
+func skipInBackupFix(r *review, component string) finding.Fix {
+	arguments := settings.ScheduledBackupArguments
+	if !hasScheduledDatabaseBackup(r) {
+		arguments = r.Fields.BackupArgs
+	}
+	return finding.Fix{When: "if you back it up in another way", Do: "add --skip " + component + " to " + arguments}
 }
 
 // findBackupOf returns the setting that asks for a backup which should include a component's database.

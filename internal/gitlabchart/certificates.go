@@ -19,8 +19,7 @@ const (
 // checkCertificates warns about TLS certificates that clients will not accept: ones that nothing issues, the chart's
 // self-signed fallback, and ones that several Ingresses compete for. Each cause is reported once.
 func checkCertificates(r *review) []finding.Fault {
-	https, _ := r.Settings.Written("global.hosts.https")
-	if https == false || r.hasUnknownSwitch(certificateSwitches()) {
+	if !needsCertificates(r) {
 		return nil
 	}
 
@@ -45,6 +44,12 @@ func checkCertificates(r *review) []finding.Fault {
 	return faults
 }
 
+// needsCertificates reports whether GitLab is served with TLS, and the switches that decide who issues it are known.
+func needsCertificates(r *review) bool {
+	https, _ := r.Settings.Written("global.hosts.https")
+	return https != false && !r.hasUnknownSwitch(certificateSwitches())
+}
+
 // certificateRef is a reference to a Secret with which the release terminates TLS.
 type certificateRef struct {
 	// owner is the Ingress or Gateway that has the reference.
@@ -64,12 +69,18 @@ func (c certificateRef) isSelfSigned() bool {
 	return strings.HasSuffix(c.secretName, "-wildcard-tls")
 }
 
-// findCertificates returns the certificates of the rendered Ingresses and Gateways, up to maxSecretLookups.
+// findCertificates returns the certificates of the rendered Gateways, and of the Ingresses that a controller serves.
 func findCertificates(r *review) []certificateRef {
+	isUnserved := func(obj *unstructured.Unstructured) bool { return isUnservedIngress(r, obj) }
+	return certificatesOf(slices.DeleteFunc(slices.Clone(r.Rendered.Objects), isUnserved))
+}
+
+// certificatesOf returns the certificates of the Ingresses and Gateways among some objects, up to maxSecretLookups.
+func certificatesOf(objects []*unstructured.Unstructured) []certificateRef {
 	var certs []certificateRef
-	for _, obj := range r.Rendered.Objects {
+	for _, obj := range objects {
 		switch {
-		case obj.GetKind() == "Ingress" && !isUnservedIngress(r, obj):
+		case obj.GetKind() == "Ingress":
 			certs = append(certs, ingressCertificates(obj)...)
 		case isGateway(obj):
 			certs = append(certs, gatewayCertificates(obj)...)

@@ -27,7 +27,7 @@ const (
 	// OfAddresses checks that GitLab's public addresses work. It reads the same input as OfSurroundings, but is a
 	// separate stage because a release that already runs despite these findings may have routes that no check sees.
 	OfAddresses
-	// OfChange checks that a change takes no data, server or Gateway away. It reads the whole Input.
+	// OfChange checks that a change takes no data, server, route or certificate away. It reads the whole Input.
 	OfChange
 	// OfUpgrade compares the routes of a newer chart with the routes of the running chart.
 	OfUpgrade
@@ -79,6 +79,7 @@ func allChecks() []stagedCheck {
 		{stage: OfSurroundings, run: checkMountedSecrets, onlyIf: isFullyRendered},
 		{stage: OfSurroundings, run: checkBackupThroughPooler, onlyIf: isFullyRendered},
 		{stage: OfSurroundings, run: checkBackupDatabases, onlyIf: isFullyRendered},
+		{stage: OfSurroundings, run: checkAccessRules, onlyIf: isFullyRendered},
 		{stage: OfSurroundings, run: checkPinnedImages, onlyIf: isRendered},
 		{stage: OfSurroundings, run: checkMaintainedMinor},
 
@@ -87,6 +88,8 @@ func allChecks() []stagedCheck {
 		{stage: OfChange, run: checkDataLocations, onlyIf: isRendered},
 		{stage: OfChange, run: checkRemovedServers, onlyIf: isRenderedUpdate},
 		{stage: OfChange, run: checkPrunedGateways, onlyIf: isRenderedUpdate},
+		{stage: OfChange, run: checkDroppedWebRoute, onlyIf: isRenderedUpdate},
+		{stage: OfChange, run: checkLostCertificates, onlyIf: isRenderedUpdate},
 		{stage: OfChange, run: checkExternalGitaly},
 
 		{stage: OfUpgrade, run: checkLostRoutes, onlyIf: isRendered},

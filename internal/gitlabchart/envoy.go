@@ -20,40 +20,66 @@ const (
 )
 
 // checkEnvoyFeatures warns about chart values that have no effect because their Envoy Gateway policy is missing.
-// For example, a securityPolicySpec protects nothing unless the chart or the user creates a SecurityPolicy.
 func checkEnvoyFeatures(r *review) []finding.Fault {
-	gateways := parentGateways(r, r.Rendered.Objects)
-	if len(gateways) == 0 {
-		return nil
-	}
-	gateway := gateways[0]
-
 	var faults []finding.Fault
 	for _, feature := range envoyFeatures() {
-		if !feature.isRequested(r) || r.hasUnknownSwitch([]string{"global.gatewayApi.configureEnvoy"}) {
-			continue
+		if fault, isMissing := feature.checkPolicy(r); isMissing {
+			faults = append(faults, fault)
 		}
-		if feature.worksWithOtherControllers && !isServedByEnvoy(r, resolveGateway(r, gateway)) {
-			continue
-		}
-		if feature.hasPolicy(r, gateway) {
-			continue
-		}
-
-		remedy := "create that " + feature.policyKind + " yourself"
-		if canConfigureEnvoy(r, gateway) {
-			remedy = configureEnvoyRemedy(r)
-		}
-
-		faults = append(faults, r.warn(warning{
-			code:    finding.NotProvided,
-			id:      feature.valuePath,
-			origin:  r.originOf(feature.valuePath),
-			message: "the chart's " + feature.policyKind + " for this value is not rendered, so " + feature.consequence,
-			remedy:  remedy,
-		}))
 	}
 	return faults
+}
+
+// checkAccessRules refuses a securityPolicySpec that protects nothing, because neither the chart nor the user creates
+// a SecurityPolicy. A user with a policy that no check sees loses nothing by removing the value.
+func checkAccessRules(r *review) []finding.Fault {
+	accessRules := envoyFeature{
+		valuePath:   "gatewayApiResources.envoy.securityPolicySpec",
+		policyKind:  "SecurityPolicy",
+		consequence: "these rules protect nothing",
+	}
+
+	fault, isMissing := accessRules.checkPolicy(r)
+	if !isMissing || r.hasUnknownSwitch(gatewaySwitches()) || len(checkRenderedHostnameRoute(r)) > 0 {
+		return nil
+	}
+
+	fault = fault.AsPreventive().Advise("remove this value")
+	if _, isListed := r.Surroundings.List(r.Key.Namespace, accessRules.kind()); !isListed && r.Audience != FileOwner {
+		fault = fault.Lower(finding.Unless("the namespace has one, which could not be read"))
+	}
+	return []finding.Fault{fault}
+}
+
+// checkPolicy returns a warning if the user asks for the feature, and nothing provides its policy.
+func (f envoyFeature) checkPolicy(r *review) (fault finding.Fault, isMissing bool) {
+	if !f.isRequested(r) || r.hasUnknownSwitch([]string{"global.gatewayApi.configureEnvoy"}) {
+		return finding.Fault{}, false
+	}
+
+	gateways := parentGateways(r, r.Rendered.Objects)
+	if len(gateways) == 0 {
+		return finding.Fault{}, false
+	}
+
+	gateway := gateways[0]
+	needsPolicy := !f.worksWithOtherControllers || isServedByEnvoy(r, resolveGateway(r, gateway))
+	if !needsPolicy || f.hasPolicy(r, gateway) {
+		return finding.Fault{}, false
+	}
+
+	remedy := "create that " + f.policyKind + " yourself"
+	if canConfigureEnvoy(r, gateway) {
+		remedy = configureEnvoyRemedy(r)
+	}
+
+	return r.warn(warning{
+		code:    finding.NotProvided,
+		id:      f.valuePath,
+		origin:  r.originOf(f.valuePath),
+		message: "the chart's " + f.policyKind + " for this value is not rendered, so " + f.consequence,
+		remedy:  remedy,
+	}), true
 }
 
 // envoyFeature is a feature that the chart implements with a policy of Envoy Gateway.
@@ -71,11 +97,6 @@ type envoyFeature struct {
 
 func envoyFeatures() []envoyFeature {
 	return []envoyFeature{
-		{
-			valuePath:   "gatewayApiResources.envoy.securityPolicySpec",
-			policyKind:  "SecurityPolicy",
-			consequence: "these rules protect nothing",
-		},
 		{
 			valuePath:   "gatewayApiResources.envoy.clientTrafficPolicySpec",
 			policyKind:  "ClientTrafficPolicy",
@@ -105,6 +126,10 @@ func envoyFeatures() []envoyFeature {
 	}
 }
 
+func (f envoyFeature) kind() schema.GroupKind {
+	return schema.GroupKind{Group: groupEnvoy, Kind: f.policyKind}
+}
+
 // isRequested reports whether the user has set the feature's value to something other than false or an empty map.
 func (f envoyFeature) isRequested(r *review) bool {
 	if !r.isSetByUser(f.valuePath) {
@@ -126,10 +151,9 @@ func (f envoyFeature) hasPolicy(r *review, gateway gatewayRef) bool {
 		namespace = gateway.namespace
 	}
 
-	kind := schema.GroupKind{Group: groupEnvoy, Kind: f.policyKind}
-	userPolicies, _ := r.Surroundings.List(namespace, kind)
+	userPolicies, _ := r.Surroundings.List(namespace, f.kind())
 	for _, obj := range slices.Concat(userPolicies, r.Rendered.Objects) {
-		if obj.GroupVersionKind().GroupKind() != kind {
+		if obj.GroupVersionKind().GroupKind() != f.kind() {
 			continue
 		}
 		if f.policyField == nil || values.At(obj.Object["spec"], f.policyField...) != nil {

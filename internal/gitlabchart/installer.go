@@ -34,6 +34,8 @@ type Installer struct {
 	FollowsPatches bool
 	// UpgradeGates are the fields that ask for a backup, a window or an approval before each upgrade.
 	UpgradeGates []string
+	// PatchGates are the UpgradeGates that a pinned patch must not skip. It may skip a window, which guards no data.
+	PatchGates []string
 	// BackupArgs are the user's arguments for backup-utility in the backup before an upgrade.
 	BackupArgs []string
 	// Adopts is true if the operator takes over a release that Helm installed.
@@ -62,6 +64,8 @@ type Fields struct {
 
 	// Values is where advice tells the user to set chart values, such as "spec.chart.values".
 	Values string
+	// BackupArgs is where advice tells the user to add arguments for the backup before upgrades.
+	BackupArgs string
 	// Gateway is where advice tells the user to name a Gateway, such as "spec.networking.gateway".
 	Gateway string
 	// Issuers maps each field that creates a Gateway to the field that names its cert-manager issuer.

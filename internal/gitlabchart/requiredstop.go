@@ -22,7 +22,7 @@ const upgradeCheckScript = "templates/_runcheck.tpl"
 var minVersionAssignment = regexp.MustCompile(`(?m)^(\w*MIN_VERSION)=(\d+\.\d+)`)
 
 // checkRequiredStop reports an upgrade that skips a required stop, which is a version that GitLab must run before any
-// later one. The chart checks this too, but its hook fails only after the change has been merged.
+// later one. The chart checks this too, but its hook fails only after the merge, and can be turned off.
 func checkRequiredStop(r *review) []finding.Fault {
 	if r.Operator {
 		return nil // The operator upgrades through every minor version.
@@ -35,6 +35,7 @@ func checkRequiredStop(r *review) []finding.Fault {
 
 	chartStop, gitLabStopMinor := RequiredStop(r.Chart)
 	gitLabStop := versioning.OfTag(gitLabStopMinor + ".0")
+	migrationsSkipStop := hasGitLabVersions && skipsStop(oldGitLab, newGitLab, gitLabStop)
 
 	fault := finding.Fault{Severity: finding.Warning, Code: finding.UpgradePathBroken, Field: r.Fields.Version}
 	switch {
@@ -44,7 +45,7 @@ func checkRequiredStop(r *review) []finding.Fault {
 		fault.Remedy = "upgrade to the latest " + chartStop + ".x first, in a change of its own"
 		fault = fault.WithNote("chart " + chartStop + " may require an earlier stop")
 
-	case hasGitLabVersions && skipsStop(oldGitLab, newGitLab, gitLabStop):
+	case migrationsSkipStop:
 		// Pinned images can skip the stop although the chart versions do not.
 		fault.Message = fmt.Sprintf("the upgrade from GitLab %s to %s skips the required stop %s",
 			oldGitLab, newGitLab, majorMinor(gitLabStop))
@@ -54,15 +55,22 @@ func checkRequiredStop(r *review) []finding.Fault {
 		return nil
 	}
 
-	if hasGitLabVersions && runsUpgradeCheck(r) {
+	switch {
+	case hasGitLabVersions && runsUpgradeCheck(r):
 		fault.Severity = finding.Error
 		fault.Message += ", so the chart's upgrade check fails"
-
-		// Unread values can still turn the hook off, or set a GitLab version that the hook cannot compare.
-		fault = r.lowerIfUnknown(fault, r.resolvePaths([]string{"upgradeCheck.enabled"})...)
-		fault = r.lowerIfEitherUnknown(fault, []string{"global.gitlabVersion"})
+	case migrationsSkipStop:
+		fault.Severity = finding.Error
+		fault = fault.WithFix(IgnoreFix("if GitLab has run that version already", finding.UpgradePathBroken))
+	default:
+		return []finding.Fault{fault}
 	}
-	return []finding.Fault{fault}
+
+	if !migrationsSkipStop {
+		// Only the hook objects, and unread values can still turn it off.
+		fault = r.lowerIfUnknown(fault, r.resolvePaths([]string{"upgradeCheck.enabled"})...)
+	}
+	return []finding.Fault{r.lowerIfEitherUnknown(fault, []string{"global.gitlabVersion"})}
 }
 
 // skipsStop reports whether an upgrade starts before the minor version of stop and ends after it. Stop may be nil.

@@ -40,9 +40,13 @@ func (r Revision) Routes() Routes {
 
 // RoutesOf finds the routes among the objects of a release. The release's values provide the hostname.
 func RoutesOf(objects []*unstructured.Unstructured, release settings.Release) Routes {
+	return routesFor(objects, gitLabHostnames(release))
+}
+
+// routesFor is RoutesOf for the given hostnames. Without any, a route for any host counts.
+func routesFor(objects []*unstructured.Unstructured, hostnames []string) Routes {
 	webServices := serviceNames(objects, "webservice")
 	shellServices := serviceNames(objects, "gitlab-shell")
-	hostnames := gitLabHostnames(release)
 
 	routes := Routes{Webservice: len(webServices) > 0, Shell: len(shellServices) > 0}
 	httpKinds := map[string]bool{}

@@ -85,6 +85,11 @@ func gatewayValues() []string {
 	return []string{"global.gatewayApi.enabled", "global.gatewayApi.gatewayRef", "gatewayApiResources.class"}
 }
 
+// gatewaySwitches returns the switches that decide whether the release has a Gateway, and the controller for it.
+func gatewaySwitches() []string {
+	return []string{"global.gatewayApi.enabled", "global.gatewayApi.installEnvoy"}
+}
+
 // routerValues returns the values that decide which Gateway or Ingress controller serves the release.
 func routerValues() []string {
 	return append(gatewayValues(), "global.ingress.enabled", "global.ingress.provider", "nginx-ingress.enabled")
@@ -135,6 +140,11 @@ func certificateSwitches() []string {
 		"global.ingress.tls.enabled",
 		"global.gatewayApi.configureCertmanager",
 	}
+}
+
+// certificateValues returns the values that can give a route a certificate.
+func certificateValues() []string {
+	return append(certificateSwitches(), "global.ingress.tls.secretName", "global.ingress.annotations")
 }
 
 // serverValues returns the values that install the bundled server behind a Service, or that name another server.

@@ -79,8 +79,17 @@ func (m migration) check(r *review) []finding.Fault {
 
 	case r.Operator && !versioning.SameMinor(m.from, m.to.version):
 		return m.checkMinorUpgrade(r)
+
+	case m.isPinnedPatch(r) && len(r.PatchGates) > 0:
+		return []finding.Fault{m.bypassedGatesError(r.PatchGates)}
 	}
 	return nil
+}
+
+// isPinnedPatch reports whether a pin raises GitLab's version outside an upgrade of the chart.
+func (m migration) isPinnedPatch(r *review) bool {
+	upgradesChart := len(r.Steps) > 0 || m.step.Resumed
+	return m.to.pinned && m.to.version.GreaterThan(m.from) && !upgradesChart
 }
 
 func (m migration) hasBothVersions() bool {
@@ -156,7 +165,7 @@ func (m migration) checkMinorUpgrade(r *review) []finding.Fault {
 		return nil
 	}
 	if len(r.UpgradeGates) > 0 {
-		return []finding.Fault{m.bypassedGatesError(r)}
+		return []finding.Fault{m.bypassedGatesError(r.UpgradeGates)}
 	}
 
 	message := fmt.Sprintf("GitLab goes from %s to %s with the same chart, "+
@@ -170,10 +179,10 @@ func (m migration) checkMinorUpgrade(r *review) []finding.Fault {
 	})}
 }
 
-// bypassedGatesError reports a new minor that would migrate the database without the precautions in the spec.
-func (m migration) bypassedGatesError(r *review) finding.Fault {
+// bypassedGatesError reports a new version that would migrate the database without the precautions in the spec.
+func (m migration) bypassedGatesError(fields []string) finding.Fault {
 	const format = "GitLab would go from %s to %s with the same chart, which migrates the database at once and skips %s"
-	gates := strings.Join(r.UpgradeGates, " and ")
+	gates := strings.Join(fields, " and ")
 
 	fault := m.to.report(m.step, finding.Fault{
 		Severity: finding.Error,

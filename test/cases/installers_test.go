@@ -44,6 +44,16 @@ const (
 type gitLabRevision struct {
 	core   *v2alpha1.GitLabCore
 	beside string
+	// annotations are given to the resource of each installer.
+	annotations map[string]string
+	// upgrade is spec.upgrade of the GitLabCore, as YAML.
+	upgrade string
+	// storageSecret is the content of the registry's Secret, which is also in beside.
+	storageSecret string
+	// helmFlags are passed to "portcullis helm".
+	helmFlags []string
+	// ignore is an entry of "ignores" in the configuration of the command.
+	ignore string
 }
 
 // gitLabChange is an install if before has no GitLabCore.
@@ -173,16 +183,23 @@ func readRevision(repository fs.FS, name string) gitLabRevision {
 func revisionWithMistakes(t *testing.T, version string, names []string) gitLabRevision {
 	t.Helper()
 
+	var edits []string
+	for _, name := range names {
+		edits = append(edits, mistakes[name].edit)
+	}
+	return revisionWithEdits(t, version, edits...)
+}
+
+// revisionWithEdits returns the working values with some merge patches.
+func revisionWithEdits(t *testing.T, version string, patches ...string) gitLabRevision {
+	t.Helper()
+
 	edits := []string{workingValues, withIngress}
 	if strings.HasPrefix(version, "9.") {
 		edits = append(edits, noServers)
 	}
 
-	for _, name := range names {
-		edits = append(edits, mistakes[name].edit)
-	}
-
-	text := mergedValues(t, edits)
+	text := mergedValues(t, append(edits, patches...))
 	core := &v2alpha1.GitLabCore{}
 	must(t, yaml.Unmarshal(fmt.Appendf(nil, resources[byOperator], "gitlab", "code", version, text), core))
 	return gitLabRevision{core: core}
@@ -240,12 +257,28 @@ func (r gitLabRevision) write(t *testing.T, folder, installer string) {
 	}
 
 	text := fmt.Sprintf(format, r.core.Name, r.core.Namespace, version, effective)
+	if installer == byOperator && r.upgrade != "" {
+		text += "\n  upgrade: " + r.upgrade
+	}
 	if installer != byHelm {
-		text += r.beside
+		text = r.annotated(t, text) + r.beside
 	}
 
 	must(t, os.Mkdir(folder, 0o755))
 	must(t, os.WriteFile(filepath.Join(folder, "gitlab.yaml"), []byte(text+"\n"), 0o644))
+}
+
+// annotated adds the revision's annotations to the first resource of a manifest.
+func (r gitLabRevision) annotated(t *testing.T, manifest string) string {
+	t.Helper()
+
+	if len(r.annotations) == 0 {
+		return manifest
+	}
+
+	annotations, err := json.Marshal(r.annotations)
+	must(t, err)
+	return strings.Replace(manifest, "metadata: {", "metadata: {annotations: "+string(annotations)+", ", 1)
 }
 
 // chartOf returns the path of a revision's chart.
@@ -256,6 +289,21 @@ func (c gitLabChange) chartOf(r gitLabRevision) string {
 
 // verdict returns the severities and codes that an installer gets, and their messages.
 func (c *gitLabChange) verdict(t *testing.T, installer string) map[string]string {
+	t.Helper()
+
+	out := map[string]string{}
+	for _, r := range c.results(t, installer) {
+		out[r.Severity+" "+r.Code] = r.Field + ": " + r.Message
+	}
+
+	return out
+}
+
+// installerFinding is a finding in the JSON report of the command.
+type installerFinding struct{ Severity, Code, Field, Message string }
+
+// results returns the findings that an installer gets from the command.
+func (c *gitLabChange) results(t *testing.T, installer string) []installerFinding {
 	t.Helper()
 
 	work := t.TempDir()
@@ -273,6 +321,7 @@ func (c *gitLabChange) verdict(t *testing.T, installer string) map[string]string
 			"-f",
 			"new/gitlab.yaml",
 		}
+		args = append(args, c.after.helmFlags...)
 	}
 	if c.before.core != nil {
 		c.before.write(t, filepath.Join(work, "old"), installer)
@@ -283,19 +332,18 @@ func (c *gitLabChange) verdict(t *testing.T, installer string) map[string]string
 		}
 	}
 
-	text, _ := output(t, commandUnderTest(), work, append(args, "-o", "json")...)
-	var report struct {
-		Results []struct{ Severity, Code, Field, Message string }
+	if c.after.ignore != "" {
+		config := "version: 1\nignores: [" + c.after.ignore + "]\n"
+		must(t, os.WriteFile(filepath.Join(work, "config.yaml"), []byte(config), 0o644))
+		args = append(args, "--config", "config.yaml")
 	}
+
+	text, _ := output(t, commandUnderTest(), work, append(args, "-o", "json")...)
+	var report struct{ Results []installerFinding }
 
 	must(t, json.Unmarshal(text, &report))
 	c.notesRoute = strings.Contains(string(text), "the release has no route for")
-	out := map[string]string{}
-	for _, r := range report.Results {
-		out[r.Severity+" "+r.Code] = r.Field + ": " + r.Message
-	}
-
-	return out
+	return report.Results
 }
 
 // compareInstallers requires the verdict of a GitLabCore from the other installers, and returns it.

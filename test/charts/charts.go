@@ -46,6 +46,19 @@ type Chart struct {
 	prefix string
 	// marked says that Chart.yaml declares the chart to be a stand-in.
 	marked bool
+	// lenient says that the chart has no schema of its own, and has publishedSMTPDefaults.
+	lenient bool
+}
+
+// publishedSMTPDefaults are the defaults of the published chart that a user can overlook.
+const publishedSMTPDefaults = `  smtp: {address: smtp.mailgun.org, port: 2525, authentication: plain, starttls_auto: false}
+`
+
+// Lenient returns the GitLab chart for tests of settings that its templates do not read, such as LDAP. Like the
+// published chart, it takes any key, and has defaults for SMTP.
+func (c Chart) Lenient() Chart {
+	c.lenient = true
+	return c
 }
 
 // Marked returns the chart with the annotation that makes every finding say that it comes from a stand-in. Every chart that a person
@@ -131,6 +144,11 @@ func (c Chart) Files(version string) (map[string][]byte, error) {
 	})
 	if err != nil {
 		return nil, fmt.Errorf("make chart %s %s: %w", c.name, version, err)
+	}
+	if c.lenient {
+		const globals = "\nglobal:\n"
+		delete(files, "values.schema.json")
+		files["values.yaml"] = bytes.Replace(files["values.yaml"], []byte(globals), []byte(globals+publishedSMTPDefaults), 1)
 	}
 	if c.marked {
 		files["Chart.yaml"] = append(files["Chart.yaml"], "annotations:\n  portcullis.dev/stand-in: \"true\"\n"...)

@@ -69,18 +69,23 @@ func TestAnEditThatDetachesDataIsReportedAtItsValue(t *testing.T) {
 			wantErrorAt: "gitlab.gitaly.persistence.enabled",
 		},
 		{
-			name:          "warns of another database",
-			after:         "global: {psql: {database: other}}",
-			wantWarningAt: "global.psql.database",
+			name:        "refuses another database",
+			after:       "global: {psql: {database: other}}",
+			wantErrorAt: "global.psql.database",
+		},
+		{
+			name:          "warns of another host of the database",
+			after:         "global: {psql: {host: standby}}",
+			wantWarningAt: "global.psql.host",
 		},
 		{
 			name:  "accepts another spelling of the database's host",
 			after: "global: {psql: {host: postgresql.prod.svc.cluster.local}}",
 		},
 		{
-			name:          "warns of another bucket",
-			after:         "global: {appConfig: {lfs: {bucket: other}}}",
-			wantWarningAt: "global.appConfig.lfs.bucket",
+			name:        "refuses another bucket",
+			after:       "global: {appConfig: {lfs: {bucket: other}}}",
+			wantErrorAt: "global.appConfig.lfs.bucket",
 		},
 		{
 			name:          "warns of another object store",

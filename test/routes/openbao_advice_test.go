@@ -15,7 +15,7 @@ func TestTheAdviceForABrokenOpenBaoRepairsIt(t *testing.T) {
 		chartsMounts = `\n- {name: unseal, mountPath: /srv/openbao/keys/gl-unseal-1, subPath: key}` +
 			`\n- {name: audit, mountPath: /srv/openbao/audit/gitlab-auth, subPath: token}`
 		backupLogin      = `{backupUser: dumper, restoreUser: loader, password: {secret: dumps}}`
-		incompleteBackup = "warning BackupIncomplete spec.chart.values.gitlab.toolbox.backups.cron.enabled"
+		incompleteBackup = "error BackupIncomplete spec.chart.values.gitlab.toolbox.backups.cron.enabled"
 	)
 	// The chart takes both lists as strings of YAML, which replace its own volumes and mounts.
 	mounts := func(volumes, volumeMounts string) string {

@@ -11,7 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
-func TestAnEditThatLocksGitLabOutOfOpenBaoGetsAWarning(t *testing.T) {
+func TestAnEditThatLocksGitLabOutOfOpenBaoIsRefused(t *testing.T) {
 	const newHostname = `hostname: git.example.com`
 	newAddress := withChartValue("global.openbao.host", "vault.example.com")
 
@@ -25,7 +25,7 @@ func TestAnEditThatLocksGitLabOutOfOpenBaoGetsAWarning(t *testing.T) {
 		{
 			name:  "a new hostname",
 			after: []string{newHostname},
-			want:  []string{"warning DataDetached spec.hostname"},
+			want:  []string{"error DataDetached spec.hostname"},
 		},
 		{
 			name:          "a new hostname beside a pinned issuer",
@@ -34,12 +34,12 @@ func TestAnEditThatLocksGitLabOutOfOpenBaoGetsAWarning(t *testing.T) {
 				newHostname,
 				withChartValue("openbao.config.initialize.boundIssuer", `"https://gitlab.example.com"`),
 			},
-			want: []string{"warning DataDetached spec.hostname"},
+			want: []string{"error DataDetached spec.hostname"},
 		},
 		{
 			name:  "a new address of OpenBao",
 			after: []string{newAddress},
-			want:  []string{"warning DataDetached spec.chart.values.global.openbao.host"},
+			want:  []string{"error DataDetached spec.chart.values.global.openbao.host"},
 		},
 		{
 			name:          "a new address that keeps the audience",
@@ -53,7 +53,7 @@ func TestAnEditThatLocksGitLabOutOfOpenBaoGetsAWarning(t *testing.T) {
 			name:          "TLS for Workhorse",
 			publishedOnly: true,
 			after:         []string{workhorseTLS},
-			want:          []string{"warning DataDetached spec.chart.values.global.workhorse.tls.enabled"},
+			want:          []string{"error DataDetached spec.chart.values.global.workhorse.tls.enabled"},
 		},
 		{
 			name:          "TLS for Workhorse, with a first timeout as advised",
@@ -70,7 +70,7 @@ func TestAnEditThatLocksGitLabOutOfOpenBaoGetsAWarning(t *testing.T) {
 			name:   "another timeout",
 			before: []string{auditTimeout},
 			after:  []string{strings.Replace(auditTimeout, "5s", "9s", 1)},
-			want:   []string{"warning DataDetached spec.chart.values.openbao.config.audit.http.requestTimeout"},
+			want:   []string{"error DataDetached spec.chart.values.openbao.config.audit.http.requestTimeout"},
 		},
 		{
 			name:  "another port of its database",
@@ -79,7 +79,7 @@ func TestAnEditThatLocksGitLabOutOfOpenBaoGetsAWarning(t *testing.T) {
 		},
 		{
 			name:  "an unrelated edit",
-			after: []string{nightlyBackup},
+			after: []string{withChartValue("global.time_zone", "UTC")},
 		},
 	}
 	for _, tt := range tests {
@@ -89,18 +89,17 @@ func TestAnEditThatLocksGitLabOutOfOpenBaoGetsAWarning(t *testing.T) {
 
 			review := reviewUpdate(t, reviewer, stored, gitLabCore(t, "10.3.0", withOpenBao(tt.after...)...))
 
-			expectAdmitted(t, review)
 			expectFindings(t, dataFindings(review), tt.want...)
 		})
 	}
 }
 
-func TestARenamedInstanceIsWarnedOfOpenBaosAuditDevice(t *testing.T) {
+func TestARenamedInstanceMustRenameOpenBaosAuditDevice(t *testing.T) {
 	tests := []struct {
 		name        string
 		parts, want []string
 	}{
-		{name: "the device keeps its name", want: []string{"warning DataDetached spec"}},
+		{name: "the device keeps its name", want: []string{"error DataDetached spec"}},
 		{name: "the device is renamed as advised", parts: []string{auditTimeout}},
 	}
 	onStandInAndPublishedCharts(t, func(t *testing.T, reviewer *admit.Reviewer) {

@@ -197,7 +197,12 @@ func checkGeneratedSecrets(version string, installed admit.Review) error {
 	}
 
 	missing := withCode(installed.Verdict.Warnings(), finding.NotProvided, finding.ReferenceMissing)
-	return findingsAsError(append(installed.Verdict.Errors(), missing...))
+
+	// The instance gives its backup no login for the databases of OpenBao and the registry.
+	refusals := slices.DeleteFunc(installed.Verdict.Errors(), func(fault finding.Fault) bool {
+		return fault.Code == finding.BackupIncomplete
+	})
+	return findingsAsError(append(refusals, missing...))
 }
 
 // checkRequiredStop returns an error unless the chart names an older version that an upgrade must pass through.

@@ -110,7 +110,8 @@ func isReportedElsewhere(fault finding.Fault) bool {
 	if fault.Code == finding.UpdateRefused {
 		return true
 	}
-	if fault.Severity == finding.Error {
+	// A preventive error may have been lowered because of the running chart, which Check does not know.
+	if fault.Severity == finding.Error || fault.Preventive {
 		return false
 	}
 
@@ -151,6 +152,8 @@ func (c baseCertainty) isUncertain(fault finding.Fault) bool {
 	isRemovedByValues := isRemoval && c.sameChart
 
 	switch {
+	case fault.Preventive:
+		return false // It is about the new revision alone.
 	case affectsData || isRemovedByValues:
 		return c.base.Incomplete()
 	case !c.versionPinned:

@@ -50,8 +50,14 @@ func TestPinToTheNextMinorIsRefusedIfItBypassesAnUpgradeStep(t *testing.T) {
 			wantSeverity: "warning",
 		},
 		{
-			name:    "accepts a patch of the running minor",
-			upgrade: "backup: {enabled: true}",
+			name:         "refuses a patch that bypasses a backup",
+			upgrade:      "backup: {enabled: true}",
+			pin:          "19.3.2",
+			wantSeverity: "error",
+		},
+		{
+			name:    "accepts a patch outside the window",
+			upgrade: "window: {schedule: 0 1 * * 6, duration: 4h}",
 			pin:     "19.3.2",
 		},
 		{

@@ -60,7 +60,7 @@ func (x fieldErrorIndex) isRepeatedBy(fault finding.Fault) bool {
 		return x.refused[fault.Field]
 	case fault.Code == finding.VersionUnavailable:
 		return x.refused["spec.version.type"]
-	case fault.Code == finding.NotProvided && isWarning:
+	case fault.Code == finding.NotProvided && (isWarning || fault.Preventive):
 		// The misplaced values may contain the setting that seems to be missing.
 		return x.valuesMisplaced
 	case fault.Code == finding.NoRoute && isWarning:
@@ -85,14 +85,15 @@ func (x fieldErrorIndex) isWithinRefusedField(field string) bool {
 	return false
 }
 
-// withoutRepeatedRemovals drops the warning that a data store or a route is missing, if an error at the same field
+// withoutRepeatedRemovals drops the warning that a data store, a certificate or a route is missing, if an error at the same field
 // already refuses the edit that removes it.
 func withoutRepeatedRemovals(faults []finding.Fault) []finding.Fault {
-	detachesData := map[string]bool{}
+	removesProvider := map[string]bool{}
 	removesRoute := map[string]bool{}
 	for _, fault := range faults {
-		if fault.Code == finding.DataDetached && fault.Severity == finding.Error {
-			detachesData[fault.Field] = true
+		losesCertificate := fault.Code == finding.NotProvided && fault.Transition
+		if (fault.Code == finding.DataDetached || losesCertificate) && fault.Severity == finding.Error {
+			removesProvider[fault.Field] = true
 		}
 		if fault.Code == finding.RouteRemoved && fault.Severity == finding.Error {
 			removesRoute[fault.Field] = true
@@ -105,9 +106,9 @@ func withoutRepeatedRemovals(faults []finding.Fault) []finding.Fault {
 			return false
 		}
 
-		repeatsDetachedData := fault.Code == finding.NotProvided && detachesData[fault.Field]
+		repeatsRemovedProvider := fault.Code == finding.NotProvided && removesProvider[fault.Field]
 		repeatsRemovedRoute := fault.Code == finding.NoRoute && removesRoute[fault.Field]
-		return repeatsDetachedData || repeatsRemovedRoute
+		return repeatsRemovedProvider || repeatsRemovedRoute
 	})
 }
 

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
@@ -82,14 +84,23 @@ func (in Inputs) installer() gitlabchart.Installer {
 	}
 
 	installer.UpgradeGates = upgradeGates(core.Spec.Upgrade)
+	installer.PatchGates = slices.DeleteFunc(upgradeGates(core.Spec.Upgrade), func(field string) bool {
+		return field == fieldWindow
+	})
 	installer.Adopts = core.Spec.AdoptHelmRelease
 	installer.GitalyKeptAhead = core.Spec.Upgrade != nil && core.Spec.Upgrade.ExternalGitalyKeptAhead
 	if isBackupEnabled(core.Spec.Upgrade) {
 		installer.Fields.Backup = fieldBackup
+		installer.Fields.BackupArgs = fieldBackupArgs
 		installer.BackupArgs = core.Spec.Upgrade.Backup.ExtraArgs
 	}
 	return installer
 }
+
+const (
+	fieldWindow     = "spec.upgrade.window"
+	fieldBackupArgs = "spec.upgrade.backup.extraArgs"
+)
 
 // upgradeGates returns the fields that ask for a backup, a window or an approval before each upgrade.
 func upgradeGates(spec *v2alpha1.Upgrade) []string {
@@ -102,7 +113,7 @@ func upgradeGates(spec *v2alpha1.Upgrade) []string {
 		fields = append(fields, "spec.upgrade.backup")
 	}
 	if spec.Window != nil {
-		fields = append(fields, "spec.upgrade.window")
+		fields = append(fields, fieldWindow)
 	}
 	if spec.RequireApproval {
 		fields = append(fields, "spec.upgrade.requireApproval")

@@ -173,9 +173,9 @@ func orbitPortWarnings(orbit values.Effective) []finding.Fault {
 	return append(faults, datalakeConnection(orbit).portWarnings()...)
 }
 
-// plainDatalakeWarnings reports an Orbit that reads the datalake over plain HTTP, although its Siphon writes there with
-// TLS. A user who wrote ssl: false for the datalake has chosen that, and gets no warning.
-func (r orbitResource) plainDatalakeWarnings(in Inputs) []finding.Fault {
+// plainDatalakeFaults refuses an Orbit that reads the datalake over plain HTTP, although its Siphon writes there with
+// TLS. A user who wrote ssl: false for the datalake has chosen that, and is not refused.
+func (r orbitResource) plainDatalakeFaults(in Inputs) []finding.Fault {
 	siphon := in.Dependencies.Siphon.Object
 	if siphon == nil {
 		return nil
@@ -208,6 +208,13 @@ func (r orbitResource) plainDatalakeWarnings(in Inputs) []finding.Fault {
 	)
 	remedy := fmt.Sprintf("set %s to true and %s to %s, or to your server's HTTPS port",
 		toEdit.sslField(), toEdit.portField(), toEdit.protocol.tlsPort)
-	fault := chartcheck.Fault(finding.Warning, finding.SettingInvalid, "spec.datalake", message)
-	return []finding.Fault{fault.Advise(remedy)}
+	fault := finding.Fault{
+		Code:    finding.SettingInvalid,
+		Field:   "spec.datalake",
+		Message: message,
+		Remedy:  remedy,
+		Fixes:   []finding.Fix{{When: "to keep plain HTTP", Do: "set " + datalake.sslField() + " to false"}},
+		Value:   finding.Digest("the datalake's password without TLS"),
+	}
+	return []finding.Fault{fault.AsPreventive()}
 }

@@ -16,10 +16,11 @@ type addOnEdit struct{ siphon, orbit string }
 
 const sinkWithTLS = "sink: {ssl: true, port: 9440}"
 
-func TestTLSMismatchWithClickHouseGetsAWarningThatItsAdviceResolves(t *testing.T) {
+func TestTLSMismatchWithClickHouseGetsAFindingThatItsAdviceResolves(t *testing.T) {
 	tests := []struct {
 		name       string
 		mistake    addOnEdit
+		wantError  bool
 		wantField  string
 		wantAdvice string
 		fix        addOnEdit
@@ -60,6 +61,7 @@ func TestTLSMismatchWithClickHouseGetsAWarningThatItsAdviceResolves(t *testing.T
 		{
 			name:      "a sink with TLS, and the graph on another host",
 			mistake:   addOnEdit{siphon: sinkWithTLS, orbit: "graph: {ssl: true, port: 8443}"},
+			wantError: true,
 			wantField: "spec.datalake",
 			wantAdvice: "set spec.chart.values.clickhouse.datalake.ssl to true " +
 				"and spec.chart.values.clickhouse.datalake.httpPort to 8443",
@@ -68,6 +70,7 @@ func TestTLSMismatchWithClickHouseGetsAWarningThatItsAdviceResolves(t *testing.T
 		{
 			name:       "a sink with TLS, and a graph without TLS on the same host",
 			mistake:    addOnEdit{siphon: sinkWithTLS, orbit: "graph: {host: clickhouse}"},
+			wantError:  true,
 			wantField:  "spec.datalake",
 			wantAdvice: "set spec.graph.ssl to true and spec.graph.port to 8443",
 			fix:        addOnEdit{orbit: "graph: {ssl: true, port: 8443}"},
@@ -79,7 +82,11 @@ func TestTLSMismatchWithClickHouseGetsAWarningThatItsAdviceResolves(t *testing.T
 			if len(got) != 1 {
 				t.Fatalf("findings = %q, want one", got)
 			}
-			if want := "warning SettingInvalid " + tt.wantField + ":"; !strings.HasPrefix(got[0], want) {
+			severity := "warning"
+			if tt.wantError {
+				severity = "error"
+			}
+			if want := severity + " SettingInvalid " + tt.wantField + ":"; !strings.HasPrefix(got[0], want) {
 				t.Errorf("finding = %q, want it to start with %q", got[0], want)
 			}
 			if !strings.Contains(got[0], tt.wantAdvice) {

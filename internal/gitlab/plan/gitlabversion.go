@@ -61,6 +61,7 @@ func (p *Plan) GitLabVersionFaults(recordedVersion string) []finding.Fault {
 	if recordedVersion == "" {
 		// The status of charts before 10.3 does not show a pin, so this version may have been migrated long ago.
 		input.Installer.UpgradeGates = nil
+		input.Installer.PatchGates = nil
 	}
 	return gitlabchart.Check(input, gitlabchart.OfVersions)
 }

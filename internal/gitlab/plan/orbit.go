@@ -145,7 +145,7 @@ func (r orbitResource) dependencyWarnings(in Inputs) []finding.Fault {
 		missingWarnings(in.Dependencies.GitLabCore.Presence, fieldGitLabRef, "GitLabCore "+r.Spec.GitLabRef.Name),
 		missingWarnings(in.Dependencies.Siphon.Presence, fieldSiphonRef, "Siphon "+r.Spec.SiphonRef.Name),
 		mismatchWarnings(r.age(in)), mismatchWarnings(r.fit(in.Dependencies.Siphon.Object)),
-		r.plainDatalakeWarnings(in),
+		r.plainDatalakeFaults(in),
 	)
 }
 

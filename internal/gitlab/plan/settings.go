@@ -70,17 +70,22 @@ func (in Inputs) secretUses() []settings.SecretUse {
 	// The backup's checks depend on a bucket name, which may be among the values that were not read.
 	core, isCore := in.Resource.Object().(*v2alpha1.GitLabCore)
 	if isCore && !in.Incomplete() {
-		uses = append(uses, chartSettings.BackupUses(backupArguments(core))...)
+		uses = append(uses, chartSettings.BackupUses(backupBeforeUpgrade(core))...)
 	}
 	return uses
 }
 
-func backupArguments(core *v2alpha1.GitLabCore) []string {
+func backupBeforeUpgrade(core *v2alpha1.GitLabCore) settings.InstallerBackup {
 	upgrade := core.Spec.Upgrade
 	if upgrade == nil || upgrade.Backup == nil {
-		return nil
+		return settings.InstallerBackup{}
 	}
-	return upgrade.Backup.ExtraArgs
+
+	backup := settings.InstallerBackup{Args: upgrade.Backup.ExtraArgs}
+	if upgrade.Backup.Enabled {
+		backup.ArgsField = fieldBackupArgs
+	}
+	return backup
 }
 
 // ReadSecretProblem reads a Secret key and describes the mistake in its format, or returns "" if there is none.

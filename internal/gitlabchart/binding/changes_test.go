@@ -89,7 +89,7 @@ func TestAnotherGitalyIsRefusedButAnotherWayToReachItIsNot(t *testing.T) {
 	})
 }
 
-func TestAnotherDatabaseGetsAWarning(t *testing.T) {
+func TestAnotherDatabaseIsRefusedOnlyIfItsNameDiffers(t *testing.T) {
 	runChangeCases(t, []changeCase{
 		{
 			name:   "PgBouncer is added",
@@ -102,13 +102,13 @@ func TestAnotherDatabaseGetsAWarning(t *testing.T) {
 			name:   "sec gets a database",
 			before: withDatabase(mainDB),
 			after:  withDatabase(mainDB + ", sec: {host: pg, database: sec}"),
-			want:   "warning: the sec database changes from pg:5432/gitlab to pg:5432/sec; its tables stay",
+			want:   "error: the sec database changes from pg:5432/gitlab to pg:5432/sec; its tables stay",
 		},
 		{
 			name:   "sec loses its database",
 			before: withDatabase(mainDB + ", sec: {host: pg, database: sec}"),
 			after:  withDatabase(mainDB),
-			want:   "warning: the sec database",
+			want:   "error: the sec database",
 		},
 		{
 			name:   "sec is spelled out",
@@ -135,7 +135,7 @@ func TestAnotherDatabaseGetsAWarning(t *testing.T) {
 			name:   "migrations use another database name",
 			before: withDatabase(mainDB),
 			after:  withDatabase(mainDB).except("migrations", "main: {host: pg, database: b}"),
-			want:   "warning: the database of migrations",
+			want:   "error: the database of migrations",
 		},
 		{
 			name:   "DATABASE_URL overrides the file",

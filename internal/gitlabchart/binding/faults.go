@@ -167,21 +167,30 @@ func (c Context) reportChanges(changes []Change, acceptEntry string) finding.Fau
 			Do:   "keep the existing names in their order, and put the new name last",
 		})
 	}
-	return fault.WithFix(c.fixToKeepChanges(rule, changes, acceptEntry))
+	return fault.WithFix(c.fixesToKeepChanges(rule, changes, acceptEntry)...)
 }
 
 // remedyFor returns the advice for a user who may not have meant a change.
 //
-// The record does not tell which of two locations has the data. The edit that corrects a wrong move therefore gets the
-// same warning, and its advice must not send the user back to the wrong location.
+// Nothing tells which of two locations has the data. The edit that corrects a wrong move therefore gets the same
+// finding, and its advice must not send the user back to the wrong location.
 func (c Context) remedyFor(rule rule, change Change) string {
-	if change.Refused || !c.IsRecorded {
-		return cmp.Or(rule.remedy, "revert the change")
-	}
+	checkSetting := "make sure that the setting is " + cmp.Or(rule.correctValue, "the one that GitLab's data belongs to")
 
-	correctValue := cmp.Or(rule.correctValue, "the one that GitLab's data belongs to")
-	return "make sure that the setting is " + correctValue +
-		" (an edit back to it gets this warning too, and needs nothing more)"
+	switch {
+	case rule.mayCorrectMistake(change):
+		return checkSetting
+	case !change.Refused && c.IsRecorded:
+		return checkSetting + " (an edit back to it gets this warning too, and needs nothing more)"
+	default:
+		return "revert the change"
+	}
+}
+
+// mayCorrectMistake reports whether a refused change may be the way back from an earlier change that was not refused.
+func (r rule) mayCorrectMistake(change Change) bool {
+	isCertainLoss := change.To.isEphemeral() || change.From.Type == typeClaimTemplate
+	return change.Refused && !isCertainLoss && (r.strands != nil || r.correctValue != "")
 }
 
 // isSameMove reports whether two bindings are both dropped, or move between the same two locations.
@@ -231,37 +240,54 @@ func (c Context) describeEffect(rule rule, changes []Change) string {
 	return effect
 }
 
-// fixToKeepChanges tells a user who intends the changes how to prepare them, and how to accept them if necessary.
-func (c Context) fixToKeepChanges(rule rule, changes []Change, acceptEntry string) finding.Fix {
-	const when = "to keep the change"
+// fixesToKeepChanges tell a user who intends the changes how to prepare them, and how to accept them if necessary.
+func (c Context) fixesToKeepChanges(rule rule, changes []Change, acceptEntry string) []finding.Fix {
+	const (
+		ifIntended   = "to keep the change"
+		ifCorrection = "if the change corrects an earlier mistake"
+	)
 
-	if rule.companionEdit != "" {
-		return finding.Fix{When: when, Do: rule.companionEdit}
+	if rule.companionEdit != nil {
+		if edit := rule.companionEdit(changes); edit != "" {
+			return []finding.Fix{
+				{When: ifIntended, Do: edit},
+				c.acceptFix(ifCorrection, "", changes[0].Kind, acceptEntry),
+			}
+		}
 	}
 
 	preparation := "first " + rule.preparation
 	if rule.customPreparation != nil && !c.Hidden {
 		preparation = "first " + rule.customPreparation(changes)
 	}
-
 	if !changes[0].Refused {
-		return finding.Fix{When: when, Do: preparation, Copy: rule.command}
+		return []finding.Fix{{When: ifIntended, Do: preparation, Copy: rule.command}}
 	}
 
-	if c.NoDigest {
-		return finding.Fix{
-			When: when,
-			Steps: []finding.Step{
-				{Do: preparation},
-				{Do: "add the annotation", Copy: AnnotationAccept + ": " + string(changes[0].Kind)},
-				{Do: "replace its value with the full one, which the status then shows"},
-			},
+	if rule.mayCorrectMistake(changes[0]) {
+		preparation += " (not " + ifCorrection + ")"
+	}
+	return []finding.Fix{c.acceptFix(ifIntended, preparation, changes[0].Kind, acceptEntry)}
+}
+
+// acceptFix tells the user how to accept the refused changes of a kind. The preparation may be empty.
+func (c Context) acceptFix(condition, preparation string, kind Kind, acceptEntry string) finding.Fix {
+	if !c.NoDigest {
+		fix := c.AcceptedBy.fixFor(condition, acceptEntry)
+		if preparation != "" {
+			fix.Do = preparation + ", then " + fix.Do
 		}
+		return fix
 	}
 
-	fix := c.AcceptedBy.fixFor(when, acceptEntry)
-	fix.Do = preparation + ", then " + fix.Do
-	return fix
+	steps := []finding.Step{
+		{Do: "add the annotation", Copy: AnnotationAccept + ": " + string(kind)},
+		{Do: "replace its value with the full one, which the status then shows"},
+	}
+	if preparation != "" {
+		steps = slices.Insert(steps, 0, finding.Step{Do: preparation})
+	}
+	return finding.Fix{When: condition, Steps: steps}
 }
 
 // subjectFor names the changed bindings in a message, such as "Gitaly storage default".

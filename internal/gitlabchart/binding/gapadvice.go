@@ -12,6 +12,7 @@ const (
 	runRegistryRemedy   = "set registry.enabled: true, with a Secret for its storage in registry.storage.secret"
 	otherRegistryRemedy = "name another registry in global.registry.api.host"
 	s3cmdRemedy         = "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config"
+	noScheduleRemedy    = "set gitlab.toolbox.backups.cron.enabled: false"
 	pagesStoreRemedy    = "keep global.pages.objectStore.enabled on, " +
 		"and name a connection there or in global.appConfig.object_store"
 )
@@ -175,12 +176,12 @@ func storeAndServerAdvice() map[string]gapAdvice {
 		},
 		backupsToMinIO: {
 			message:  "the scheduled backup goes to the bundled MinIO, which is off",
-			remedies: []string{s3cmdRemedy},
+			remedies: []string{s3cmdRemedy, noScheduleRemedy},
 			causes:   []string{"gitlab.toolbox.backups.cron.enabled"},
 		},
 		backupsWithoutStore: {
 			message:  "the scheduled backup has no storage",
-			remedies: []string{s3cmdRemedy},
+			remedies: []string{s3cmdRemedy, noScheduleRemedy},
 			causes:   []string{"gitlab.toolbox.backups.cron.enabled"},
 		},
 		praefectDatabase: {

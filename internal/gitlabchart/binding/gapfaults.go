@@ -113,9 +113,11 @@ func (g gap) toFault(advice gapAdvice, field string) finding.Fault {
 		fault = fault.Advise(remedy)
 	}
 
-	// Nothing outside the release can give Pages a store.
-	if g.name == pagesWithoutStore {
+	switch g.name {
+	case pagesWithoutStore: // Nothing outside the release can give Pages a store.
 		fault.Severity = finding.Error
+	case imagesOnDisk, backupsToMinIO, backupsWithoutStore: // These need no written value, and show only after a loss.
+		fault = fault.AsPreventive()
 	}
 	return fault
 }

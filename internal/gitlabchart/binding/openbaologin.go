@@ -100,25 +100,24 @@ const storedByOpenBao = "the one that OpenBao has stored"
 
 const rewriteLogins = "rewrite the logins that OpenBao has stored for GitLab and for each project and group"
 
-// loginPreparation offers a simpler way if only the audience changes, which Rails can keep under a new URL.
-func loginPreparation(changes []Change) string {
+// keepAudienceEdit offers a simpler way if only the audience changes, which Rails can keep under a new URL.
+func keepAudienceEdit(changes []Change) string {
 	if slices.Contains(namesOf(changes), issuerClaim) {
-		return rewriteLogins
+		return ""
 	}
 	return "set global.openbao.jwt_audience to the old audience, which needs chart 9.10 or later"
 }
 
-// openBaoLoginRule warns of a new issuer or audience. Whether OpenBao has stored the old or the new value is unknown.
+// openBaoLoginRule refuses a new issuer or audience. Whether OpenBao has stored the old or the new value is unknown.
 func openBaoLoginRule() rule {
 	return rule{
 		subject:  "the %s of GitLab's tokens for OpenBao",
-		classify: always(moved),
+		classify: always(lost),
 		effect: "OpenBao stores the issuer and the audience at its first start, " +
 			"and refuses every login of GitLab and CI jobs with different ones",
-		remedy:            "revert the change, unless it restores what OpenBao has stored",
-		correctValue:      storedByOpenBao,
-		preparation:       rewriteLogins,
-		customPreparation: loginPreparation,
+		correctValue:  storedByOpenBao,
+		preparation:   rewriteLogins,
+		companionEdit: keepAudienceEdit,
 		valuePaths: []string{
 			"global.hosts.gitlab",
 			"global.openbao.jwt_audience",
@@ -131,17 +130,18 @@ func openBaoLoginRule() rule {
 	}
 }
 
-// auditDeviceRule warns of an audit device that keeps its name and changes an option. OpenBao replaces a renamed one.
+// auditDeviceRule refuses an audit device that keeps its name and changes an option. OpenBao replaces a renamed one.
 func auditDeviceRule() rule {
 	return rule{
 		subject:      "OpenBao's audit device %s",
-		classify:     always(moved),
+		classify:     always(lost),
 		isExempt:     func(change Change, _, _ Set) bool { return change.To.IsZero() },
 		effect:       "no OpenBao pod becomes active while an audit device differs from the stored one, so every login fails",
-		remedy:       "revert the change, unless it restores what OpenBao has stored",
 		correctValue: storedByOpenBao,
-		companionEdit: "from chart 10.2 on, rename the device in the same edit: " +
-			"set openbao.config.audit.http.requestTimeout: 5s, or remove that value if it is set",
+		companionEdit: func([]Change) string {
+			return "from chart 10.2 on, rename the device in the same edit: " +
+				"set openbao.config.audit.http.requestTimeout: 5s, or remove that value if it is set"
+		},
 		valuePaths: []string{
 			"openbao.config.audit",
 			"openbao.workhorse",

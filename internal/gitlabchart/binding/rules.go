@@ -18,6 +18,8 @@ type rule struct {
 	classify func(Change) verdict
 	// isExempt, if set, recognises a change that needs no finding, such as a new address for the same server.
 	isExempt func(change Change, before, after Set) bool
+	// strands, if set, recognises a change that probably leaves the data behind, although classify cannot tell.
+	strands func(change Change, before, after Set) bool
 	// valuePaths lists the chart values that decide the location, the most specific first. A "*" stands for any key.
 	valuePaths []string
 
@@ -27,12 +29,10 @@ type rule struct {
 	keySourceMessage string
 	// effect explains the consequence of the change.
 	effect string
-	// remedy, if set, replaces the plain advice to revert the change.
-	remedy string
-	// correctValue, if set, tells the user how to recognize the right setting, where Context.IsRecorded.
+	// correctValue, if set, tells the user how to recognize the right setting.
 	correctValue string
-	// companionEdit, if set, is an edit that makes the change safe. It replaces preparation.
-	companionEdit string
+	// companionEdit, if set, returns an edit that makes the changes safe without any preparation, or "".
+	companionEdit func([]Change) string
 	// preparation is the step that the user must take before the change.
 	preparation string
 	// command, if set, carries out the preparation. It is only shown for changes that are not refused.
@@ -55,6 +55,9 @@ func classifyChange(change Change, before, after Set) verdict {
 	}
 	if rule.isExempt != nil && rule.isExempt(change, before, after) {
 		return harmless
+	}
+	if rule.strands != nil && rule.strands(change, before, after) {
+		return lost
 	}
 	return rule.classify(change)
 }
@@ -109,6 +112,7 @@ func rules() map[Kind]rule {
 		Volume: {
 			subject:     "the data folder of %s",
 			classify:    classifyVolume,
+			strands:     fallsBackToNewClaim,
 			preparation: "copy the files",
 			effect:      "it starts without its files",
 			valuePaths: []string{
@@ -121,6 +125,7 @@ func rules() map[Kind]rule {
 		RegistryStorage: {
 			subject:     "the registry's storage",
 			classify:    classifyStore,
+			strands:     fallsBackToMinIO,
 			preparation: "copy the images",
 			effect:      "the existing images stay in the old storage",
 			valuePaths: []string{
@@ -145,6 +150,7 @@ func rules() map[Kind]rule {
 			customEffect:  databaseEffect,
 			classify:      always(moved),
 			isExempt:      isPoolerBypass,
+			strands:       strandsDatabase,
 			preparation:   "copy the database",
 			effect:        "an empty database is set up as a new installation",
 			valuePaths: []string{
@@ -177,6 +183,7 @@ func rules() map[Kind]rule {
 		Bucket: {
 			subject:     "the bucket for %s",
 			classify:    always(moved),
+			strands:     strandsBucket,
 			preparation: "copy the objects",
 			effect:      "GitLab no longer finds the existing objects",
 			valuePaths:  []string{"global.appConfig.*.bucket", "global.pages.objectStore.bucket"},
@@ -184,6 +191,7 @@ func rules() map[Kind]rule {
 		ObjectStore: {
 			subject:     "the object store for %s",
 			classify:    classifyStore,
+			strands:     fallsBackToMinIO,
 			preparation: "copy the objects",
 			effect:      "if that is a different store, GitLab no longer finds the existing objects",
 			valuePaths: []string{

@@ -12,17 +12,36 @@ import (
 // The container registry's bucket is named in two places. The registry reads the name from its storage Secret, while
 // backups read it from global.registry.bucket. If the two differ, the backups miss all images.
 
+// ScheduledBackupArguments is the chart value with the arguments of the scheduled backup.
+const ScheduledBackupArguments = "gitlab.toolbox.backups.cron.extraArgs"
+
 // defaultRegistryBucket is the chart's default for global.registry.bucket.
 const defaultRegistryBucket = "registry"
 
 // skipRegistryFlag matches "--skip registry" and "--skip=registry" in the arguments of GitLab's backup-utility.
 var skipRegistryFlag = regexp.MustCompile(`--skip[ =]+registry\b`)
 
+// InstallerBackup is a backup that the tool which installs the chart makes, such as the operator before an upgrade.
+type InstallerBackup struct {
+	// Args are the user's arguments for backup-utility.
+	Args []string
+	// ArgsField is the field that holds them. It is empty if the backup is off.
+	ArgsField string
+}
+
 // BackupUses returns the registry's storage Secret, together with the bucket that backups expect it to name.
-// It returns nil if backups leave out the registry. The caller passes its own arguments for backup-utility.
-func (r Release) BackupUses(backupArgs []string) []SecretUse {
+// It returns nil if backups leave out the registry.
+func (r Release) BackupUses(installerBackup InstallerBackup) []SecretUse {
+	backupArguments := ScheduledBackupArguments
+	if isScheduled := r.root().get("gitlab.toolbox.backups.cron.enabled").value == true; !isScheduled {
+		backupArguments = installerBackup.ArgsField
+		if skipRegistryFlag.MatchString(strings.Join(installerBackup.Args, " ")) {
+			return nil
+		}
+	}
+
 	bucketName := r.root().get(registryBucketPath)
-	if !r.backsUpRegistry(backupArgs) || bucketName.hasPlaceholder() {
+	if !r.backsUpRegistry() || bucketName.hasPlaceholder() {
 		return nil
 	}
 
@@ -32,6 +51,7 @@ func (r Release) BackupUses(backupArgs []string) []SecretUse {
 		}
 
 		use.Bucket = cmp.Or(bucketName.text(), defaultRegistryBucket)
+		use.backupArguments = backupArguments
 		if bucketName.isExplicit() {
 			use.reportAt = bucketName
 		}
@@ -41,14 +61,12 @@ func (r Release) BackupUses(backupArgs []string) []SecretUse {
 }
 
 // backsUpRegistry reports whether the toolbox, the component that makes backups, would copy the registry's bucket.
-func (r Release) backsUpRegistry(backupArgs []string) bool {
+func (r Release) backsUpRegistry() bool {
 	root := r.root()
 	if root.get("gitlab.toolbox.enabled").isFalse() || root.get("global.registry.enabled").isFalse() {
 		return false
 	}
-
-	allArgs := strings.Join(backupArgs, " ") + " " + root.get("gitlab.toolbox.backups.cron.extraArgs").text()
-	return !skipRegistryFlag.MatchString(allArgs)
+	return !skipRegistryFlag.MatchString(root.get(ScheduledBackupArguments).text())
 }
 
 // bucketProblem describes a mismatch between u.Bucket and the registry's storage settings, such as
@@ -73,7 +91,7 @@ func (u SecretUse) bucketProblem(content string) string {
 	return ""
 }
 
-// bucketFault returns the warning for a result of bucketProblem.
+// bucketFault returns the finding for a result of bucketProblem. It is only a warning while no backup is on.
 func (u SecretUse) bucketFault(problem string) finding.Fault {
 	message := "the registry's storage Secret " + problem + " than global.registry.bucket, so backups miss the images"
 	fault := finding.Fault{
@@ -82,6 +100,13 @@ func (u SecretUse) bucketFault(problem string) finding.Fault {
 		Message:  message,
 		Remedy:   "set global.registry.bucket to the bucket in that Secret",
 		Value:    finding.Digest("the registry's bucket"),
+	}
+	if u.backupArguments != "" {
+		fault.Value = finding.Digest("the registry's bucket in a backup")
+		fault = fault.AsPreventive().WithFix(finding.Fix{
+			When: "if you back them up in another way",
+			Do:   "add --skip registry to " + u.backupArguments,
+		})
 	}
 	return fault.At(u.reportAt.origin())
 }

@@ -29,9 +29,20 @@ func mailRules() []rule {
 	return []rule{
 		{
 			path:           smtpPrefix + "address",
+			severity:       finding.Error,
+			preventive:     true,
+			storedKey:      keySMTPNoAddress,
+			dependsOnUnset: true,
+			violatedBy:     ifSMTPEnabled(signsInToDefaultServer),
+			problem:        "is not set, so GitLab sends its mail and the SMTP password to " + defaultSMTPServer,
+			remedy:         "set " + smtpPrefix + "address to your mail server",
+			source:         smtpTemplateSource,
+		},
+		{
+			path:           smtpPrefix + "address",
 			severity:       finding.Warning,
 			dependsOnUnset: true,
-			violatedBy:     ifSMTPEnabled(usesDefaultServer),
+			violatedBy:     ifSMTPEnabled(usesDefaultServerAnonymously),
 			problem:        "is not set, so GitLab sends its mail and any SMTP password to " + defaultSMTPServer,
 			remedy:         "set " + smtpPrefix + "address to your mail server",
 			source:         smtpTemplateSource,
@@ -82,11 +93,14 @@ func mailRules() []rule {
 		},
 		{
 			path:           smtpPrefix + "port",
-			severity:       finding.Warning,
+			severity:       finding.Error,
+			preventive:     true,
+			storedKey:      keySMTPPlainText,
 			dependsOnUnset: true,
 			violatedBy:     ifSMTPEnabled(lacksStartTLS),
 			problem:        "STARTTLS is off by default, so the server refuses the password or gets it unencrypted",
 			remedy:         "set starttls_auto: true",
+			alternative:    "set starttls_auto: false to do without encryption",
 			source:         smtpTemplateSource,
 		},
 		{
@@ -107,6 +121,14 @@ func mailRules() []rule {
 func usesDefaultServer(smtp setting) bool {
 	address := smtp.get("address")
 	return address.text() == defaultSMTPServer && !address.isExplicit()
+}
+
+func signsInToDefaultServer(smtp setting) bool {
+	return usesDefaultServer(smtp) && sendsCredentials(smtp)
+}
+
+func usesDefaultServerAnonymously(smtp setting) bool {
+	return usesDefaultServer(smtp) && !sendsCredentials(smtp)
 }
 
 // ifSMTPEnabled turns a test of the whole section global.smtp into the test of a rule for one of its keys.

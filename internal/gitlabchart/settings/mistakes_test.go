@@ -388,7 +388,7 @@ var mistakes = []mistake{
 		context:   inCompleteLDAPServer,
 		wrong:     "encryption: START_TLS",
 		corrected: "encryption: PLAIN",
-		want:      "warning encryption",
+		want:      "error encryption",
 	},
 	{
 		name:      "LDAP/port 636 without TLS",
@@ -472,7 +472,7 @@ var mistakes = []mistake{
 		context:   inGlobal,
 		wrong:     "smtp: {enabled: true, user_name: u}",
 		corrected: "smtp: {enabled: true, user_name: u, address: smtp.mailgun.org}",
-		want:      "warning address",
+		want:      "error address",
 	},
 	{
 		name:      "SMTP/default server without authentication",
@@ -521,7 +521,7 @@ var mistakes = []mistake{
 		context:   inSMTP,
 		wrong:     "port: 587",
 		corrected: "port: 587, starttls_auto: false",
-		want:      "warning port",
+		want:      "error port",
 	},
 	{
 		name:      "SMTP/unknown verify mode",
@@ -626,14 +626,14 @@ var mistakes = []mistake{
 		context:   inGlobal,
 		wrong:     "pages: {enabled: true, host: GitLab.example.com}",
 		corrected: "pages: {host: gitlab.example.com}",
-		want:      "warning host",
+		want:      "error host",
 	},
 	{
 		name:      "Pages/GitLab's custom host",
 		context:   inGlobal,
 		wrong:     "pages: {enabled: true}, hosts: {gitlab: {name: a.b}, pages: {name: a.b}}",
 		corrected: "pages: {enabled: true}, hosts: {pages: {name: a.b}}",
-		want:      "warning name",
+		want:      "error name",
 	},
 	{
 		name:      "resources/memory in millibytes",

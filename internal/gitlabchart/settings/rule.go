@@ -29,8 +29,10 @@ type rule struct {
 	// skipped if some of the release's values could not be read.
 	dependsOnUnset bool
 
-	// severity is Error only if the source shows that the failure is certain.
+	// severity is Error only if the source shows that the failure is certain, or the rule is preventive.
 	severity finding.Severity
+	// preventive marks a mistake with which GitLab runs, but leaks a credential; see finding.Fault.Preventive.
+	preventive bool
 	// storedKey identifies an error in the digests that running instances store, so that the message can be reworded.
 	// A warning needs none.
 	storedKey string
@@ -108,10 +110,11 @@ func (r rule) report(invalid setting) finding.Fault {
 
 	digestKey := cmp.Or(r.storedKey, r.problem)
 	fault := finding.Fault{
-		Severity: r.severity,
-		Code:     finding.SettingInvalid,
-		Message:  message,
-		Value:    values.Digest(map[string]any{digestKey: invalid.value}),
+		Severity:   r.severity,
+		Preventive: r.preventive,
+		Code:       finding.SettingInvalid,
+		Message:    message,
+		Value:      values.Digest(map[string]any{digestKey: invalid.value}),
 	}
 	return fault.Advise(remedy).Advise(r.alternative).WithSource(r.source).At(origin)
 }

@@ -24,6 +24,9 @@ type SecretUse struct {
 
 	// reportAt is the value that findings point to, usually the map {secret: NAME, key: KEY}.
 	reportAt setting
+	// backupArguments is where the user writes the arguments of the backup that copies the Bucket.
+	// It is empty if no backup is turned on.
+	backupArguments string
 }
 
 // SecretUses returns the Secret keys whose content should be checked, each once. It leaves out a key that is used in
@@ -52,7 +55,7 @@ func (u SecretUse) Problem(content string) string {
 	return u.Format.Problem(content)
 }
 
-// Fault returns the finding for a result of Problem. It is only a warning, because the Secret can change
+// Fault returns the finding for a result of Problem. A wrong format is only a warning, because the Secret can change
 // independently of the release.
 func (u SecretUse) Fault(problem string) finding.Fault {
 	if u.Bucket != "" {

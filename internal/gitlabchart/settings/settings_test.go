@@ -56,7 +56,7 @@ func TestEveryRuleIsCompleteAndHasAnExample(t *testing.T) {
 			if rule.remedy == "" {
 				t.Errorf("rule %q has no remedy", rule.problem)
 			}
-			if rule.severity == finding.Error && rule.dependsOnUnset {
+			if rule.severity == finding.Error && rule.dependsOnUnset && !rule.preventive {
 				t.Errorf("rule %q is an error, want a warning because it depends on an unset value", rule.problem)
 			}
 			if rule.severity == finding.Error && rule.storedKey == "" {

@@ -7,6 +7,10 @@ package settings
 const (
 	keyLDAPEncryption = "unknown encryption, so every LDAP sign-in fails"
 	keyLDAPFilter     = "is not an LDAP filter, so LDAP sign-in cannot be set up"
+	keyLDAPUpperCase  = "LDAP encryption in upper case"
+	keyPagesHost      = "Pages on GitLab's host"
+	keySMTPNoAddress  = "SMTP password for the default server"
+	keySMTPPlainText  = "SMTP password without STARTTLS"
 	keySMTPStartTLS   = "tls and starttls_auto exclude each other, so no mail is sent"
 	keySMTPVerifyMode = "OpenSSL has no such mode, so no mail is sent"
 	keyWorkerQuery    = "is not a worker query, so webservice and Sidekiq fail when they route a job"

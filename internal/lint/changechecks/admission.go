@@ -32,23 +32,30 @@ func checkWebhookUpdates(ctx context.Context, comparison *compare.Comparison) []
 			findings = append(findings, Finding{Entry: release.Entry, Failure: err})
 		}
 
-		findings = append(findings, reportNewFaults(release.Entry, faults)...)
+		findings = append(findings, reportNewFaults(release, faults)...)
 	}
 
 	return findings
 }
 
-// reportNewFaults returns one finding for each pair of code and field that the entry does not report yet.
-func reportNewFaults(entry *lint.Entry, faults []finding.Fault) []Finding {
-	reported := slices.Clone(entry.Findings)
+// reportNewFaults returns one finding for each pair of code and field that the release does not report yet, or
+// reports with a severity that the change corrects.
+func reportNewFaults(release *compare.ReleaseNode, faults []finding.Fault) []Finding {
+	reported := slices.Clone(release.Entry.Findings)
 
 	var findings []Finding
 	for _, fault := range faults {
+		found := Finding{Fault: fault, Entry: release.Entry}
+		if slices.ContainsFunc(reported, found.correctsSeverityOf) {
+			findings = append(findings, found.covering(release.Resource))
+			continue
+		}
+
 		isReported := slices.ContainsFunc(reported, func(known lint.Finding) bool {
 			return known.Code == fault.Code && known.Field == fault.Field
 		})
 		if !isReported {
-			findings = append(findings, Finding{Fault: fault, Entry: entry})
+			findings = append(findings, found)
 			reported = append(reported, lint.Finding{Fault: fault})
 		}
 	}

@@ -19,12 +19,8 @@ const annotationUseDatabaseOf = "operator.gitlab.com/use-database-of"
 func checkRenamedGitLabs(_ context.Context, comparison *compare.Comparison) []Finding {
 	var findings []Finding
 	for _, added := range comparison.Head.Releases {
-		if added.InOtherRevision != nil || !rendersGitLab(added) {
-			continue
-		}
-
 		for _, removed := range comparison.Base.Releases {
-			if removed.InOtherRevision != nil || !rendersGitLab(removed) {
+			if !mayLeaveKeysOf(added, removed) || !rendersGitLab(added) || !rendersGitLab(removed) {
 				continue
 			}
 			if !removed.Resource.IsKnownInBothRevisions() || !removed.Resource.SharesAPIServer(added.Resource) {
@@ -38,6 +34,15 @@ func checkRenamedGitLabs(_ context.Context, comparison *compare.Comparison) []Fi
 	}
 
 	return findings
+}
+
+// mayLeaveKeysOf reports whether a release may take the place of another one without its Secrets. So may the release
+// of a resource that only gets another target namespace. The rules for an upgrade cover another release name.
+func mayLeaveKeysOf(added, removed *compare.ReleaseNode) bool {
+	if added.InOtherRevision == removed {
+		return added.Key.Namespace != removed.Key.Namespace && added.Key.Name == removed.Key.Name
+	}
+	return added.InOtherRevision == nil && removed.InOtherRevision == nil
 }
 
 // lostKeyFaults returns the faults for the keys that the added release does not take over from the removed release.
@@ -58,9 +63,17 @@ func lostKeyFaults(removed, added *compare.ReleaseNode) []finding.Fault {
 
 	annotate := finding.Step{Do: "add the annotation", Copy: annotationUseDatabaseOf + ": " + removed.Key.Name}
 	for i := range faults {
-		faults[i].Message = "it takes over the database of " + removed.Resource.String() + ", but " + faults[i].Message
+		if added.InOtherRevision == nil {
+			faults[i].Message = "it takes over the database of " + removed.Resource.String() + ", but " + faults[i].Message
+		} else {
+			faults[i].Field = "spec"
+		}
 		if supportsAnnotation {
 			faults[i] = withLastStep(faults[i], annotate)
+		}
+		if removed.Key.Namespace != added.Key.Namespace {
+			faults[i] = faults[i].Advise("copy the Secret to the new namespace, and name it in the values, " +
+				"such as in global.railsSecrets.secret")
 		}
 	}
 
@@ -81,11 +94,11 @@ func changedKeySecrets(removed, added *compare.ReleaseNode) []binding.Change {
 		})
 	}
 
-	// Only a certain loss is refused. The operator protects a GitLabCore itself, and the files do not show a Secret
-	// that was copied to another namespace.
+	// Within one namespace, the operator protects a GitLabCore itself.
+	isProtected := isGitLabCore(added) && !changesNamespace
 	for i, change := range changes {
 		isUnknown := hasUnknownDataSettings(removed, change.Kind) || hasUnknownDataSettings(added, change.Kind)
-		if isUnknown || isGitLabCore(added) || changesNamespace {
+		if isUnknown || isProtected {
 			changes[i].Refused = false
 		}
 	}

@@ -16,7 +16,7 @@ import (
 
 // checkGitLabUpgrades applies the rules for GitLab's chart to each changed release of that chart. They find, for
 // example, a downgrade or a skipped upgrade stop. For a GitLabCore, its webhook applies the same rules instead.
-func checkGitLabUpgrades(_ context.Context, comparison *compare.Comparison) []Finding {
+func checkGitLabUpgrades(ctx context.Context, comparison *compare.Comparison) []Finding {
 	var findings []Finding
 	for _, release := range comparison.Head.Releases {
 		upgrade := comparison.Upgrades[release]
@@ -24,7 +24,7 @@ func checkGitLabUpgrades(_ context.Context, comparison *compare.Comparison) []Fi
 			continue
 		}
 
-		for _, fault := range gitLabUpgradeFaults(upgrade) {
+		for _, fault := range slices.Concat(gitLabUpgradeFaults(upgrade), faultsCausedByChart(ctx, upgrade)) {
 			findings = append(findings, reportGitLabFault(upgrade, fault))
 		}
 	}

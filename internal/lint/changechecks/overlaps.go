@@ -46,6 +46,9 @@ func replacementRules() []overlapRule {
 		{incoming: finding.SchemaViolation, matches: isAboutSameValue},
 		{incoming: finding.ChartFault, matches: isAboutSameValue},
 
+		// The change decides whether a finding about GitLab is an error.
+		{matches: isSameProblemOfOtherSeverity},
+
 		// A finding moves from a broken reference to the edit that breaks it.
 		{matches: isAboutCoveredField, keepsFingerprint: true},
 	}
@@ -120,6 +123,17 @@ func isAdvanceWarning(pair findingPair) bool {
 // isAboutChange reports whether the existing finding is about the change, and not about a single revision.
 func isAboutChange(pair findingPair) bool {
 	return pair.existing.Transition
+}
+
+func isSameProblemOfOtherSeverity(pair findingPair) bool {
+	return pair.incoming.correctsSeverityOf(pair.existing)
+}
+
+// correctsSeverityOf reports whether the finding repeats one about the new revision with the severity that the change
+// gives it. A lost certificate becomes an error, and a preventive error that only a new chart causes becomes a warning.
+func (f Finding) correctsSeverityOf(existing lint.Finding) bool {
+	dependsOnChange := f.Preventive || f.Code == finding.NotProvided
+	return dependsOnChange && f.Code == existing.Code && f.Value == existing.Value && f.Severity != existing.Severity
 }
 
 func isAboutCoveredObject(pair findingPair) bool {

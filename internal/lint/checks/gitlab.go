@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -58,7 +59,7 @@ func installsGitLab(cluster *lint.Cluster, release *lint.Release) bool {
 func checkGitLabSecretContents(entry *lint.Entry, server *lint.APIServer, input gitlabchart.Input) {
 	uses := input.Current.Settings.SecretUses()
 	if !input.Current.Incomplete { // Otherwise, values that are not known may name the backup bucket.
-		uses = append(uses, input.Current.Settings.BackupUses(nil)...)
+		uses = append(uses, input.Current.Settings.BackupUses(settings.InstallerBackup{})...)
 	}
 
 	for _, use := range uses {

@@ -36,12 +36,15 @@ func (r *HelmRun) assumef(format string, args ...any) {
 // A finding that can fail the upgrade is never hidden: after a failed upgrade,
 // "helm get values" prints the failed values.
 func (r *HelmRun) countsAsExisting(reported lint.Finding) bool {
-	if r.guessedChart || r.guessedValues {
+	if r.guessedValues {
 		return false
+	}
+	if reported.Preventive {
+		return true // It fails no upgrade, and a new chart alone does not count as its cause.
 	}
 
 	mayFailUpgrade := reported.IsBlocking() || reported.Lowered != ""
-	return !mayFailUpgrade
+	return !mayFailUpgrade && !r.guessedChart
 }
 
 // hasSameInputs reports whether both revisions render the release from the same chart and values.

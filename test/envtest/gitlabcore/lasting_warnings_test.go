@@ -83,9 +83,15 @@ var _ = Describe("The warnings of a GitLabCore", func() {
 // removeRecordedWarnings gives the record of the last apply the form that earlier operators wrote.
 func (i *instance) removeRecordedWarnings(ctx context.Context) {
 	GinkgoHelper()
-	const key = "objects.json.gz"
 	secret := &corev1.Secret{}
 	i.mustGet(ctx, secret, lastAppliedSecret)
+	removeFromCheck(ctx, secret, "warnings", "warned")
+}
+
+// removeFromCheck deletes some fields from the record of the check in a last-applied Secret. The first must exist.
+func removeFromCheck(ctx context.Context, secret *corev1.Secret, fields ...string) {
+	GinkgoHelper()
+	const key = "objects.json.gz"
 
 	reader, err := gzip.NewReader(bytes.NewReader(secret.Data[key]))
 	Expect(err).NotTo(HaveOccurred())
@@ -93,8 +99,10 @@ func (i *instance) removeRecordedWarnings(ctx context.Context) {
 	Expect(json.NewDecoder(reader).Decode(&record)).To(Succeed())
 
 	checked, _ := record["checked"].(map[string]any)
-	Expect(checked).To(HaveKey("warnings"))
-	delete(checked, "warnings")
+	Expect(checked).To(HaveKey(fields[0]))
+	for _, field := range fields {
+		delete(checked, field)
+	}
 
 	var compressed bytes.Buffer
 	writer := gzip.NewWriter(&compressed)

@@ -162,7 +162,8 @@ func valuesEdits() []valuesEdit {
 			needsComparison: true,
 			wantCode:        "DataDetached",
 			wantMessage:     "an empty database",
-			want:            "warned",
+			want:            "refused",
+			exceptions:      warnedIfSuspended,
 		},
 		{
 			name:        "an older GitLab",
@@ -203,6 +204,21 @@ func valuesEdits() []valuesEdit {
 			wantCode:    "UnknownValue",
 			wantMessage: "persistence",
 			want:        "warned",
+		},
+		{
+			name:            "a failover",
+			after:           "global: {psql: {host: standby}}",
+			needsComparison: true,
+			wantCode:        "DataDetached",
+			wantMessage:     "an empty database",
+			want:            "warned",
+		},
+		{
+			name:        "Pages on GitLab's host",
+			after:       "global: {hosts: {gitlab: {name: git.example.com}}, pages: {enabled: true, host: git.example.com}}",
+			wantCode:    "SettingInvalid",
+			wantMessage: "session cookies",
+			want:        "refused",
 		},
 	}
 }

@@ -1,0 +1,43 @@
+package binding
+
+// A lost or mistyped value does not fail: the chart falls back to a default, and GitLab starts on an empty store. The
+// functions in this file tell such a change from a failover, a rotation or the move off a bundled server.
+
+// dependencyProxy is the name of the bucket that only caches images.
+const dependencyProxy = "dependency_proxy"
+
+// strandsDatabase reports whether GitLab would use a database with another name. A failover keeps the name.
+func strandsDatabase(change Change, before, _ Set) bool {
+	from, to := change.From, change.To
+	hasOtherName := from.Type == typeServer && to.Type == typeServer && from.Database != to.Database
+
+	// The StatefulSet of the bundled PostgreSQL has the name of its Service, and its volume is a binding.
+	wasBundled := !before.Places[ID{Kind: Volume, Name: from.Host}].IsZero()
+	leavesBundledServer := wasBundled && from.Host != to.Host
+
+	return hasOtherName && !leavesBundledServer
+}
+
+// strandsBucket reports whether GitLab would look for objects that it needs in another bucket.
+func strandsBucket(change Change, before, after Set) bool {
+	if change.Name == backups || change.Name == dependencyProxy {
+		return false
+	}
+
+	store := ID{Kind: ObjectStore, Name: change.Name}
+	leavesBundledServer := before.Places[store].Type == typeMinIO && after.Places[store].Type != typeMinIO
+	return !leavesBundledServer
+}
+
+// fallsBackToMinIO reports whether objects or images would be looked for in the bundled MinIO, or in another of its
+// buckets.
+func fallsBackToMinIO(change Change, _, _ Set) bool {
+	return change.To.Type == typeMinIO
+}
+
+// fallsBackToNewClaim reports whether a bundled server would leave its volume for a claim that the chart creates.
+func fallsBackToNewClaim(change Change, _, _ Set) bool {
+	// The chart names the claim of MinIO like its Deployment.
+	isChartClaim := change.To.Type == typeClaim && change.To.Name == change.Name
+	return isChartClaim || change.To.Type == typeClaimTemplate
+}

@@ -1,0 +1,141 @@
+package gitlabchart
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// The checks in this file refuse a change that cuts all clients off because a value is lost. They compare with the
+// objects of the last render, since the operator's reconciler does not have the values of those objects.
+
+// checkDroppedWebRoute refuses an edit that drops the last route to the hostname without turning it off.
+func checkDroppedWebRoute(r *review) []finding.Fault {
+	unservedClass := findUnservedClass(r, "Ingress", "ingressClassName")
+	hasOnlyUnservedIngress := unservedClass != "" && slices.Equal(r.routes().HTTP, []string{"Ingress"})
+	if !needsRoute(r, routeHTTP) || (!r.routes().lacksHTTP() && !hasOnlyUnservedIngress) {
+		return nil
+	}
+
+	// The hostname may change in the same edit, so routes for any host count.
+	servedKinds := func(objects []*unstructured.Unstructured) []string {
+		served := slices.DeleteFunc(slices.Clone(objects), func(obj *unstructured.Unstructured) bool {
+			return unservedClass != "" && values.StringAt(obj.Object, "spec", "ingressClassName") == unservedClass
+		})
+		return routesFor(served, nil).HTTP
+	}
+	remainingKinds := servedKinds(r.Rendered.Objects)
+	lostKinds := slices.DeleteFunc(servedKinds(r.Previous.LastRender()), func(kind string) bool {
+		return slices.Contains(remainingKinds, kind) || r.isWebRouteTurnedOff(kind)
+	})
+	if len(lostKinds) == 0 || hasUserWebRoute(r) || isWebRouteLostByUpgrade(r) {
+		return nil
+	}
+
+	message := "the change removes the last route to the hostname (" + strings.Join(lostKinds, ", ") + ")"
+	if hasOnlyUnservedIngress {
+		message += ", since no controller serves the chart's default class of Ingress"
+	}
+
+	fault := chartcheck.Fault(finding.Error, finding.RouteRemoved, r.Fields.Hostname, message).
+		Advise("restore the values of the route").
+		WithFix(
+			finding.Fix{When: "to do without it", Do: "set " + turnOffSettings(lostKinds)},
+			r.externalRouteFix("for a route of your own", finding.RouteRemoved, routeHTTP),
+		)
+	fault.FormerCode = finding.NoRoute
+	return []finding.Fault{lowerIfNotPreventable(r, withRouteName(fault, routeHTTP), httpValues())}
+}
+
+// isWebRouteLostByUpgrade reports whether the stage OfUpgrade has the better advice, since a new chart drops the route.
+func isWebRouteLostByUpgrade(r *review) bool {
+	if !versioning.Older(r.Previous.Version, r.Version) {
+		return false
+	}
+
+	upgradeFaults := slices.Concat(checkLostRoutes(r), checkLostIngress(r))
+	return slices.ContainsFunc(upgradeFaults, func(fault finding.Fault) bool { return RouteOf(fault) == routeHTTP })
+}
+
+// isWebRouteTurnedOff reports whether the user has written a value that rules out a kind of route to webservice.
+func (r *review) isWebRouteTurnedOff(kind string) bool {
+	switch kind {
+	case "Service":
+		return r.isSetByUser("gitlab.webservice.service.type")
+	case "HTTPRoute":
+		return r.isDisabledByUser("global.gatewayApi.enabled") ||
+			r.isDisabledByUser("gitlab.webservice.gatewayRoute.enabled")
+	default:
+		return r.isDisabledByUser("global.ingress.enabled") || r.isDisabledByUser("gitlab.webservice.ingress.enabled")
+	}
+}
+
+// turnOffSettings returns the values with which isWebRouteTurnedOff is true for each of the kinds.
+func turnOffSettings(kinds []string) string {
+	var assignments []string
+	for _, kind := range kinds {
+		switch kind {
+		case "Service":
+			assignments = append(assignments, "gitlab.webservice.service.type: ClusterIP")
+		case "HTTPRoute":
+			assignments = append(assignments, "global.gatewayApi.enabled: false")
+		default:
+			assignments = append(assignments, "global.ingress.enabled: false")
+		}
+	}
+	return strings.Join(assignments, " and ")
+}
+
+// checkLostCertificates refuses a change after which nothing issues a certificate that clients have trusted so far.
+func checkLostCertificates(r *review) []finding.Fault {
+	if !needsCertificates(r) || !needsRoute(r, routeHTTP) {
+		return nil
+	}
+
+	for _, cert := range findCertificates(r) {
+		fault, isUntrusted := checkDefaultCertificate(r, cert)
+		if !isUntrusted || r.isNamedByUser(cert.secretName) || !cert.replacesTrusted(r.Previous.LastRender()) {
+			continue
+		}
+
+		fault.Severity = finding.Error
+		fault = fault.WithNote("until this change, the certificate was issued or named")
+		return []finding.Fault{lowerIfNotPreventable(r, fault, certificateValues())}
+	}
+	return nil
+}
+
+// replacesTrusted reports whether the old objects had a certificate in its place that was issued, or that was in another
+// Secret than the self-signed one.
+func (c certificateRef) replacesTrusted(oldObjects []*unstructured.Unstructured) bool {
+	replaces := false
+	for _, old := range certificatesOf(oldObjects) {
+		isIssued := hasCertificateProvider(old.owner)
+		isSameReference := old.owner.GetName() == c.owner.GetName() && old.listener == c.listener
+		isUnchanged := old.secretName == c.secretName && isIssued == hasCertificateProvider(c.owner)
+
+		switch {
+		case isSameReference && isUnchanged:
+			return false
+		case isSameReference || old.hostname == c.hostname:
+			replaces = replaces || isIssued || (!old.isSelfSigned() && !isUnchanged)
+		}
+	}
+	return replaces
+}
+
+// lowerIfNotPreventable marks an error as being about the change. It lowers the error if unknown values can set any of
+// the given chart values, or if blocking the change would only stop an upgrade halfway.
+func lowerIfNotPreventable(r *review, fault finding.Fault, dottedPaths []string) finding.Fault {
+	fault.Transition = true
+	if r.Previous.UpgradeBegun {
+		return fault.Lower(finding.Because("the upgrade has begun"))
+	}
+	return r.lowerIfEitherUnknown(fault, dottedPaths)
+}

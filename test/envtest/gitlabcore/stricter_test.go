@@ -1,0 +1,189 @@
+package gitlabcore_test
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"sync"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
+)
+
+// warnedStates are values that the release afe9943c only warned of.
+type warnedStates struct {
+	// chart is the version that runs, and nextChart is its next patch if the tests have one.
+	chart, nextChart string
+	// spec is a patch that makes room for the values.
+	spec string
+	// values go into the ConfigMap of valuesFrom.
+	values string
+	// wantErrors has a part of the message of each error that a new instance gets.
+	wantErrors []string
+}
+
+func statesOfSettings() warnedStates {
+	return warnedStates{
+		chart:     "10.2.1",
+		nextChart: "10.2.4",
+		spec:      "spec: {chart: {values: {global: {smtp: {address: null, starttls_auto: null, enabled: null}}}}}",
+		values: `
+global:
+  smtp: {enabled: true}
+  pages: {enabled: true, host: gitlab.example.com}
+  appConfig: {ldap: {servers: {main: {host: ldap, port: 389, uid: uid, base: "dc=example", encryption: START_TLS}}}}
+  gatewayApi: {enabled: true, configureCertmanager: false, gatewayRef: {name: edge}}
+  registry: {enabled: true}
+gatewayApiResources: {envoy: {securityPolicySpec: {authorization: {defaultAction: Deny}}}}
+registry: {enabled: true, storage: {secret: registry-storage, key: config}}
+gitlab: {toolbox: {backups: {cron: {enabled: true}}}}`,
+		wantErrors: []string{
+			"smtp.mailgun.org", "STARTTLS", "without encryption", "session cookies", "miss the images", "protect nothing",
+		},
+	}
+}
+
+func stateOfImages() warnedStates {
+	return warnedStates{
+		chart:      "9.11.4",
+		spec:       "spec: {chart: {values: {global: {minio: {enabled: false}}, postgresql: {install: false}}}}",
+		values:     "{global: {registry: {enabled: true}}, registry: {enabled: true}}",
+		wantErrors: []string{"images go onto the disk"},
+	}
+}
+
+func stateOfBackups() warnedStates {
+	return warnedStates{
+		chart:      "10.4.0",
+		nextChart:  "10.4.1",
+		spec:       "spec: {chart: {values: {gitlab: {toolbox: {backups: {objectStorage: null}}}}}}",
+		values:     "gitlab: {toolbox: {backups: {cron: {enabled: true}, objectStorage: {backend: s3}}}}",
+		wantErrors: []string{"the scheduled backup has no storage"},
+	}
+}
+
+var _ = DescribeTableSubtree("An instance in a state that has become an error", func(states warnedStates) {
+	It("is blocked from getting into the state through valuesFrom", func(ctx context.Context) {
+		admin := states.newAdmin(ctx)
+		admin.createAndSettle(ctx, states.chart, valuesFromConfigMap, states.spec)
+		admin.expectReady(ctx)
+
+		admin.setReferencedValues(ctx, states.values)
+		admin.reconcileUntilIdle(ctx)
+		refusal := admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonAdmissionRefused)
+		for _, want := range states.wantErrors {
+			Expect(refusal).To(ContainSubstring(want))
+		}
+	})
+
+	It("stays Ready through a handover with an edit and a patch, and when created again", func(ctx context.Context) {
+		admin := states.runUnderPreviousRelease(ctx)
+		edit := func(name string) {
+			admin.setReferencedValues(ctx, string(mergeYAML(states.values, "global: {extraEnv: {EDITED: "+name+"}}")))
+		}
+		expectApplied := func(before []string) {
+			GinkgoHelper()
+			admin.reconcileUntilIdle(ctx)
+			admin.expectReady(ctx)
+			Expect(admin.workloadStates(ctx)).NotTo(Equal(before))
+		}
+
+		By("editing it, and requesting the patch, while no operator runs")
+		before := admin.workloadStates(ctx)
+		edit("first")
+		wantVersion := states.chart
+		if states.nextChart != "" {
+			wantVersion = states.nextChart
+			admin.patchAndSettle(ctx, "spec: {version: {version: "+wantVersion+"}}")
+		}
+		admin.startOperator()
+		expectApplied(before)
+		Expect(admin.core(ctx).Status.Version).To(Equal(wantVersion))
+
+		By("editing it after a restart")
+		before = admin.workloadStates(ctx)
+		admin.startOperator()
+		edit("second")
+		expectApplied(before)
+
+		By("creating it again, and editing it")
+		admin.createAgain(ctx)
+		admin.expectReady(ctx)
+		before = admin.workloadStates(ctx)
+		edit("third")
+		expectApplied(before)
+	})
+},
+	Entry("of its settings", statesOfSettings()),
+	Entry("of its images", stateOfImages()),
+	Entry("of its backups", stateOfBackups()),
+)
+
+// lenientCharts returns the charts of the specs above.
+func lenientCharts() fs.FS {
+	return build.Archives(GinkgoTB(), charts.GitLab().Lenient(), "9.11.4", "10.2.1", "10.2.4", "10.4.0", "10.4.1")
+}
+
+// lenientReleases loads those charts once for all specs.
+var lenientReleases = sync.OnceValue(func() *engines.Releases {
+	return engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), lenientCharts()))
+})
+
+// newAdmin returns an administrator with everything that the values refer to, and an empty ConfigMap for them.
+func (warnedStates) newAdmin(ctx context.Context) *administrator {
+	GinkgoHelper()
+	admin := newAdmin(ctx)
+	admin.releases = lenientReleases()
+	admin.startOperator()
+	admin.writeSecret(ctx, "registry-storage", "config", "s3: {bucket: my-images}")
+	admin.setReferencedValues(ctx, "{}")
+	return admin
+}
+
+// runUnderPreviousRelease returns a Ready instance in the states, and no operator. PREVIOUS_MANAGER installs it. Without
+// that program this operator does, and its record is given the earlier form.
+func (s warnedStates) runUnderPreviousRelease(ctx context.Context) *administrator {
+	GinkgoHelper()
+	admin := s.newAdmin(ctx)
+
+	if os.Getenv("PREVIOUS_MANAGER") == "" {
+		admin.createAndSettle(ctx, s.chart, valuesFromConfigMap, s.spec)
+		removeFromCheck(ctx, admin.lastAppliedSecret(ctx), "warned")
+		admin.setReferencedValues(ctx, s.values)
+		admin.reconcileUntilIdle(ctx)
+		admin.stopOperator()
+		removeFromCheck(ctx, admin.lastAppliedSecret(ctx), "errors", "warned")
+	} else {
+		admin.stopOperator()
+		admin.setReferencedValues(ctx, s.values)
+		admin.createAndSettle(ctx, s.chart, valuesFromConfigMap, s.spec)
+		admin.runPreviousManagerUntil(ctx, lenientCharts(), func(core *v2alpha1.GitLabCore) bool {
+			return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady)
+		})
+	}
+
+	admin.expectReady(ctx)
+	return admin
+}
+
+// createAgain deletes the GitLabCore, and creates it from its spec. The webhook must admit that.
+func (a *administrator) createAgain(ctx context.Context) {
+	GinkgoHelper()
+	old := a.core(ctx)
+	mustDelete(ctx, old)
+	a.reconcileUntilIdle(ctx)
+
+	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Namespace: old.Namespace, Name: old.Name}, Spec: old.Spec}
+	findings := (&instance{reconciler: a.reconciler}).webhookFindings(ctx, core, nil)
+	Expect(findings).NotTo(ContainElement(HaveField("Severity", "error")))
+
+	mustCreate(ctx, core)
+	a.reconcileUntilIdle(ctx)
+}
