@@ -61,7 +61,7 @@ func removedServerFault(r *review, removed binding.Removal, existing []*unstruct
 	removed.AcceptedBy = r.AcceptedBy
 	if isRemovedUnderOldPods(r, removed) {
 		removed.RunningVersion = r.Previous.Version
-		removed.IsUnacceptable = !isVersionRequestedEarlier(r)
+		removed.ComesWithVersion = !isVersionRequestedEarlier(r)
 	}
 	cause := removed.Cause(r.Effective)
 	fault := removed.Fault()
@@ -92,9 +92,9 @@ func removedServerFault(r *review, removed binding.Removal, existing []*unstruct
 		// Blocking the upgrade now would not bring the server back.
 		return fault.Lower(finding.Because("the upgrade has begun"))
 	}
-	if isAccepted(r, removed) && !removed.IsUnacceptable {
+	if isAccepted(r, removed) && !removed.ComesWithVersion {
 		// The reconciler applies this edit to the running chart, and rejects the upgrade until it has done so.
-		return fault.Lower(finding.Because("the upgrade waits until the move is applied to the running version"))
+		return fault.WithoutFixes().Lower(finding.Because("the upgrade waits until the move is applied to the running version"))
 	}
 	if isRemovedByPreviousEdit(r, removed, existing) {
 		// Allow unrelated edits while the earlier edit is blocked.

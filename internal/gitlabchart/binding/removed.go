@@ -29,8 +29,9 @@ type Removal struct {
 	Data string
 	// RunningVersion is set if the user should pin this version to move off the server.
 	RunningVersion string
-	// IsUnacceptable means that no entry of AnnotationAccept lets the update pass, so the finding suggests none.
-	IsUnacceptable bool
+	// ComesWithVersion means that the operator would move off the server and change the version in one step. No entry
+	// of AnnotationAccept allows that, so the finding suggests none.
+	ComesWithVersion bool
 }
 
 // StillUsed returns the removed servers that the new objects of a release are still configured to connect to.
@@ -149,7 +150,7 @@ func (r Removal) Fault() finding.Fault {
 		fault.Message = "the upgrade removes the server behind Service " + r.Service +
 			", which the running release uses as " + r.Data
 		fault.Remedy = r.adviseMovingFirst()
-		if r.IsUnacceptable {
+		if r.ComesWithVersion {
 			return fault
 		}
 		return fault.WithFix(r.AcceptedBy.fixFor("if the data is moved already", acceptEntry))
@@ -167,7 +168,7 @@ func (r Removal) adviseMovingFirst() string {
 		return "move GitLab to the new server with the running version first, and upgrade once that works"
 	}
 	return "set spec.version to " + r.RunningVersion + " (the running version) with type Static, " +
-		"move GitLab to the new server, and upgrade once that works"
+		"revert any values that need the newer chart, move GitLab to the new server, and upgrade once that works"
 }
 
 // Cause returns the path of the user's value that names the server's host, or else of a value that turns the server
