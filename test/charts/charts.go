@@ -38,8 +38,8 @@ type Chart struct {
 	versions []string
 	// published are the versions that are compared with the published chart. They can be made, also if they are not in versions.
 	published []string
-	// forDemo is a further version that is made only where it is asked for by name: the demo upgrades to it.
-	forDemo string
+	// onRequest are further versions that are made only where they are asked for by name, such as the demo's last one.
+	onRequest []string
 	// application is the version of what a chart version deploys, as AppVersion returns it.
 	application func(*semver.Version) string
 	// prefix stands before that version in Chart.yaml.
@@ -73,7 +73,7 @@ func GitLab() Chart {
 	return Chart{
 		name:      Name,
 		published: []string{"9.11.4", "10.0.2", "10.1.2", "10.2.1", "10.2.4", "10.3.0"},
-		forDemo:   "10.6.0",
+		onRequest: []string{"9.10.0", "10.6.0"},
 		versions:  []string{"10.2.0", "10.2.1", "10.3.0", "10.4.0", "10.4.1", "10.5.0", "11.0.0"},
 		application: func(v *semver.Version) string {
 			return fmt.Sprintf("%d.%d.%d", v.Major()+majorsAhead, v.Minor(), v.Patch())
@@ -217,7 +217,7 @@ func notBefore(at *semver.Version, version string) (bool, error) {
 }
 
 func (c Chart) known(version string) (*semver.Version, error) {
-	if !slices.Contains(c.versions, version) && !slices.Contains(c.published, version) && (version == "" || version != c.forDemo) {
+	if !slices.Contains(slices.Concat(c.versions, c.published, c.onRequest), version) {
 		return nil, fmt.Errorf("%w %s: %q, there are %s", ErrUnknownVersion, c.name, version, strings.Join(c.versions, ", "))
 	}
 	return semver.StrictNewVersion(version)

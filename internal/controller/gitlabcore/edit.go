@@ -44,8 +44,7 @@ func (ob observer) examineEdit(
 	ctx context.Context, inst instance, requested plan.Inputs,
 ) (examinedEdit, outcome.Outcome) {
 	status := &inst.Core.Status
-	awaitsNewerChart := decision.Cancelable(status) && versioning.Older(status.Version, requested.Target)
-	if !awaitsNewerChart || inst.Recovered || requested.Incomplete() || !valuesChanged(inst.Core, requested) {
+	if !isEditedBeforeUpgrade(inst, requested) {
 		return examinedEdit{}, outcome.Continue{}
 	}
 
@@ -87,6 +86,45 @@ func (ob observer) examineEdit(
 
 	ob.edits.Store(inst.UID(), examined)
 	return examined, outcome.Continue{}
+}
+
+// isEditedBeforeUpgrade reports whether a newer chart is requested, and the running chart has not got the values.
+func isEditedBeforeUpgrade(inst instance, requested plan.Inputs) bool {
+	status := &inst.Core.Status
+	awaitsNewerChart := decision.Cancelable(status) && versioning.Older(status.Version, requested.Target)
+	return awaitsNewerChart && !inst.Recovered && !requested.Incomplete() && valuesChanged(inst.Core, requested)
+}
+
+// checkEditOnTheWay rejects an upgrade whose first step would hand postponed values to a chart that misreads them as the
+// running chart does. For example, values for chart 10 make chart 9.11 install its bundled servers, just like 9.10.
+func (ob observer) checkEditOnTheWay(ctx context.Context, inst instance, requested plan.Inputs) outcome.Outcome {
+	hopsOnTheWay := requested.Path[:len(requested.Path)-1]
+	if len(hopsOnTheWay) == 0 || !isEditedBeforeUpgrade(inst, requested) {
+		return outcome.Continue{}
+	}
+
+	running, err := requested.At(ob.reviewer.Facts, inst.Core.Status.Version)
+	if err != nil || running.Chart == nil {
+		return outcome.Continue{} // Without the running chart, nothing tells the effect of the edit from that of a chart.
+	}
+
+	edit, err := ob.readEdit(ctx, inst, running, requested)
+	if err != nil {
+		return notChecked(requested.Target, err.Error())
+	}
+
+	objection, err := ob.reviewer.CompareOnTheWay(ctx, edit, hopsOnTheWay)
+	if err != nil {
+		return notChecked(requested.Target, err.Error())
+	}
+	if objection == "" {
+		return outcome.Continue{}
+	}
+
+	lastHop := hopsOnTheWay[len(hopsOnTheWay)-1].Version
+	return rejected(requested.Target, fmt.Sprintf(
+		"the changed values would reach a chart on the way: %s; revert the values that are written for chart %s "+
+			"until chart %s runs", objection, requested.Target, lastHop))
 }
 
 // pullUnderWay returns the wait for a chart that is being pulled. It returns nil for any other error, and for none.

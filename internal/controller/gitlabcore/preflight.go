@@ -26,9 +26,9 @@ const preflightInterval = 10 * time.Minute
 // maxUnfinished is how many dry runs in a row may get no answer before the version counts as rejected.
 const maxUnfinished = 3
 
-// moveKeysAdvice precedes a chart's refusal of the values. Removing the old keys alone would reach the running chart,
+// moveKeysAdvice follows a chart's refusal of the values. Removing the old keys alone would reach the running chart,
 // because no rule can tell that edit from a revert.
-const moveKeysAdvice = "if keys have moved, remove the old keys and add the new keys in one edit: "
+const moveKeysAdvice = "; if keys have moved, remove the old keys and add the new keys in one edit"
 
 // preflight is the last check of a version. It is lost with the process, which then makes another one.
 type preflight struct {
@@ -72,6 +72,9 @@ func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs)
 			secrets = cmp.Or(secretsOf(review), secrets)
 		}
 	}
+	if !o.Stops() {
+		o = ob.checkEditOnTheWay(ctx, inst, in)
+	}
 	if !o.Stops() && decision.Cancelable(status) {
 		first := in.AtHop(in.Path[0])
 		review, o = ob.tryPlan(ctx, inst, first, "")
@@ -107,7 +110,7 @@ func (ob observer) tryPlan(ctx context.Context, inst instance, in plan.Inputs, p
 	case outcome.Refuse:
 		why := o.Message
 		if review.Plan.Rendered == nil {
-			why = moveKeysAdvice + why
+			why += moveKeysAdvice
 		}
 		rejection := rejected(in.Target, why)
 		rejection.Codes = o.Codes

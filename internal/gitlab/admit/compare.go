@@ -39,7 +39,7 @@ func (r *Reviewer) Compare(ctx context.Context, edit Edit) (decision.Comparison,
 		return decision.Comparison{}, nil
 	}
 
-	// The charts on the way to the requested chart play no part.
+	// CompareOnTheWay covers the charts before the requested chart.
 	requested := edit.Requested.AtHop(plan.Hop{Version: edit.Requested.Target, Chart: edit.Requested.Chart})
 	upgraded, err := r.renderUnlessRefused(ctx, requested)
 	if err != nil {
@@ -60,6 +60,24 @@ func (r *Reviewer) Compare(ctx context.Context, edit Edit) (decision.Comparison,
 	}
 }
 
+// CompareOnTheWay returns the objection of the first of the hops that must not get the changed values, or "".
+// It asks the running chart first, because only there is a difference certain to be an effect of the edit.
+func (r *Reviewer) CompareOnTheWay(ctx context.Context, edit Edit, hops []plan.Hop) (string, error) {
+	comparison, err := r.Compare(ctx, edit)
+	if err != nil || comparison.Objection == "" {
+		return "", err
+	}
+
+	for _, hop := range hops {
+		edit.Running = edit.Requested.AtHop(hop)
+		comparison, err := r.Compare(ctx, edit)
+		if err != nil || comparison.Objection != "" {
+			return comparison.Objection, err
+		}
+	}
+	return "", nil
+}
+
 // compareObjects compares the applied objects with the plans of both charts. The requested chart may refuse the values.
 func (r *Reviewer) compareObjects(
 	ctx context.Context, edit Edit, edited, upgraded plan.Plan,
@@ -70,10 +88,12 @@ func (r *Reviewer) compareObjects(
 		request := upgraded.Request()
 		request.IgnoreRefusals = true
 
-		var err error
-		if upgraded.Rendered, err = r.renderIfPossible(ctx, request); upgraded.Rendered == nil {
+		rendered, err := r.renderIfPossible(ctx, request)
+		if err != nil || rendered == nil {
 			return decision.Comparison{}, err
 		}
+
+		upgraded.Rendered = rendered
 		renders.Refused = true
 		renders.NewValues = edit.newValues()
 	}

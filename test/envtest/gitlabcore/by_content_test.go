@@ -17,8 +17,9 @@ import (
 
 // Chart 9 installs its bundled servers unless the values turn them off, and chart 10 has none.
 const (
-	chartWithServers    = "9.11.4"
-	chartWithoutServers = "10.0.2"
+	olderChartWithServers = "9.10.0"
+	chartWithServers      = "9.11.4"
+	chartWithoutServers   = "10.0.2"
 
 	serversOff = `spec: {chart: {values: {
   postgresql: {install: false}, redis: {install: false}, global: {minio: {enabled: false}}}}}`
@@ -26,7 +27,7 @@ const (
 )
 
 var releasesWithServers = sync.OnceValue(func() *engines.Releases {
-	archives := build.Archives(GinkgoTB(), charts.GitLab(), chartWithServers, chartWithoutServers)
+	archives := build.Archives(GinkgoTB(), charts.GitLab(), olderChartWithServers, chartWithServers, chartWithoutServers)
 	return engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), archives))
 })
 
@@ -66,6 +67,23 @@ var _ = Describe("Values that are tidied for the next chart", Label("waits"), fu
 		Expect(differences(before, gitlab.objects(ctx))).To(BeEmpty())
 
 		gitlab.approveAndExpectUpgrade(ctx, chartWithoutServers)
+	})
+
+	It("install no server with a chart on the way either", func(ctx context.Context) {
+		gitlab := runningWithSources(ctx, releasesWithServers(), olderChartWithServers, useVersionRef, serversOff)
+		gitlab.writeVersion(ctx, chartWithoutServers)
+		before := gitlab.objects(ctx)
+
+		gitlab.patchAndSettle(ctx, withoutServerSwitches)
+
+		message := gitlab.expectFalse(ctx, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightRejected)
+		Expect(message).To(MatchRegexp(`chart 9.11.4 would create .*; revert the values .* until chart 9.11.4 runs`))
+		Expect(differences(before, gitlab.objects(ctx))).To(BeEmpty())
+
+		By("reverting them, as advised")
+		gitlab.patchAndSettle(ctx, serversOff)
+		gitlab.settle(ctx)
+		Expect(gitlab.core(ctx).Status.Version).To(Equal(chartWithoutServers))
 	})
 
 	It("keep a failover waiting until they are reverted, as advised", Label("slow"), func(ctx context.Context) {
