@@ -57,6 +57,7 @@ var _ = Describe("An Orbit that sends the datalake's password in plain text", fu
 		expectReadyWithWarning()
 
 		By("restoring it without its status")
+		place.orbit(ctx, func(orbit *v2alpha1.Orbit) { orbit.Finalizers = nil })
 		Expect(releases.Live.Delete(ctx, newOrbit(place.namespace))).To(Succeed())
 		Expect(place.webhookErrors(ctx, newOrbit(place.namespace))).To(BeEmpty())
 		store(ctx, newOrbit(place.namespace), nil)

@@ -63,7 +63,7 @@ func stateOfBackups() warnedStates {
 	return warnedStates{
 		chart:      "10.4.0",
 		nextChart:  "10.4.1",
-		spec:       "spec: {chart: {values: {gitlab: {toolbox: {backups: {objectStorage: null}}}}}}",
+		spec:       "spec: {chart: {values: {gitlab: {toolbox: {backups: {objectStorage: {config: null}}}}}}}",
 		values:     "gitlab: {toolbox: {backups: {cron: {enabled: true}, objectStorage: {backend: s3}}}}",
 		wantErrors: []string{"the scheduled backup has no storage"},
 	}
@@ -77,7 +77,7 @@ var _ = DescribeTableSubtree("An instance in a state that has become an error", 
 
 		admin.setReferencedValues(ctx, states.values)
 		admin.reconcileUntilIdle(ctx)
-		refusal := admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonAdmissionRefused)
+		refusal := admin.expectFalse(ctx, v2alpha1.ConditionInitialized, v2alpha1.ReasonAdmissionRefused)
 		for _, want := range states.wantErrors {
 			Expect(refusal).To(ContainSubstring(want))
 		}
