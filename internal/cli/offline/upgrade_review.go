@@ -102,6 +102,10 @@ func atHop(ctx context.Context, reviewer *admit.Reviewer, in plan.Inputs, before
 	if err := ctx.Err(); err != nil {
 		return review, fmt.Errorf("interrupted: %w", err)
 	}
+
+	// Every chart gets the same values, so no edit introduces a preventive error.
+	reason := finding.Because("this does not stop the upgrade of an instance that runs with these values")
+	review.Verdict.Faults = finding.Soften(review.Verdict.Faults, reason, finding.Fault.IsPreventiveError)
 	return review, nil
 }
 

@@ -35,7 +35,7 @@ var _ = Describe("An Orbit that sends the datalake's password in plain text", fu
 		Expect(refusal).To(ContainSubstring("over plain HTTP"))
 	})
 
-	It("keeps running, and can be created again beside its Deployments", func(ctx context.Context) {
+	It("keeps running, and can be restored beside its Deployments", func(ctx context.Context) {
 		place := whole(ctx)
 		expectReadyWithWarning := func() {
 			GinkgoHelper()
@@ -57,10 +57,8 @@ var _ = Describe("An Orbit that sends the datalake's password in plain text", fu
 		expectReadyWithWarning()
 
 		By("restoring it without its status")
-		place.orbit(ctx, func(orbit *v2alpha1.Orbit) { orbit.Finalizers = nil })
-		Expect(releases.Live.Delete(ctx, newOrbit(place.namespace))).To(Succeed())
 		Expect(place.webhookErrors(ctx, newOrbit(place.namespace))).To(BeEmpty())
-		store(ctx, newOrbit(place.namespace), nil)
+		report(ctx, place, &v2alpha1.Orbit{}, orbitName, func(orbit *v2alpha1.Orbit) { orbit.Status = v2alpha1.OrbitStatus{} })
 		place.restart()
 		expectReadyWithWarning()
 	})

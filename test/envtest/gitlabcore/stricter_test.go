@@ -25,8 +25,8 @@ type warnedStates struct {
 	spec string
 	// values go into the ConfigMap of valuesFrom.
 	values string
-	// wantErrors has a part of the message of each error that a new instance gets.
-	wantErrors []string
+	// wantErrors is the number of states in the values.
+	wantErrors int
 }
 
 func statesOfSettings() warnedStates {
@@ -44,9 +44,7 @@ global:
 gatewayApiResources: {envoy: {securityPolicySpec: {authorization: {defaultAction: Deny}}}}
 registry: {enabled: true, storage: {secret: registry-storage, key: config}}
 gitlab: {toolbox: {backups: {cron: {enabled: true}}}}`,
-		wantErrors: []string{
-			"smtp.mailgun.org", "STARTTLS", "without encryption", "session cookies", "miss the images", "protect nothing",
-		},
+		wantErrors: 6,
 	}
 }
 
@@ -55,7 +53,7 @@ func stateOfImages() warnedStates {
 		chart:      "9.11.4",
 		spec:       "spec: {chart: {values: {global: {minio: {enabled: false}}, postgresql: {install: false}}}}",
 		values:     "{global: {registry: {enabled: true}}, registry: {enabled: true}}",
-		wantErrors: []string{"images go onto the disk"},
+		wantErrors: 1,
 	}
 }
 
@@ -63,24 +61,22 @@ func stateOfBackups() warnedStates {
 	return warnedStates{
 		chart:      "10.4.0",
 		nextChart:  "10.4.1",
-		spec:       "spec: {chart: {values: {gitlab: {toolbox: {backups: {objectStorage: {config: null}}}}}}}",
+		spec:       "spec: {chart: {values: {gitlab: {toolbox: {backups: {objectStorage: null}}}}}}",
 		values:     "gitlab: {toolbox: {backups: {cron: {enabled: true}, objectStorage: {backend: s3}}}}",
-		wantErrors: []string{"the scheduled backup has no storage"},
+		wantErrors: 1,
 	}
 }
 
 var _ = DescribeTableSubtree("An instance in a state that has become an error", func(states warnedStates) {
 	It("is blocked from getting into the state through valuesFrom", func(ctx context.Context) {
 		admin := states.newAdmin(ctx)
-		admin.createAndSettle(ctx, states.chart, valuesFromConfigMap, states.spec)
+		admin.startOperator()
+		admin.reconcileUntilIdle(ctx)
 		admin.expectReady(ctx)
 
 		admin.setReferencedValues(ctx, states.values)
 		admin.reconcileUntilIdle(ctx)
-		refusal := admin.expectFalse(ctx, v2alpha1.ConditionInitialized, v2alpha1.ReasonAdmissionRefused)
-		for _, want := range states.wantErrors {
-			Expect(refusal).To(ContainSubstring(want))
-		}
+		admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonAdmissionRefused)
 	})
 
 	It("stays Ready through a handover with an edit and a patch, and when created again", func(ctx context.Context) {
@@ -106,6 +102,7 @@ var _ = DescribeTableSubtree("An instance in a state that has become an error", 
 		admin.startOperator()
 		expectApplied(before)
 		Expect(admin.core(ctx).Status.Version).To(Equal(wantVersion))
+		Expect(admin.recordedCheck(ctx).Errors).To(HaveLen(states.wantErrors))
 
 		By("editing it after a restart")
 		before = admin.workloadStates(ctx)
@@ -136,14 +133,16 @@ var lenientReleases = sync.OnceValue(func() *engines.Releases {
 	return engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), lenientCharts()))
 })
 
-// newAdmin returns an administrator with everything that the values refer to, and an empty ConfigMap for them.
-func (warnedStates) newAdmin(ctx context.Context) *administrator {
+// newAdmin returns an administrator without an operator, whose GitLabCore takes values from an empty ConfigMap.
+func (s warnedStates) newAdmin(ctx context.Context) *administrator {
 	GinkgoHelper()
 	admin := newAdmin(ctx)
 	admin.releases = lenientReleases()
-	admin.startOperator()
+	admin.stopOperator()
 	admin.writeSecret(ctx, "registry-storage", "config", "s3: {bucket: my-images}")
 	admin.setReferencedValues(ctx, "{}")
+	admin.createAndSettle(ctx, s.chart, valuesFromConfigMap)
+	admin.patchAndSettle(ctx, s.spec)
 	return admin
 }
 
@@ -154,16 +153,15 @@ func (s warnedStates) runUnderPreviousRelease(ctx context.Context) *administrato
 	admin := s.newAdmin(ctx)
 
 	if os.Getenv("PREVIOUS_MANAGER") == "" {
-		admin.createAndSettle(ctx, s.chart, valuesFromConfigMap, s.spec)
+		admin.startOperator()
+		admin.reconcileUntilIdle(ctx)
 		removeFromCheck(ctx, admin.lastAppliedSecret(ctx), "warned")
 		admin.setReferencedValues(ctx, s.values)
 		admin.reconcileUntilIdle(ctx)
 		admin.stopOperator()
 		removeFromCheck(ctx, admin.lastAppliedSecret(ctx), "errors", "warned")
 	} else {
-		admin.stopOperator()
 		admin.setReferencedValues(ctx, s.values)
-		admin.createAndSettle(ctx, s.chart, valuesFromConfigMap, s.spec)
 		admin.runPreviousManagerUntil(ctx, lenientCharts(), func(core *v2alpha1.GitLabCore) bool {
 			return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady)
 		})

@@ -141,6 +141,12 @@ func (a *administrator) lastAppliedSecret(ctx context.Context) *corev1.Secret {
 // expectToleratedRecord expects that Secret to list exactly the errors that the release 1600aa5e stored.
 func (a *administrator) expectToleratedRecord(ctx context.Context) {
 	GinkgoHelper()
+	Expect(a.recordedCheck(ctx).Errors).To(ConsistOf(strings.Fields(testfile.Text(GinkgoTB(), toleratedRecord))))
+}
+
+// recordedCheck returns the record of the check in that Secret.
+func (a *administrator) recordedCheck(ctx context.Context) plan.Checked {
+	GinkgoHelper()
 	unpacked, err := gzip.NewReader(bytes.NewReader(a.lastAppliedSecret(ctx).Data["objects.json.gz"]))
 	Expect(err).NotTo(HaveOccurred())
 
@@ -148,5 +154,5 @@ func (a *administrator) expectToleratedRecord(ctx context.Context) {
 		Checked plan.Checked `json:"checked"`
 	}
 	Expect(json.NewDecoder(unpacked).Decode(&content)).To(Succeed())
-	Expect(content.Checked.Errors).To(ConsistOf(strings.Fields(testfile.Text(GinkgoTB(), toleratedRecord))))
+	return content.Checked
 }
