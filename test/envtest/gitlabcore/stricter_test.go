@@ -140,6 +140,7 @@ func (s warnedStates) newAdmin(ctx context.Context) *administrator {
 	admin.releases = lenientReleases()
 	admin.stopOperator()
 	admin.writeSecret(ctx, "registry-storage", "config", "s3: {bucket: my-images}")
+	mustCreate(ctx, (&instance{namespace: admin.namespace}).newRailsSecret("gitlab-rails-secret"))
 	admin.setReferencedValues(ctx, "{}")
 	admin.createAndSettle(ctx, s.chart, valuesFromConfigMap)
 	admin.patchAndSettle(ctx, s.spec)
