@@ -94,7 +94,8 @@ func removedServerFault(r *review, removed binding.Removal, existing []*unstruct
 	}
 	if isAccepted(r, removed) && !removed.ComesWithVersion {
 		// The reconciler applies this edit to the running chart, and rejects the upgrade until it has done so.
-		return fault.WithoutFixes().Lower(finding.Because("the upgrade waits until the move is applied to the running version"))
+		reason := finding.Because("the upgrade waits until the move is applied to the running version")
+		return fault.WithoutFixes().Lower(reason)
 	}
 	if isRemovedByPreviousEdit(r, removed, existing) {
 		// Allow unrelated edits while the earlier edit is blocked.

@@ -191,7 +191,10 @@ global:
 		edit:     `global: {gitlabVersion: 19.2.9}`,
 		wantCode: finding.UpgradePathBroken,
 		waysPast: []wayPast{
-			{advice: "remove spec.upgrade.backup for this change", upgrade: `{window: {schedule: "0 2 * * *", duration: 2h}}`},
+			{
+				advice:  "remove spec.upgrade.backup for this change",
+				upgrade: `{window: {schedule: "0 2 * * *", duration: 2h}}`,
+			},
 		},
 	},
 	{

@@ -78,6 +78,7 @@ type wayPast struct {
 func TestInstallersRefuseHarmUntilItIsAccepted(t *testing.T) {
 	folder := harmChartFolder(t)
 	forEachWay(t, slices.Concat(harmfulChanges, harmfulStates), func(t *testing.T, h harm, way string) {
+		t.Helper()
 		h.check(t, folder, way)
 	})
 }
@@ -88,6 +89,8 @@ func TestInstallersRefuseOnlyNewHarmfulStates(t *testing.T) {
 	nextCharts := map[string]string{"9.11.4": "9.11.4", "10.2.1": "10.2.4", "10.4.0": "10.4.1"}
 
 	forEachWay(t, harmfulStates, func(t *testing.T, h harm, way string) {
+		t.Helper()
+
 		install := gitLabChange{charts: folder, after: h.revision(t, h.to, h.edit)}
 		h.requireRefusal(t, install.refusal(t, way))
 
@@ -117,6 +120,8 @@ func TestInstallersAdmitAStateThatOnlyTheNewChartCauses(t *testing.T) {
 	}
 
 	forEachWay(t, []harm{revealed}, func(t *testing.T, h harm, way string) {
+		t.Helper()
+
 		change := gitLabChange{charts: folder, after: h.revision(t, h.to, h.edit, unrelatedEdit)}
 		h.requireRefusal(t, change.refusal(t, way))
 

@@ -70,7 +70,10 @@ func (r gitLabRevision) manifest(t *testing.T, way string, facts build.Facts) *u
 	must(t, yaml.Unmarshal([]byte(r.upgrade), &core.Spec.Upgrade))
 
 	if r.storageSecret != "" {
-		facts.Objects["Secret registry-storage"] = plan.Content{Presence: plan.Present, Data: map[string]string{"config": r.storageSecret}}
+		facts.Objects["Secret registry-storage"] = plan.Content{
+			Presence: plan.Present,
+			Data:     map[string]string{"config": r.storageSecret},
+		}
 	}
 	if way == byReconciler {
 		facts.Objects["ConfigMap site"] = plan.Content{

@@ -105,7 +105,8 @@ func (ob observer) checkEditOnTheWay(ctx context.Context, inst instance, request
 
 	running, err := requested.At(ob.reviewer.Facts, inst.Core.Status.Version)
 	if err != nil || running.Chart == nil {
-		return outcome.Continue{} // Without the running chart, nothing tells the effect of the edit from that of a chart.
+		// Without the running chart, nothing tells the effect of the edit from that of a chart.
+		return outcome.Continue{}
 	}
 
 	edit, err := ob.readEdit(ctx, inst, running, requested)
@@ -132,7 +133,8 @@ func pullUnderWay(chartErr error) outcome.Outcome {
 	if chartErr == nil {
 		return nil
 	}
-	if wait, isWait := chartErrorOutcome(chartErr).(outcome.Wait); isWait && wait.Reason == v2alpha1.ReasonChartPulling {
+	if wait, isWait := chartErrorOutcome(chartErr).(outcome.Wait); isWait &&
+		wait.Reason == v2alpha1.ReasonChartPulling {
 		return wait
 	}
 	return nil

@@ -110,7 +110,10 @@ func collectEvidence(observed observation, done results) release.Evidence {
 
 	waitsForUpgrade := done.upgraded.Holds() && done.upgraded.Upgrade.ValuesHeld
 	if waitsForUpgrade || done.HeldValues != nil {
-		evidence.PostponedWarnings = release.JoinWarnings(observed.target.warnings, observed.target.edit.runningWarnings)
+		evidence.PostponedWarnings = release.JoinWarnings(
+			observed.target.warnings,
+			observed.target.edit.runningWarnings,
+		)
 	}
 
 	return evidence

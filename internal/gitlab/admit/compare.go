@@ -34,7 +34,8 @@ type Edit struct {
 // An error means that the comparison has to be tried again.
 func (r *Reviewer) Compare(ctx context.Context, edit Edit) (decision.Comparison, error) {
 	// A source that is no YAML gives no values, which would look as if the user had removed them.
-	hasInvalidSource := slices.ContainsFunc(edit.Running.References, func(ref plan.Referenced) bool { return ref.Invalid })
+	isInvalid := func(ref plan.Referenced) bool { return ref.Invalid }
+	hasInvalidSource := slices.ContainsFunc(edit.Running.References, isInvalid)
 	if len(edit.Objects) == 0 || hasInvalidSource || edit.Requested.Chart == nil {
 		return decision.Comparison{}, nil
 	}

@@ -42,7 +42,7 @@ func Refusal(faults []finding.Fault) outcome.Outcome {
 
 // refuse returns the outcome that lists some errors.
 func refuse(errorFaults []finding.Fault) outcome.Refuse {
-	var texts []string
+	texts := make([]string, 0, len(errorFaults))
 	for _, fault := range finding.StandInOnce(errorFaults) {
 		text := fault.Text()
 		if fault.Field != "" {

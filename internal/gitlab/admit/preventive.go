@@ -17,7 +17,9 @@ import (
 //
 // Ratcheting and the record of the last apply excuse the errors that a release is known to have. This covers a release
 // whose past is unknown, and an error that only a new chart causes.
-func (s *subject) spareRunningRelease(ctx context.Context, check check, faults []finding.Fault) ([]finding.Fault, error) {
+func (s *subject) spareRunningRelease(
+	ctx context.Context, check check, faults []finding.Fault,
+) ([]finding.Fault, error) {
 	if !slices.ContainsFunc(faults, finding.Fault.IsPreventiveError) {
 		return faults, nil
 	}

@@ -63,7 +63,8 @@ func (r Renders) addsComponent(kind string) bool {
 	case "Secret": // The applied objects lack the Secrets that a chart generates.
 		return false
 	default:
-		return !slices.ContainsFunc(r.Applied, func(obj *unstructured.Unstructured) bool { return obj.GetKind() == kind })
+		hasKind := func(obj *unstructured.Unstructured) bool { return obj.GetKind() == kind }
+		return !slices.ContainsFunc(r.Applied, hasKind)
 	}
 }
 

@@ -159,7 +159,11 @@ func TestAnUpgradeUndoesAnEditExactlyIfAKeyHasMoved(t *testing.T) {
 			return objectsOf(t, fmt.Sprintf("ConfigMap config data: {file: %q}", text))
 		}
 
-		effect := upgrade.Renders{Applied: file(&before), Edited: file(&after), Upgraded: file(&upgraded)}.UndoneEffect()
+		effect := upgrade.Renders{
+			Applied:  file(&before),
+			Edited:   file(&after),
+			Upgraded: file(&upgraded),
+		}.UndoneEffect()
 
 		if undone := effect != ""; undone != moved {
 			t.Fatalf("seed %d: UndoneEffect() = %q, but the key has moved = %t", seed, effect, moved)

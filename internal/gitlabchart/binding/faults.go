@@ -175,7 +175,8 @@ func (c Context) reportChanges(changes []Change, acceptEntry string) finding.Fau
 // Nothing tells which of two locations has the data. The edit that corrects a wrong move therefore gets the same
 // finding, and its advice must not send the user back to the wrong location.
 func (c Context) remedyFor(rule rule, change Change) string {
-	checkSetting := "make sure that the setting is " + cmp.Or(rule.correctValue, "the one that GitLab's data belongs to")
+	correctValue := cmp.Or(rule.correctValue, "the one that GitLab's data belongs to")
+	checkSetting := "make sure that the setting is " + correctValue
 
 	switch {
 	case rule.mayCorrectMistake(change):

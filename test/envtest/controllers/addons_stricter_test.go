@@ -31,7 +31,12 @@ var _ = Describe("An Orbit that sends the datalake's password in plain text", fu
 		Expect(errors).To(ConsistOf(HaveField("Code", finding.SettingInvalid)))
 
 		store(ctx, newOrbit(place.namespace), nil)
-		refusal := says(place.passOrbit(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)
+		refusal := says(
+			place.passOrbit(ctx),
+			v2alpha1.ConditionReady,
+			metav1.ConditionFalse,
+			v2alpha1.ReasonAdmissionRefused,
+		)
 		Expect(refusal).To(ContainSubstring("over plain HTTP"))
 	})
 
@@ -58,7 +63,13 @@ var _ = Describe("An Orbit that sends the datalake's password in plain text", fu
 
 		By("restoring it without its status")
 		Expect(place.webhookErrors(ctx, newOrbit(place.namespace))).To(BeEmpty())
-		report(ctx, place, &v2alpha1.Orbit{}, orbitName, func(orbit *v2alpha1.Orbit) { orbit.Status = v2alpha1.OrbitStatus{} })
+		report(
+			ctx,
+			place,
+			&v2alpha1.Orbit{},
+			orbitName,
+			func(orbit *v2alpha1.Orbit) { orbit.Status = v2alpha1.OrbitStatus{} },
+		)
 		place.restart()
 		expectReadyWithWarning()
 	})

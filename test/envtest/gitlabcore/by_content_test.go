@@ -27,7 +27,13 @@ const (
 )
 
 var releasesWithServers = sync.OnceValue(func() *engines.Releases {
-	archives := build.Archives(GinkgoTB(), charts.GitLab(), olderChartWithServers, chartWithServers, chartWithoutServers)
+	archives := build.Archives(
+		GinkgoTB(),
+		charts.GitLab(),
+		olderChartWithServers,
+		chartWithServers,
+		chartWithoutServers,
+	)
 	return engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), archives))
 })
 

@@ -142,14 +142,14 @@ var _ = Describe("The reports of a wait", Label("waits"), func() {
 		Expect(configWarningOf(gitlab.core(ctx))).To(ContainSubstring(misspelledKey))
 
 		byStaticVersion.request(ctx, gitlab)
-		gitlab.writeValues(ctx, "values", "gitlab: {gitaly: {persistense: {}}}")
+		gitlab.writeValues(ctx, "values", "gitlab: {gitaly: {persistenc: {}}}")
 		gitlab.settle(ctx)
 		gitlab.startOperator()
 		gitlab.settle(ctx)
 
 		warnings := configWarningOf(gitlab.core(ctx))
 		Expect(strings.Count(warnings, misspelledKey)).To(Equal(1), warnings)
-		Expect(warnings).To(ContainSubstring("persistense"))
+		Expect(warnings).To(ContainSubstring("persistenc"))
 
 		gitlab.approveAndExpectUpgrade(ctx, chartWithNewKey)
 		Expect(configWarningOf(gitlab.core(ctx))).NotTo(ContainSubstring(misspelledKey))

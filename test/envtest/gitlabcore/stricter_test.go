@@ -179,7 +179,10 @@ func (a *administrator) createAgain(ctx context.Context) {
 	mustDelete(ctx, old)
 	a.reconcileUntilIdle(ctx)
 
-	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Namespace: old.Namespace, Name: old.Name}, Spec: old.Spec}
+	core := &v2alpha1.GitLabCore{
+		ObjectMeta: metav1.ObjectMeta{Namespace: old.Namespace, Name: old.Name},
+		Spec:       old.Spec,
+	}
 	findings := (&instance{reconciler: a.reconciler}).webhookFindings(ctx, core, nil)
 	Expect(findings).NotTo(ContainElement(HaveField("Severity", "error")))
 

@@ -36,7 +36,10 @@ var _ = Describe("A moved key that the previous release has postponed", Label("w
 		gitlab.patch(ctx, movedKey)
 
 		stop := gitlab.startPreviousManager(ctx, chartsWithMovedKey())
-		awaitsApproval := kindOfWait{condition: v2alpha1.ConditionUpgradeable, reason: v2alpha1.ReasonWaitingForApproval}
+		awaitsApproval := kindOfWait{
+			condition: v2alpha1.ConditionUpgradeable,
+			reason:    v2alpha1.ReasonWaitingForApproval,
+		}
 		gitlab.awaitPreviousManager(ctx, awaitsApproval)
 		stop()
 		Expect(gitlab.core(ctx).Status.Upgrade).To(HaveField("ValuesHeld", true))
