@@ -50,7 +50,12 @@ func skipInBackupFix(r *review, component string) finding.Fix {
 	if !hasScheduledDatabaseBackup(r) {
 		arguments = r.Fields.BackupArgs
 	}
-	return finding.Fix{When: "if you back it up in another way", Do: "add --skip " + component + " to " + arguments}
+
+	condition := "if you back it up in another way"
+	if component == layout.Registry {
+		condition = "if you back up that database and the images in another way" // The flag skips both.
+	}
+	return finding.Fix{When: condition, Do: "add --skip " + component + " to " + arguments}
 }
 
 // findBackupOf returns the setting that asks for a backup which should include a component's database.

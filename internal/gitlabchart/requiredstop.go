@@ -55,19 +55,20 @@ func checkRequiredStop(r *review) []finding.Fault {
 		return nil
 	}
 
-	switch {
-	case hasGitLabVersions && runsUpgradeCheck(r):
-		fault.Severity = finding.Error
-		fault.Message += ", so the chart's upgrade check fails"
-	case migrationsSkipStop:
-		fault.Severity = finding.Error
-		fault = fault.WithFix(IgnoreFix("if GitLab has run that version already", finding.UpgradePathBroken))
-	default:
+	checkFails := hasGitLabVersions && runsUpgradeCheck(r)
+	if !checkFails && !migrationsSkipStop {
 		return []finding.Fault{fault}
 	}
 
+	fault.Severity = finding.Error
+	if checkFails {
+		fault.Message += ", so the chart's upgrade check fails"
+	} else {
+		fault = fault.WithFix(IgnoreFix("if GitLab has run that version already", finding.UpgradePathBroken))
+	}
+
+	// Unread values can set another GitLab version. They can also turn the check off, which helps if only that objects.
 	if !migrationsSkipStop {
-		// Only the hook objects, and unread values can still turn it off.
 		fault = r.lowerIfUnknown(fault, r.resolvePaths([]string{"upgradeCheck.enabled"})...)
 	}
 	return []finding.Fault{r.lowerIfEitherUnknown(fault, []string{"global.gitlabVersion"})}

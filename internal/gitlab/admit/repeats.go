@@ -85,8 +85,8 @@ func (x fieldErrorIndex) isWithinRefusedField(field string) bool {
 	return false
 }
 
-// withoutRepeatedRemovals drops the warning that a data store, a certificate or a route is missing, if an error at the same field
-// already refuses the edit that removes it.
+// withoutRepeatedRemovals drops the warning that a data store, a certificate or a route is missing, if an error at the
+// same field already refuses the edit that removes it.
 func withoutRepeatedRemovals(faults []finding.Fault) []finding.Fault {
 	removesProvider := map[string]bool{}
 	removesRoute := map[string]bool{}

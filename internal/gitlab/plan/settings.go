@@ -32,7 +32,7 @@ func settingFaults(p *Plan, chartDefaults map[string]any) []finding.Fault {
 	return append(faults, p.settings.CheckDisabledComponents(chartDefaults, userValues)...)
 }
 
-// secretFaults warns of Secret keys that a GitLabCore's values reference and whose content has the wrong format.
+// secretFaults reports the Secret keys that a GitLabCore's values reference and that have the wrong format or bucket.
 // It does nothing in the webhook, which never reads Secrets.
 func secretFaults(ctx context.Context, facts Facts, in Inputs) []finding.Fault {
 	release := in.Resource.Release()

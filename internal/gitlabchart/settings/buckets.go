@@ -32,17 +32,16 @@ type InstallerBackup struct {
 // BackupUses returns the registry's storage Secret, together with the bucket that backups expect it to name.
 // It returns nil if backups leave out the registry.
 func (r Release) BackupUses(installerBackup InstallerBackup) []SecretUse {
-	backupArguments := ScheduledBackupArguments
-	if isScheduled := r.root().get("gitlab.toolbox.backups.cron.enabled").value == true; !isScheduled {
-		backupArguments = installerBackup.ArgsField
-		if skipRegistryFlag.MatchString(strings.Join(installerBackup.Args, " ")) {
-			return nil
-		}
+	isScheduled := r.root().get("gitlab.toolbox.backups.cron.enabled").value == true
+	isSkippedByOnlyBackup := !isScheduled && skipRegistryFlag.MatchString(strings.Join(installerBackup.Args, " "))
+	bucketName := r.root().get(registryBucketPath)
+	if isSkippedByOnlyBackup || !r.backsUpRegistry() || bucketName.hasPlaceholder() {
+		return nil
 	}
 
-	bucketName := r.root().get(registryBucketPath)
-	if !r.backsUpRegistry() || bucketName.hasPlaceholder() {
-		return nil
+	backupArguments := installerBackup.ArgsField
+	if isScheduled {
+		backupArguments = ScheduledBackupArguments // The installer's backup inherits these arguments.
 	}
 
 	for _, use := range r.SecretUses() {

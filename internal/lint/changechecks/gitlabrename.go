@@ -71,9 +71,9 @@ func lostKeyFaults(removed, added *compare.ReleaseNode) []finding.Fault {
 		if supportsAnnotation {
 			faults[i] = withLastStep(faults[i], annotate)
 		}
-		if removed.Key.Namespace != added.Key.Namespace {
-			faults[i] = faults[i].Advise("copy the Secret to the new namespace, and name it in the values, " +
-				"such as in global.railsSecrets.secret")
+		if removed.Key.Namespace != added.Key.Namespace && faults[i].Severity == finding.Error {
+			faults[i] = faults[i].Advise("copy the Secret to the new namespace, and name it in the values " +
+				"(for the Rails keys, in global.railsSecrets.secret)")
 		}
 	}
 
