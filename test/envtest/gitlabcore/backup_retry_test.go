@@ -74,7 +74,7 @@ var _ = Describe("The retry of a failed backup", func() {
 		Expect(gitlab.preparationJob(ctx, v2alpha1.UpgradeBackup).UID).To(Equal(failed.UID))
 
 		By("following the advice to apply the values first")
-		advice := regexp.MustCompile(`set spec.version to (\S+), wait for Ready, and then request the upgrade again`)
+		advice := regexp.MustCompile(`set spec.version to (\S+), revert any values .*, and then request the upgrade`)
 		Expect(message).To(MatchRegexp(advice.String()))
 		advisedVersion := advice.FindStringSubmatch(message)[1]
 		gitlab.setVersion(ctx, advisedVersion)

@@ -137,11 +137,11 @@ var _ = Describe("For an edit of valuesFrom, the reconciler", func() {
 		edit := valuesEdit{wantCode: "DataDetached", wantMessage: "an empty database"}
 		gitlab := runningWithValuesFrom(ctx, "")
 
-		gitlab.setReferencedValues(ctx, "global: {psql: {database: moved}}")
+		gitlab.setReferencedValues(ctx, "global: {psql: {port: 5433}}")
 		verdict := edit.verdictAfterReconciles(ctx, gitlab)
 		Expect(verdict).To(Equal("warned"))
 
-		gitlab.setReferencedValues(ctx, "global: {psql: {database: moved}, time_zone: UTC}")
+		gitlab.setReferencedValues(ctx, "global: {psql: {port: 5433}, time_zone: UTC}")
 		verdict = edit.verdictAfterReconciles(ctx, gitlab)
 		Expect(verdict).To(Equal("passed"))
 	})

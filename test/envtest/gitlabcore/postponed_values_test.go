@@ -148,7 +148,7 @@ global:
 		gitlab.restartOperator()
 		core := gitlab.reconcile(ctx)
 		message := expectFalse(core, v2alpha1.ConditionProgressing, v2alpha1.ReasonValuesHeld)
-		Expect(message).To(HaveSuffix("set spec.version to 10.3.0"))
+		Expect(message).To(ContainSubstring("set spec.version to 10.3.0, unless"))
 		Expect(gitlab.webserviceEnv(ctx)).NotTo(containNewVariable)
 
 		By("applying the values when the upgrade is canceled")

@@ -146,6 +146,9 @@ var _ = Describe("A GitLabCore that switches its networking mode", func() {
 		Expect([]bool{has("Gateway"), has("HTTPRoute"), has("EnvoyProxy")}).To(Equal([]bool{true, true, false}))
 		modes(&v2alpha1.Networking{Gateway: &v2alpha1.Gateway{Name: "front"}})
 		Expect([]bool{has("Gateway"), has("HTTPRoute")}).To(Equal([]bool{false, true}))
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
+			core.Annotations = map[string]string{"operator.gitlab.com/external-routes": "http"}
+		})
 		modes(nil)
 		Expect(has("HTTPRoute")).To(BeFalse())
 	})

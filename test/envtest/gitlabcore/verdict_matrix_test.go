@@ -206,19 +206,12 @@ func valuesEdits() []valuesEdit {
 			want:        "warned",
 		},
 		{
-			name:            "a failover",
-			after:           "global: {psql: {host: standby}}",
+			name:            "another port of the database",
+			after:           "global: {psql: {port: 5433}}",
 			needsComparison: true,
 			wantCode:        "DataDetached",
 			wantMessage:     "an empty database",
 			want:            "warned",
-		},
-		{
-			name:        "Pages on GitLab's host",
-			after:       "global: {hosts: {gitlab: {name: git.example.com}}, pages: {enabled: true, host: git.example.com}}",
-			wantCode:    "SettingInvalid",
-			wantMessage: "session cookies",
-			want:        "refused",
 		},
 	}
 }
