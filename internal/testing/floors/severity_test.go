@@ -50,6 +50,7 @@ func TestTheSearchMatchesLoweringAndDroppingButNotRaisingOrAdding(t *testing.T) 
 		{name: "deleting findings", code: `e.Findings = slices.DeleteFunc(e.Findings, isOld)`, wantMatches: 1},
 		{name: "replacing all findings", code: `e.Findings = kept`, wantMatches: 1},
 		{name: "raising to an error is allowed", code: `f.Severity, f.Code = finding.Error, code`},
+		{name: "raising inside package finding is allowed", code: `f.Severity = Error`},
 		{name: "creating a warning is allowed", code: `f = finding.Fault{Severity: finding.Warning}`},
 		{name: "adding a finding is allowed", code: `e.Findings = append(e.Findings, f)`},
 		{name: "replacing one finding is allowed", code: `e.Findings[i] = f`},
@@ -67,7 +68,7 @@ func TestTheSearchMatchesLoweringAndDroppingButNotRaisingOrAdding(t *testing.T) 
 
 // lowersSeverity reports whether a statement sets a Severity to anything but an error.
 func lowersSeverity(node ast.Node) bool {
-	return assignsOtherThan(node, "Severity", "finding.Error")
+	return assignsOtherThan(node, "Severity", "finding.Error", "Error")
 }
 
 // dropsFindings reports whether a statement sets Findings other than by extending or copying a list.
