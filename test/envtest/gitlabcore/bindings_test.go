@@ -62,7 +62,10 @@ var _ = Describe("Values that are bound to stored data", func() {
 		By("applying a move of the database, with an event")
 		gitlab.setValuesInAndReconcile(ctx, source, "global: {railsSecrets: {secret: other}, psql: {port: 5433}}")
 		Expect(gitlab.configMapData(ctx, webserviceConfig)["database.yml.erb"]).To(ContainSubstring("port: 5433"))
-		gitlab.expectEvents(v2alpha1.ReasonDataDetached, ContainElement(ContainSubstring(":5433/gitlabhq_production; unless")))
+		gitlab.expectEvents(
+			v2alpha1.ReasonDataDetached,
+			ContainElement(ContainSubstring(":5433/gitlabhq_production; unless")),
+		)
 	},
 		Entry("by the version record", recordCase{hasBindings: true}),
 		Entry("by the live objects, if an earlier operator wrote the record", recordCase{hasBindings: false}),
