@@ -114,6 +114,7 @@ global:
 	},
 	{
 		name:          "the bundled PostgreSQL gets a new claim",
+		ways:          []string{byReconciler}, // With the old StatefulSet in view, its update is refused as well.
 		publishedOnly: true,
 		from:          "9.11.4",
 		to:            "9.11.4",
