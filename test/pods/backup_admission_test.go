@@ -143,8 +143,8 @@ upgrade:
 			newChart: "10.3.0",
 			newSpec:  []string{backupStorage, pooler, registry, openBao},
 			want: []string{
-				"warning: the backup leaves out the openbao",
-				"warning: the backup leaves out the registry",
+				"error: the backup leaves out the openbao",
+				"error: the backup leaves out the registry",
 				"warning: the database seems to be behind PgBouncer",
 			},
 		},
