@@ -40,7 +40,8 @@ func (s *subject) spareRunningRelease(
 	}
 
 	// New values that the running chart cannot take are an edit of their own.
-	isComparable := running.plan.Chart != nil && (check.needs < rendered || running.plan.Rendered != nil)
+	lacksNeededRender := check.needs == rendered && running.plan.Rendered == nil
+	isComparable := running.plan.Chart != nil && !lacksNeededRender
 	if !isComparable && status.WrittenValuesDigest != s.plan.WrittenDigest() {
 		return faults, nil
 	}
