@@ -159,6 +159,14 @@ func TestUpdateIsRefusedIfItRemovesAServerOfThePublishedChartInUse(t *testing.T)
 			wantErrorAt:  "spec.version.version",
 		},
 		{
+			name:     "refuses a move to an external Gitaly along with the upgrade",
+			oldChart: "10.2.1",
+			newChart: "10.2.4",
+			newSpec: chartValues(
+				"global: {gitaly: {enabled: false, external: [{name: default, hostname: gitaly.example.com}]}}"),
+			wantErrorAt: "spec.version.version",
+		},
+		{
 			name:     "accepts turning the registry off",
 			newChart: "9.11.4",
 			oldSpec:  registryWithStorage,

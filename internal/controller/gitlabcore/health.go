@@ -144,6 +144,9 @@ func unhealthyComponent(row health.Row) decision.Component {
 	if row.State == health.Failed {
 		component.FailedJob = row.Ref.Name
 	}
+	if row.Live != nil && row.Live.GetKind() == "Deployment" {
+		component.HasOldPods = row.Postponed || readiness.HasOldPods(row.Live)
+	}
 	return component
 }
 

@@ -86,6 +86,7 @@ func (ob observer) addPreconditions(inst instance, query hopQuery, facts *decisi
 	facts.LastBackup = query.observation.plannedHistory().LastBackup(inputs.Target)
 	facts.ValuesChanged = valuesChanged(inst.Core, query.running)
 	facts.Comparison = query.observation.target.edit.comparison
+	facts.RemovedServer = query.observation.target.removedServer
 	facts.WorkloadsPostponed = ob.PostponesWorkloads(inst.Instance)
 	facts.RunningChartMissing = query.running.ChartErr != nil
 	facts.ExternalGitaly = gitlabchart.HasExternalGitaly(settings.New(inputs.Merged(), nil))

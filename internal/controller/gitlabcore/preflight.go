@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
@@ -39,6 +40,8 @@ type preflight struct {
 	appliedDigest string
 	// warnings are those of the requested chart with the current values. They are nil if it was not reviewed.
 	warnings *condition.Warnings
+	// removedServer is the Service of a server with data that the first hop deletes, or "".
+	removedServer string
 	// unfinished counts the dry runs since then that got no answer.
 	unfinished int
 }
@@ -75,6 +78,7 @@ func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs)
 	if !o.Stops() {
 		o = ob.checkEditOnTheWay(ctx, inst, in)
 	}
+	var removedServer string
 	if !o.Stops() && decision.Cancelable(status) {
 		first := in.AtHop(in.Path[0])
 		review, o = ob.tryPlan(ctx, inst, first, "")
@@ -82,12 +86,22 @@ func (ob observer) preflight(ctx context.Context, inst instance, in plan.Inputs)
 		if !o.Stops() {
 			o = ob.tryFirstStep(ctx, inst, first, review.Plan)
 		}
+		if !o.Stops() {
+			removedServer, o = ob.findRemovedServer(ctx, review.Plan)
+		}
 	}
 	if o.Stops() && !decision.IsRejection(o) {
 		return secrets, preflight{outcome: o}
 	}
 
-	finished := preflight{digest: digest, at: inst.Now, outcome: o, appliedDigest: status.EffectiveValuesDigest, warnings: warnings}
+	finished := preflight{
+		digest:        digest,
+		at:            inst.Now,
+		outcome:       o,
+		appliedDigest: status.EffectiveValuesDigest,
+		warnings:      warnings,
+		removedServer: removedServer,
+	}
 	ob.preflights.Store(inst.UID(), finished)
 	return secrets, finished
 }
@@ -159,6 +173,21 @@ func (ob observer) tryFirstStep(ctx context.Context, inst instance, in plan.Inpu
 		return rejected(in.Target, pl.Effective.Secrets().Clean(refusal)) // Later reconciles repeat it without a plan.
 	}
 	return outcome.Continue{}
+}
+
+// findRemovedServer returns the Service of a server with data that a plan deletes, or "".
+func (ob observer) findRemovedServer(ctx context.Context, next plan.Plan) (string, outcome.Outcome) {
+	live, err := ob.reviewer.Facts.Live(ctx, next.Release)
+	if err != nil {
+		return "", notChecked(next.Target, err.Error())
+	}
+
+	for _, server := range removal.Servers(live, next.Rendered.Objects) {
+		if server.HoldsData() {
+			return next.Effective.Secrets().Clean(server.Service.GetName()), outcome.Continue{}
+		}
+	}
+	return "", outcome.Continue{}
 }
 
 func notChecked(version, why string) outcome.Outcome {

@@ -41,6 +41,8 @@ type target struct {
 	triedSecrets *values.Redactor
 	// warnings are those of the requested chart. They are nil if the preflight has not reviewed it.
 	warnings *condition.Warnings
+	// removedServer is the Service of a server with data that the first hop deletes, or "".
+	removedServer string
 	// edit is the examination of values that the running chart has not got. It is zero if there are none.
 	edit examinedEdit
 	// jobPatches stop the sidecars of succeeded migration Jobs. The reconciler sends them later.
@@ -81,6 +83,7 @@ func (ob observer) resolveRequestedVersion(ctx context.Context, inst instance) (
 		if !goal.upgradeable.Stops() {
 			secrets, tried := ob.preflight(ctx, inst, inputs)
 			goal.triedSecrets, goal.upgradeable, goal.warnings = secrets, tried.outcome, tried.warnings
+			goal.removedServer = tried.removedServer
 		}
 
 		// An upgrade that waits, or is between two hops, keeps its target instead of falling back to the running chart.

@@ -95,8 +95,9 @@ func (d decider) isPatchHop() bool { return version.LaterPatch(d.hop.Version, d.
 
 // isHealthyEnough reports whether the instance passes the health gate.
 func (d decider) isHealthyEnough() bool {
-	// An upgrade cannot replace the pods of a paused Deployment, so no annotation overrides this check.
-	if len(d.pausedWorkloads()) > 0 {
+	// No annotation overrides these checks. An upgrade cannot replace the pods of a paused Deployment, and it deletes
+	// a server before it replaces any pod.
+	if len(d.pausedWorkloads()) > 0 || len(d.clientsOfRemovedServer()) > 0 {
 		return false
 	}
 
@@ -154,6 +155,12 @@ func (p preparation) windowMessage() string {
 func (p preparation) healthMessage() string {
 	if paused := p.pausedWorkloads(); len(paused) > 0 {
 		return p.describeComponents(paused)
+	}
+
+	if clients := p.clientsOfRemovedServer(); len(clients) > 0 {
+		return fmt.Sprintf("it deletes the server behind Service %s, which old pods may still use: %s. "+
+			"It begins once that rollout is complete; if the rollout is stuck, remove the cause or revert the edit",
+			p.RemovedServer, p.describeComponents(clients))
 	}
 
 	if p.hasPostponedRails() {

@@ -61,6 +61,15 @@ func (d decider) pausedWorkloads() []Component {
 	return paused
 }
 
+// clientsOfRemovedServer returns the Deployments whose old pods may still use a server that the hop deletes.
+// The checks of the upgrade see only the applied values, which may have moved GitLab off that server.
+func (d decider) clientsOfRemovedServer() []Component {
+	if d.RemovedServer == "" {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(d.Unhealthy), func(component Component) bool { return !component.HasOldPods })
+}
+
 // describeComponents joins the problems of the components, the most serious first. The list must not be empty.
 func (d decider) describeComponents(components []Component) string {
 	findings := make([]readiness.Finding, len(components))

@@ -35,6 +35,8 @@ type Observation struct {
 	NoWebservice bool
 	// ExternalGitaly is true if the instance uses a Gitaly or Praefect outside the release.
 	ExternalGitaly bool
+	// RemovedServer is the Service of a server with data that the next hop deletes, such as the bundled MinIO, or "".
+	RemovedServer string
 
 	// Unresolved is a message, with a remedy, about a missing object that the spec refers to. It is usually empty.
 	Unresolved string
@@ -133,6 +135,8 @@ type Component struct {
 	Paused bool
 	// Postponed is true if the update of the workload waits for a missing Secret, ConfigMap or key.
 	Postponed bool
+	// HasOldPods is true for a Deployment with pods that may lack the values of the last apply.
+	HasOldPods bool
 	// IsJob distinguishes a Job from a workload.
 	IsJob bool
 	// FailedJob is the name of the Job if it has failed permanently.

@@ -217,6 +217,39 @@ func TestBackupWaitsUntilChangedValuesAreApplied(t *testing.T) {
 	}
 }
 
+func TestUpgradeDeletesNoServerUnderOldPods(t *testing.T) {
+	tests := []struct {
+		name          string
+		removedServer string
+		hasOldPods    bool
+		wantBegun     bool
+	}{
+		{name: "old pods may use the server", removedServer: "gitlab-minio-svc", hasOldPods: true},
+		{name: "the new pods are unhealthy", removedServer: "gitlab-minio-svc", wantBegun: true},
+		{name: "no server is removed", hasOldPods: true, wantBegun: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			observed := beforePatchUpgrade(decision.Job{})
+			observed.Jobs = nil
+			observed.Core.Spec.Upgrade.Backup = nil
+			observed.Core.Annotations = map[string]string{v2alpha1.AnnotationIgnoreHealth: "10.4.1/Preflight"}
+			observed.RemovedServer = tt.removedServer
+			observed.Unhealthy = []decision.Component{{
+				App:        "sidekiq",
+				Finding:    readiness.Finding{Name: "Deployment sidekiq", Message: "not rolled out"},
+				HasOldPods: tt.hasOldPods,
+			}}
+
+			action := decision.Decide(observed)
+
+			if begun := action.Kind == decision.ApplyStep; begun != tt.wantBegun {
+				t.Errorf("action = %s, want the upgrade begun: %t", action.Kind, tt.wantBegun)
+			}
+		})
+	}
+}
+
 // beforePatchUpgrade observes an instance of chart 10.4.0, with one Job that prepares its upgrade to 10.4.1.
 func beforePatchUpgrade(job decision.Job) decision.Observation {
 	core := &v2alpha1.GitLabCore{}

@@ -78,7 +78,7 @@ func RemovedWithData(servers []removal.Server, changes []Change) []Removal {
 }
 
 // RemovedInUse returns the servers that the running pods use until the same update that removes them.
-// Unlike RemovedWithData, it includes Redis, and a change whose loss of data the user can accept.
+// Unlike RemovedWithData, it includes Redis, Gitaly, and a change whose loss of data the user can accept.
 func RemovedInUse(servers []removal.Server, changes []Change) []Removal {
 	return removedIf(disconnectsFrom, servers, changes)
 }
@@ -104,7 +104,7 @@ func removedIf(leaves func(Change, removal.Server) bool, servers []removal.Serve
 // describeData names the data that some changes move, or returns "" if there is none.
 func describeData(changesByKind map[Kind][]Change) string {
 	var subjects []string
-	for _, kind := range []Kind{Database, Redis, ObjectStore, RegistryStorage} {
+	for _, kind := range []Kind{Database, Redis, GitalyStorage, ObjectStore, RegistryStorage} {
 		if len(changesByKind[kind]) > 0 {
 			subjects = append(subjects, rules()[kind].subjectFor(changesByKind[kind]))
 		}
@@ -129,7 +129,20 @@ func disconnectsFrom(change Change, server removal.Server) bool {
 	}
 
 	hosts := append(strings.Split(change.From.Nodes, ","), change.From.Host)
-	return slices.ContainsFunc(hosts, namesServiceOrItsPod) || isMinIOStoreOn(change.From, server)
+	isNamedByHost := slices.ContainsFunc(hosts, namesServiceOrItsPod)
+	return isNamedByHost || isMinIOStoreOn(change.From, server) || leavesGitaly(change, server)
+}
+
+// leavesGitaly reports whether a storage moves from a pod of the server to a Gitaly outside the release.
+func leavesGitaly(change Change, server removal.Server) bool {
+	if change.Kind != GitalyStorage || change.From.Type != typePod || change.To.Type != typeAddress {
+		return false
+	}
+
+	statefulSet := podOrdinal.ReplaceAllString(change.From.Name, "")
+	return slices.ContainsFunc(server.Workloads, func(workload *unstructured.Unstructured) bool {
+		return workload.GetName() == statefulSet
+	})
 }
 
 func isMinIOStoreOn(place Place, server removal.Server) bool {

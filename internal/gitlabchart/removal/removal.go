@@ -53,6 +53,12 @@ func (s Server) IsMinIO() bool {
 	return selectorOf(s.Service)["app"] == "minio"
 }
 
+// HoldsData reports whether the server stores data for its clients, unlike KAS or an ingress controller.
+func (s Server) HoldsData() bool {
+	isStatefulSet := func(workload *unstructured.Unstructured) bool { return workload.GetKind() == "StatefulSet" }
+	return s.IsMinIO() || slices.ContainsFunc(s.Workloads, isStatefulSet)
+}
+
 // isRemoved reports whether the objects that remain after the change lack the server's Service, or all of its pods.
 func (s Server) isRemoved(remaining []*unstructured.Unstructured) bool {
 	newService := findByKindAndName(remaining, s.Service)

@@ -56,12 +56,15 @@ func Check(u *unstructured.Unstructured) (ready bool, message string) {
 // TemplateRolledOut reports whether the controller of a Deployment has completed the rollout of its template. That stays so
 // while only the number of replicas changes.
 func TemplateRolledOut(u *unstructured.Unstructured) bool {
-	observed := Observed(u) && u.GetDeletionTimestamp() == nil
-	noOldPods := number(u, 0, "status", "replicas") == number(u, 0, "status", "updatedReplicas")
 	completed := slices.ContainsFunc(values.MapsAt(u.Object, "status", "conditions"), func(c map[string]any) bool {
 		return c["type"] == "Progressing" && c["reason"] == "NewReplicaSetAvailable"
 	})
-	return observed && noOldPods && completed
+	return completed && !HasOldPods(u) && u.GetDeletionTimestamp() == nil
+}
+
+// HasOldPods reports whether a workload may have pods of an earlier template.
+func HasOldPods(u *unstructured.Unstructured) bool {
+	return !Observed(u) || number(u, 0, "status", "replicas") > number(u, 0, "status", "updatedReplicas")
 }
 
 // Observed reports whether the status of a workload is about its current spec.

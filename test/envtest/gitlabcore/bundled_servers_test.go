@@ -131,6 +131,31 @@ var _ = Describe("A GitLabCore that moves off a bundled server with the annotati
 		Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("10.0.2"))
 		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
 	})
+
+	It("keeps the server while an old pod is left, even if health is ignored", func(ctx context.Context) {
+		gitlab := runningOnChart9(ctx, useBundledDatabase)
+
+		By("moving with a rollout that gets stuck")
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.PostgreSQL.Host = "postgresql" })
+		gitlab.reconcile(ctx)
+		gitlab.finishJobsAndRollouts(ctx)
+		stuck := gitlab.webservice(ctx)
+		stuck.Status.Replicas++
+		mustUpdateStatus(ctx, stuck)
+
+		By("requesting the upgrade")
+		gitlab.setVersion(ctx, "10.0.2")
+		gitlab.annotate(ctx, v2alpha1.AnnotationIgnoreHealth, "10.0.2/Preflight")
+		core := gitlab.reconcileTwice(ctx)
+		message := expectFalse(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonInstanceUnhealthy)
+		Expect(message).To(ContainSubstring("which old pods may still use"))
+		Expect(core.Status.LastAttemptedVersion).To(Equal("9.11.4"))
+
+		By("upgrading once the old pod is gone")
+		gitlab.finishRollouts(ctx)
+		Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("10.0.2"))
+		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
+	})
 })
 
 // runningOnChart9 installs chart 9.11.4, which bundles PostgreSQL, Redis and MinIO, after a change of the spec.
