@@ -17,6 +17,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
+// pinWaits explains why the running chart does not get values that raise GitLab's version.
+const pinWaits = "the changed values are postponed, because they pin a newer GitLab version " +
+	"(to apply other edits now, revert the pin)"
+
 // rendered holds the manifests of a release that has passed its checks and is ready for its hooks.
 type rendered struct {
 	release.Rendering
@@ -116,7 +120,7 @@ func (ob observer) review(ctx context.Context, inst instance, req deployRequest)
 		return decidedReview{}, deployed.endAt(decision.Planning.Fail(v2alpha1.ReasonRenderFailed, err))
 	}
 	if valuesNeedNewChart(inst, req, review) {
-		return decidedReview{}, deployed.endAt(decision.Planning.End(req.upgradeable))
+		return decidedReview{}, deployed.endAt(decision.Planning.End(decision.WithIntro(pinWaits, req.upgradeable)))
 	}
 
 	decided := review.Decide(ctx, admit.Terms{

@@ -50,7 +50,21 @@ var _ = Describe("The next minor in valuesFrom, while upgrades need approval", f
 		gitlab.reconcile(ctx)
 
 		pinNextMinor(ctx)
+		message := expectFalse(gitlab.read(ctx), v2alpha1.ConditionReady, v2alpha1.ReasonWaitingForApproval)
+		Expect(message).To(ContainSubstring("to apply other edits now, revert the pin"))
 		expectNextMinorOnlyAfterApproval(ctx)
+	})
+
+	It("lets other edits through once it is reverted, as the status advises", func(ctx context.Context) {
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.reconcile(ctx)
+		pinNextMinor(ctx)
+
+		reverted := gitlab.newConfigMap("pin", map[string]string{"values.yaml": "global: {extraEnv: {EDITED: later}}"})
+		mustUpdate(ctx, reverted)
+		gitlab.reconcileTwice(ctx)
+		Expect(gitlab.webserviceEnv(ctx)).To(ContainElement(HaveField("Name", "EDITED")))
+		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.3.0"))
 	})
 
 	It("is applied once requireApproval is off, and stays when it is on again", func(ctx context.Context) {
