@@ -95,7 +95,7 @@ func (r gitLabRevision) manifest(t *testing.T, way string, facts build.Facts) *u
 	return manifest
 }
 
-// lastApply is what the reconciler knows of the running release: its objects and records, but not its values.
+// lastApply is what the reconciler knows of the running release: its objects, its written values and its records.
 type lastApply struct {
 	// review is nil before the first install.
 	review *admit.Review
@@ -112,6 +112,13 @@ func (a lastApply) Applied(context.Context, *plan.Plan) (plan.Applied, error) {
 
 func (lastApply) Bindings(_ context.Context, _ *plan.Plan, record plan.History) (binding.Set, error) {
 	return record.Bindings, nil
+}
+
+func (a lastApply) Written(context.Context) *plan.Written {
+	if a.review == nil {
+		return nil
+	}
+	return a.review.Plan.Written()
 }
 
 func (a lastApply) Tolerance(_ context.Context, next *plan.Plan) (plan.Tolerance, error) {

@@ -21,6 +21,8 @@ type Baseline interface {
 	// Bindings returns the recorded locations of the release's data, such as its database and buckets.
 	// The set is empty if the locations can only be derived from Plan.
 	Bindings(ctx context.Context, next *plan.Plan, record plan.History) (binding.Set, error)
+	// Written returns the values of a GitLabCore's last apply. Only the reconciler knows them, so it may return nil.
+	Written(ctx context.Context) *plan.Written
 }
 
 // storedBaseline is the webhook's Baseline, and the default. It reads the stored resource and the live objects.
@@ -64,6 +66,9 @@ func (b storedBaseline) Bindings(_ context.Context, next *plan.Plan, record plan
 	return record.Bindings, nil
 }
 
+// Written returns nil, because the webhook reads no Secret.
+func (storedBaseline) Written(context.Context) *plan.Written { return nil }
+
 // Planned is the CLI's Baseline, for a release that is known only from files.
 // The function returns the release's rendered plan, or nil if there is none.
 type Planned func() *plan.Plan
@@ -79,6 +84,9 @@ func (p Planned) Applied(context.Context, *plan.Plan) (plan.Applied, error) {
 	}
 	return plan.Applied{Objects: previous.Rendered.Objects}, nil
 }
+
+// Written returns nil, because the files do not show what was applied.
+func (Planned) Written(context.Context) *plan.Written { return nil }
 
 // Bindings returns an empty set, because a version record among the files may be out of date.
 func (Planned) Bindings(context.Context, *plan.Plan, plan.History) (binding.Set, error) {

@@ -72,6 +72,9 @@ type subject struct {
 
 	// The cached result of withRunningChart.
 	onRunningChart *subject
+
+	// The cached result of withAppliedValues.
+	asApplied *subject
 }
 
 // subjectOf decodes a request into a new subject.

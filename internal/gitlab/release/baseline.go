@@ -76,6 +76,12 @@ func (b *Baseline) Bindings(ctx context.Context, next *plan.Plan, record plan.Hi
 	return binding.Of(live, next.Release.Namespace), err
 }
 
+// Written returns the values of the last apply, or nil if their copy is lost or cannot be read.
+func (b *Baseline) Written(ctx context.Context) *plan.Written {
+	stored, _ := b.loadStored(ctx) // Tolerance reports a failed read.
+	return stored.Written
+}
+
 // Tolerance returns the validation errors that the release already had at its last apply, so that the
 // checks can tell them from the errors that a change introduces.
 func (b *Baseline) Tolerance(ctx context.Context, next *plan.Plan) (plan.Tolerance, error) {

@@ -123,6 +123,36 @@ var _ = DescribeTableSubtree("An instance in a state that has become an error", 
 	Entry("of its backups", stateOfBackups()),
 )
 
+var _ = Describe("A backup that misses the images because a Secret changes while values are postponed", func() {
+	It("does not stop the upgrade", func(ctx context.Context) {
+		states := warnedStates{chart: "10.2.1", spec: "spec: {upgrade: {requireApproval: true}}"}
+		admin := states.newAdmin(ctx)
+		const backupOfImages = `
+global: {registry: {enabled: true, bucket: my-images}}
+registry: {enabled: true, storage: {secret: registry-storage, key: config}}
+gitlab: {toolbox: {backups: {cron: {enabled: true}}}}`
+		admin.setReferencedValues(ctx, backupOfImages)
+		admin.startOperator()
+		admin.reconcileUntilIdle(ctx)
+		admin.expectReady(ctx)
+
+		By("postponing an edit, and changing the bucket in the Secret")
+		admin.patchAndSettle(ctx, "spec: {version: {version: 10.2.4}, chart: {values: {global: {time_zone: UTC}}}}")
+		Expect(admin.core(ctx).Status.Upgrade.ValuesHeld).To(BeTrue())
+		admin.writeSecret(ctx, "registry-storage", "config", "s3: {bucket: other-images}")
+
+		By("approving the upgrade after a restart")
+		admin.startOperator()
+		admin.patchAndSettle(ctx, "metadata: {annotations: {"+v2alpha1.AnnotationApproveUpgrade+": 10.2.4}}")
+		admin.expectReady(ctx)
+
+		core := admin.core(ctx)
+		Expect(core.Status.Version).To(Equal("10.2.4"))
+		warning := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionConfigWarning)
+		Expect(warning).To(HaveField("Message", ContainSubstring("backups miss the images")))
+	})
+})
+
 // lenientCharts returns the charts of the specs above.
 func lenientCharts() fs.FS {
 	return build.Archives(GinkgoTB(), charts.GitLab().Lenient(), "9.11.4", "10.2.1", "10.2.4", "10.4.0", "10.4.1")
