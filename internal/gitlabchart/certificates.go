@@ -16,6 +16,9 @@ const (
 	annotationClusterIssuer = "cert-manager.io/cluster-issuer"
 )
 
+// selfSignedSuffix follows the release's name in the name of the Secret with the chart's self-signed certificate.
+const selfSignedSuffix = "-wildcard-tls"
+
 // checkCertificates warns about TLS certificates that clients will not accept: ones that nothing issues, the chart's
 // self-signed fallback, and ones that several Ingresses compete for. Each cause is reported once.
 func checkCertificates(r *review) []finding.Fault {
@@ -66,7 +69,7 @@ func (c certificateRef) isForIngress() bool {
 
 // isSelfSigned reports whether the Secret has the name under which the chart generates a self-signed certificate.
 func (c certificateRef) isSelfSigned() bool {
-	return strings.HasSuffix(c.secretName, "-wildcard-tls")
+	return strings.HasSuffix(c.secretName, selfSignedSuffix)
 }
 
 // findCertificates returns the certificates of the rendered Gateways, and of the Ingresses that a controller serves.
@@ -190,14 +193,24 @@ func checkIngressCertificate(r *review, cert certificateRef) (finding.Fault, boo
 		return pagesCertificateFault(r, "gitlab.gitlab-pages.ingress.tls.secretName"), true
 	}
 
-	generatesSecrets, _ := r.Settings.Written("shared-secrets.enabled")
-	getsSelfSigned := cert.isSelfSigned() && generatesSecrets != false && !hasCertificateProvider(cert.owner)
-
 	// Disabling the chart's issuer is the way to ask for the self-signed certificate.
-	if !getsSelfSigned || r.isDisabledByUser("global.ingress.configureCertmanager") {
+	if !getsSelfSigned(r, cert) || r.isDisabledByUser("global.ingress.configureCertmanager") {
 		return finding.Fault{}, false
 	}
 
+	askForIt := finding.Fix{When: "to keep the self-signed one", Do: "set global.ingress.configureCertmanager: false"}
+	return selfSignedFault(r, askForIt), true
+}
+
+// getsSelfSigned reports whether an Ingress is served with the certificate that the chart generates.
+func getsSelfSigned(r *review, cert certificateRef) bool {
+	generatesSecrets, _ := r.Settings.Written("shared-secrets.enabled")
+	return cert.isForIngress() && cert.isSelfSigned() && generatesSecrets != false &&
+		!hasCertificateProvider(cert.owner)
+}
+
+// selfSignedFault returns the warning about that certificate, with the fix by which the user asks for it.
+func selfSignedFault(r *review, askForIt finding.Fix) finding.Fault {
 	return r.warn(warning{
 		code:    finding.NotProvided,
 		id:      "self-signed certificate",
@@ -206,9 +219,9 @@ func checkIngressCertificate(r *review, cert certificateRef) (finding.Fault, boo
 		remedy:  "name your certificate in global.ingress.tls.secretName",
 		fixes: []finding.Fix{
 			{Do: "set global.ingress.configureCertmanager: true and certmanager-issuer.email"},
-			{When: "to keep the self-signed one", Do: "set global.ingress.configureCertmanager: false"},
+			askForIt,
 		},
-	}), true
+	})
 }
 
 func checkListenerCertificate(r *review, cert certificateRef) (finding.Fault, bool) {

@@ -15,6 +15,10 @@ import (
 // The checks in this file refuse a change that cuts all clients off because a value is lost. They compare with the
 // objects of the last render, since the operator's reconciler does not have the values of those objects.
 
+// selfSignedAlgorithm is the value with which a user gives up a named certificate. No value turns the self-signed
+// certificate on, but every chart has this setting for it.
+const selfSignedAlgorithm = "shared-secrets.selfsign.keyAlgorithm"
+
 // checkDroppedWebRoute refuses an edit that drops the last route to the hostname without turning it off.
 func checkDroppedWebRoute(r *review) []finding.Fault {
 	unservedClass := findUnservedClass(r, "Ingress", "ingressClassName")
@@ -99,35 +103,56 @@ func checkLostCertificates(r *review) []finding.Fault {
 	}
 
 	for _, cert := range findCertificates(r) {
-		fault, isUntrusted := checkDefaultCertificate(r, cert)
-		if !isUntrusted || r.isNamedByUser(cert.secretName) || !cert.replacesTrusted(r.Previous.LastRender()) {
-			continue
+		if fault, isLost := checkLostCertificate(r, cert); isLost && !r.isNamedByUser(cert.secretName) {
+			fault.Severity = finding.Error
+			return []finding.Fault{lowerIfNotPreventable(r, fault, certificateValues())}
 		}
-
-		fault.Severity = finding.Error
-		fault = fault.WithNote("until this change, the certificate was issued or named")
-		return []finding.Fault{lowerIfNotPreventable(r, fault, certificateValues())}
 	}
 	return nil
 }
 
-// replacesTrusted reports whether the old objects had a certificate in its place that was issued, or that was in another
-// Secret than the self-signed one.
-func (c certificateRef) replacesTrusted(oldObjects []*unstructured.Unstructured) bool {
-	replaces := false
+// checkLostCertificate reports whether a certificate that clients reject takes the place of a trusted one.
+func checkLostCertificate(r *review, cert certificateRef) (finding.Fault, bool) {
+	fault, isUntrusted := checkDefaultCertificate(r, cert)
+	isSelfSigned := getsSelfSigned(r, cert)
+	if !isUntrusted && !isSelfSigned {
+		return finding.Fault{}, false
+	}
+
+	old, wasTrusted := cert.findReplacedTrusted(r.Previous.LastRender())
+	switch {
+	case !wasTrusted:
+		return finding.Fault{}, false
+	case isSelfSigned && !hasCertificateProvider(old.owner):
+		// Users with a certificate of their own turn the chart's issuer off, so that does not ask for a self-signed one.
+		askForIt := finding.Fix{When: "to use the self-signed one", Do: "set " + selfSignedAlgorithm + ": rsa"}
+		fault = selfSignedFault(r, askForIt).WithNote("until this change, the certificate was named")
+		return fault, !r.isSetByUser(selfSignedAlgorithm)
+	default:
+		return fault.WithNote("until this change, the certificate was issued or named"), isUntrusted
+	}
+}
+
+// findReplacedTrusted returns the certificate that the old objects had in its place, if that was issued, or was in
+// another Secret than the self-signed one.
+func (c certificateRef) findReplacedTrusted(oldObjects []*unstructured.Unstructured) (certificateRef, bool) {
+	var replaced certificateRef
 	for _, old := range certificatesOf(oldObjects) {
 		isIssued := hasCertificateProvider(old.owner)
 		isSameReference := old.owner.GetName() == c.owner.GetName() && old.listener == c.listener
 		isUnchanged := old.secretName == c.secretName && isIssued == hasCertificateProvider(c.owner)
+		// A user's own Secret can have the same suffix, as example-com-wildcard-tls does.
+		wasSelfSigned := old.secretName == old.owner.GetLabels()["release"]+selfSignedSuffix
+		wasTrusted := isIssued || (!wasSelfSigned && !isUnchanged)
 
 		switch {
 		case isSameReference && isUnchanged:
-			return false
-		case isSameReference || old.hostname == c.hostname:
-			replaces = replaces || isIssued || (!old.isSelfSigned() && !isUnchanged)
+			return certificateRef{}, false
+		case wasTrusted && (isSameReference || old.hostname == c.hostname):
+			replaced = old
 		}
 	}
-	return replaces
+	return replaced, replaced.owner != nil
 }
 
 // lowerIfNotPreventable marks an error as being about the change. It lowers the error if unknown values can set any of

@@ -144,7 +144,8 @@ func certificateSwitches() []string {
 
 // certificateValues returns the values that can give a route a certificate.
 func certificateValues() []string {
-	return append(certificateSwitches(), "global.ingress.tls.secretName", "global.ingress.annotations")
+	return append(certificateSwitches(),
+		"global.ingress.tls.secretName", "global.ingress.annotations", selfSignedAlgorithm)
 }
 
 // serverValues returns the values that install the bundled server behind a Service, or that name another server.

@@ -253,10 +253,19 @@ global:
 		name:     "an edit loses the named certificate",
 		from:     "10.3.0",
 		to:       "10.3.0",
-		before:   `global: {ingress: {configureCertmanager: null}}`,
+		before:   `global: {ingress: {configureCertmanager: false, tls: {secretName: example-wildcard-tls}}}`,
 		edit:     `global: {ingress: {tls: null}}`,
 		wantCode: finding.NotProvided,
-		waysPast: keepOrNameCertificate,
+		waysPast: []wayPast{
+			{
+				advice: "set shared-secrets.selfsign.keyAlgorithm: rsa",
+				edit:   `shared-secrets: {selfsign: {keyAlgorithm: rsa}}`,
+			},
+			nameCertificate,
+		},
+		lookAlikes: map[string]string{
+			"another Secret": `global: {ingress: {tls: {secretName: renewed-wildcard-tls}}}`,
+		},
 	},
 	{
 		name:     "chart 10 loses the issued certificate",
@@ -292,8 +301,10 @@ var keepOrNameCertificate = []wayPast{
 		advice: "set global.ingress.configureCertmanager: false",
 		edit:   `global: {ingress: {configureCertmanager: false}}`,
 	},
-	{
-		advice: "name your certificate in global.ingress.tls.secretName",
-		edit:   `global: {ingress: {tls: {secretName: own}}}`,
-	},
+	nameCertificate,
+}
+
+var nameCertificate = wayPast{
+	advice: "name your certificate in global.ingress.tls.secretName",
+	edit:   `global: {ingress: {tls: {secretName: own}}}`,
 }
