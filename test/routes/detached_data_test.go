@@ -222,9 +222,9 @@ func TestAnEditOfAConnectionIsReportedOnlyIfItLeadsToOtherData(t *testing.T) {
 			after:  externalGitaly("port: 9999, tlsEnabled: true"),
 		},
 		{
-			name:          "warns of a separate sec database",
-			after:         "global: {psql: {sec: {database: sec}}}",
-			wantWarningAt: "global.psql.sec.database",
+			name:        "refuses a separate sec database",
+			after:       "global: {psql: {sec: {database: sec}}}",
+			wantErrorAt: "global.psql.sec.database",
 		},
 		{
 			name:  "accepts folding the ci connection into main",
@@ -235,9 +235,9 @@ func TestAnEditOfAConnectionIsReportedOnlyIfItLeadsToOtherData(t *testing.T) {
 			after: "gitlab: {migrations: {psql: {host: primary}}}",
 		},
 		{
-			name:          "warns of another database for the migrations",
-			after:         "gitlab: {migrations: {psql: {database: other}}}",
-			wantWarningAt: "gitlab.migrations.psql.database",
+			name:        "refuses another database for the migrations",
+			after:       "gitlab: {migrations: {psql: {database: other}}}",
+			wantErrorAt: "gitlab.migrations.psql.database",
 		},
 		{
 			name:          "warns of a new PgBouncer",
@@ -245,9 +245,9 @@ func TestAnEditOfAConnectionIsReportedOnlyIfItLeadsToOtherData(t *testing.T) {
 			wantWarningAt: "global.psql.host",
 		},
 		{
-			name:          "warns of a DATABASE_URL",
-			after:         `global: {extraEnv: {DATABASE_URL: "postgres://other/gitlab"}}`,
-			wantWarningAt: "global.extraEnv.DATABASE_URL",
+			name:        "refuses a DATABASE_URL with another name",
+			after:       `global: {extraEnv: {DATABASE_URL: "postgres://other/gitlab"}}`,
+			wantErrorAt: "global.extraEnv.DATABASE_URL",
 		},
 		{
 			name:          "warns of a separate Redis for the queues",

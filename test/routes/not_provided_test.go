@@ -51,9 +51,9 @@ spec: {defaultBackend: {service: {name: gitlab-webservice-default}}}`
 		want      []string
 	}{
 		{
-			name: "warns of an allow-list without a SecurityPolicy",
+			name: "refuses an allow-list without a SecurityPolicy",
 			spec: []string{sharedGateway, allowList},
-			want: []string{"warning NotProvided spec.chart.values.gatewayApiResources.envoy.securityPolicySpec"},
+			want: []string{"error NotProvided spec.chart.values.gatewayApiResources.envoy.securityPolicySpec"},
 		},
 		{
 			name:      "accepts an allow-list if the user created the SecurityPolicy",
