@@ -119,7 +119,7 @@ func checkLostCertificate(r *review, cert certificateRef) (finding.Fault, bool) 
 		return finding.Fault{}, false
 	}
 
-	old, wasTrusted := cert.findReplacedTrusted(r.Previous.LastRender())
+	old, wasTrusted := findReplacedTrusted(r, cert)
 	switch {
 	case !wasTrusted:
 		return finding.Fault{}, false
@@ -133,26 +133,37 @@ func checkLostCertificate(r *review, cert certificateRef) (finding.Fault, bool) 
 	}
 }
 
-// findReplacedTrusted returns the certificate that the old objects had in its place, if that was issued, or was in
-// another Secret than the self-signed one.
-func (c certificateRef) findReplacedTrusted(oldObjects []*unstructured.Unstructured) (certificateRef, bool) {
-	var replaced certificateRef
-	for _, old := range certificatesOf(oldObjects) {
-		isIssued := hasCertificateProvider(old.owner)
-		isSameReference := old.owner.GetName() == c.owner.GetName() && old.listener == c.listener
-		isUnchanged := old.secretName == c.secretName && isIssued == hasCertificateProvider(c.owner)
+// findReplacedTrusted returns the certificate that the last render had in its place, if that was issued, or was in
+// another Secret than the self-signed one. A new Gateway replaces nothing while the Ingress keeps serving.
+func findReplacedTrusted(r *review, cert certificateRef) (certificateRef, bool) {
+	oldCerts := certificatesOf(r.Previous.LastRender())
+	if slices.ContainsFunc(oldCerts, cert.equals) {
+		return certificateRef{}, false
+	}
+
+	newCerts := findCertificates(r)
+	for _, old := range oldCerts {
 		// A user's own Secret can have the same suffix, as example-com-wildcard-tls does.
 		wasSelfSigned := old.secretName == old.owner.GetLabels()["release"]+selfSignedSuffix
-		wasTrusted := isIssued || (!wasSelfSigned && !isUnchanged)
+		wasTrusted := hasCertificateProvider(old.owner) || (!wasSelfSigned && old.secretName != cert.secretName)
 
-		switch {
-		case isSameReference && isUnchanged:
-			return certificateRef{}, false
-		case wasTrusted && (isSameReference || old.hostname == c.hostname):
-			replaced = old
+		hadSamePlace := old.isSameReference(cert) || old.hostname == cert.hostname
+		if wasTrusted && hadSamePlace && !slices.ContainsFunc(newCerts, old.equals) {
+			return old, true
 		}
 	}
-	return replaced, replaced.owner != nil
+	return certificateRef{}, false
+}
+
+// isSameReference reports whether both belong to the same Ingress, or to the same listener.
+func (c certificateRef) isSameReference(other certificateRef) bool {
+	return c.owner.GetName() == other.owner.GetName() && c.listener == other.listener
+}
+
+// equals reports whether the same reference gets its certificate in the same way.
+func (c certificateRef) equals(other certificateRef) bool {
+	isIssuedAlike := hasCertificateProvider(c.owner) == hasCertificateProvider(other.owner)
+	return c.isSameReference(other) && c.secretName == other.secretName && isIssuedAlike
 }
 
 // lowerIfNotPreventable marks an error as being about the change. It lowers the error if unknown values can set any of
