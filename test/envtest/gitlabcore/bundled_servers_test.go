@@ -89,7 +89,7 @@ var _ = Describe("A GitLabCore that moves off a bundled server with the annotati
 		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
 	})
 
-	It("moves first, and then upgrades, if the upgrade was requested before", func(ctx context.Context) {
+	It("moves first, and then upgrades, if that was requested before", Label("slow"), func(ctx context.Context) {
 		By("requesting chart 10, which does not render without an object storage")
 		gitlab := runningOnChart9(ctx, func(core *v2alpha1.GitLabCore) {
 			useBundledDatabase(core)

@@ -179,7 +179,7 @@ var _ = Describe("An everyday edit after the cure of a rejection", Label("waits"
 		}
 	})
 
-	It("is applied if it is a revert that follows a restart", func(ctx context.Context) {
+	It("is applied if it is a revert that follows a restart", Label("slow"), func(ctx context.Context) {
 		gitlab := rejectedForOldKey(ctx, byVersionRef, approvalGate)
 		gitlab.startOperator()
 

@@ -119,12 +119,12 @@ var _ = DescribeTableSubtree("An instance in a state that has become an error", 
 	})
 },
 	Entry("of its settings", statesOfSettings()),
-	Entry("of its images", stateOfImages()),
-	Entry("of its backups", stateOfBackups()),
+	Entry("of its images", Label("slow"), stateOfImages()),
+	Entry("of its backups", Label("slow"), stateOfBackups()),
 )
 
 var _ = Describe("A backup that misses the images because a Secret changes while values are postponed", func() {
-	It("does not stop the upgrade", func(ctx context.Context) {
+	It("does not stop the upgrade", Label("slow"), func(ctx context.Context) {
 		states := warnedStates{chart: "10.2.1", spec: "spec: {upgrade: {requireApproval: true}}"}
 		admin := states.newAdmin(ctx)
 		const backupOfImages = `
