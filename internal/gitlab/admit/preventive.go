@@ -111,10 +111,11 @@ func (s *subject) withRunningChart() (*subject, error) {
 }
 
 // withAppliedValues returns the GitLabCore under review with the chart and the values that run now.
-// It returns nil if those values are unknown, or are the values under review.
+// It returns nil if those values are unknown, or if the review is about the same chart and values.
 func (s *subject) withAppliedValues(ctx context.Context) (*subject, error) {
 	status := s.resource.Object().GetReleaseStatus()
-	if s.asApplied != nil || status.WrittenValuesDigest == s.plan.WrittenDigest() {
+	isAsApplied := status.RanVersion() == s.plan.Target && status.WrittenValuesDigest == s.plan.WrittenDigest()
+	if s.asApplied != nil || isAsApplied {
 		return s.asApplied, nil
 	}
 
