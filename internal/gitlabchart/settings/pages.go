@@ -30,7 +30,8 @@ func sharedPagesHostRule(path string, violatedBy func(setting) bool) rule {
 			"and every site can read GitLab's session cookies",
 		remedy: "give Pages a domain of its own",
 		alternative: "to keep the host of a GitLabCore, put this value into spec.chart.values " +
-			"and accept the error with the annotation " + accept.Annotation,
+			"and accept the error with the annotation " + accept.Annotation +
+			"; with Flux, Argo CD or Helm, ignore the error in .portcullis.yaml",
 		source: "GitLab manual, Pages administration",
 	}
 }
