@@ -105,6 +105,7 @@ func checkLostCertificates(r *review) []finding.Fault {
 	for _, cert := range findCertificates(r) {
 		if fault, isLost := checkLostCertificate(r, cert); isLost && !r.isNamedByUser(cert.secretName) {
 			fault.Severity = finding.Error
+			fault = fault.WithNote(cert.describeLoss(r))
 			return []finding.Fault{lowerIfNotPreventable(r, fault, certificateValues())}
 		}
 	}
@@ -112,25 +113,43 @@ func checkLostCertificates(r *review) []finding.Fault {
 }
 
 // checkLostCertificate reports whether a certificate that clients reject takes the place of a trusted one.
+//
+// Turning the chart's issuer off gives up only the certificates of that issuer. It says nothing about the user's own
+// certificate or issuer, because it is always off with those.
 func checkLostCertificate(r *review, cert certificateRef) (finding.Fault, bool) {
 	fault, isUntrusted := checkDefaultCertificate(r, cert)
-	isSelfSigned := getsSelfSigned(r, cert)
-	if !isUntrusted && !isSelfSigned {
+	if hasCertificateProvider(cert.owner) && !isUntrusted {
 		return finding.Fault{}, false
 	}
 
 	old, wasTrusted := findReplacedTrusted(r, cert)
-	switch {
-	case !wasTrusted:
+	if !wasTrusted {
 		return finding.Fault{}, false
-	case isSelfSigned && !hasCertificateProvider(old.owner):
-		// Users with a certificate of their own turn the chart's issuer off, so that does not ask for a self-signed one.
-		askForIt := finding.Fix{When: "to use the self-signed one", Do: "set " + selfSignedAlgorithm + ": rsa"}
-		fault = selfSignedFault(r, askForIt).WithNote("until this change, the certificate was named")
-		return fault, !r.isSetByUser(selfSignedAlgorithm)
-	default:
-		return fault.WithNote("until this change, the certificate was issued or named"), isUntrusted
 	}
+
+	wasUsersOwn := !usesChartIssuer(r, old.owner)
+	isListenerWithoutIssuer := !cert.isForIngress() && !hasCertificateProvider(cert.owner)
+	switch {
+	case wasUsersOwn && getsSelfSigned(r, cert):
+		askForIt := finding.Fix{When: "to use the self-signed one", Do: "set " + selfSignedAlgorithm + ": rsa"}
+		return selfSignedFault(r, askForIt), !r.isSetByUser(selfSignedAlgorithm)
+	case wasUsersOwn && isListenerWithoutIssuer && old.isSameReference(cert):
+		return defaultListenerSecretFault(r, cert), true
+	default:
+		return fault, isUntrusted
+	}
+}
+
+// defaultListenerSecretFault reports a listener that falls back to the chart's name for its Secret.
+func defaultListenerSecretFault(r *review, cert certificateRef) finding.Fault {
+	references := gatewayPathsOf(r.Version).listeners + "." + cert.listener + ".tls.certificateRefs"
+	return r.warn(warning{
+		code:    finding.NotProvided,
+		id:      "certificate of a listener",
+		origin:  r.firstUserOrigin("global.gatewayApi.enabled"),
+		message: "a listener falls back to " + r.describeObject("Secret", cert.secretName) + ", which nothing issues",
+		remedy:  "name your certificate in " + references,
+	})
 }
 
 // findReplacedTrusted returns the certificate that the last render had in its place, if that was issued, or was in
@@ -153,6 +172,15 @@ func findReplacedTrusted(r *review, cert certificateRef) (certificateRef, bool) 
 		}
 	}
 	return certificateRef{}, false
+}
+
+// describeLoss says which Ingress or Gateway had a trusted certificate.
+func (c certificateRef) describeLoss(r *review) string {
+	owner := "this " + c.owner.GetKind()
+	if r.canShowNames() {
+		owner = r.describeObject(c.owner.GetKind(), c.owner.GetName())
+	}
+	return "until this change, the certificate for the host of " + owner + " was issued or named"
 }
 
 // isSameReference reports whether both belong to the same Ingress, or to the same listener.
