@@ -17,10 +17,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// pinWaits explains why the running chart does not get values that raise GitLab's version.
-const pinWaits = "the changed values are postponed, because they pin a newer GitLab version " +
-	"(to apply other edits now, revert the pin)"
-
 // rendered holds the manifests of a release that has passed its checks and is ready for its hooks.
 type rendered struct {
 	release.Rendering
@@ -120,7 +116,7 @@ func (ob observer) review(ctx context.Context, inst instance, req deployRequest)
 		return decidedReview{}, deployed.endAt(decision.Planning.Fail(v2alpha1.ReasonRenderFailed, err))
 	}
 	if valuesNeedNewChart(inst, req, review) {
-		return decidedReview{}, deployed.endAt(decision.Planning.End(decision.WithIntro(pinWaits, req.upgradeable)))
+		return decidedReview{}, deployed.endAt(decision.Planning.End(explainWaitingPin(req.upgradeable)))
 	}
 
 	decided := review.Decide(ctx, admit.Terms{
@@ -139,7 +135,7 @@ func (ob observer) review(ctx context.Context, inst instance, req deployRequest)
 		return decidedReview{}, deployed.endAt(decision.Gathering.End(decided.Outcome))
 	}
 
-	if refusal.Reason == v2alpha1.ReasonDowngradeRefused || refusal.Reason == v2alpha1.ReasonUpgradePathBroken {
+	if refusesVersion(refusal) {
 		deployed.refusedVersion = refusal
 	}
 	return decidedReview{}, deployed.endAt(decision.Planning.End(refusal))
@@ -163,6 +159,21 @@ func valuesNeedNewChart(inst instance, req deployRequest, review admit.Review) b
 
 	databaseVersion := cmp.Or(review.History.Migrated, inst.Core.Status.GitLabVersion)
 	return planned.Migrates() != databaseVersion
+}
+
+// explainWaitingPin adds to the cause of a wait that it also holds values with a pin, unless the pin may be that cause.
+func explainWaitingPin(cause outcome.Outcome) outcome.Outcome {
+	if refusal, refused := cause.(outcome.Refuse); refused && refusesVersion(refusal) {
+		return cause
+	}
+
+	const intro = "the changed values are postponed, because they pin another GitLab version " +
+		"(to apply other edits now, revert the pin)"
+	return decision.WithIntro(intro, cause)
+}
+
+func refusesVersion(refusal outcome.Refuse) bool {
+	return refusal.Reason == v2alpha1.ReasonDowngradeRefused || refusal.Reason == v2alpha1.ReasonUpgradePathBroken
 }
 
 // missingInput returns an outcome that stops the reconcile if the version, the chart or an entry of

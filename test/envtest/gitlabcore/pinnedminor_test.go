@@ -67,6 +67,17 @@ var _ = Describe("The next minor in valuesFrom, while upgrades need approval", f
 		Expect(gitlab.webserviceImage(ctx)).To(HaveSuffix("v19.3.0"))
 	})
 
+	It("is not called postponed if it is a downgrade", Label("slow"), func(ctx context.Context) {
+		gitlab.setVersion(ctx, "10.4.1")
+		gitlab.reconcile(ctx)
+		pinNextMinor(ctx)
+
+		mustUpdate(ctx, gitlab.newConfigMap("pin", map[string]string{"values.yaml": "global: {gitlabVersion: 19.2.0}"}))
+		message := expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionReady, v2alpha1.ReasonDowngradeRefused)
+		Expect(message).To(ContainSubstring("cannot downgrade GitLab"))
+		Expect(message).NotTo(ContainSubstring("postponed"))
+	})
+
 	It("is applied once requireApproval is off, and stays when it is on again", func(ctx context.Context) {
 		pinNextMinor(ctx)
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = false })
