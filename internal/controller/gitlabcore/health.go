@@ -65,6 +65,12 @@ func (ob observer) observeHealth(ctx context.Context, inst instance, query hopQu
 		facts.Unhealthy = append(facts.Unhealthy, decision.Component{Finding: outage})
 	}
 
+	// A postponed Deployment looks rolled out, although its pods may use the server that the upgrade deletes.
+	if facts.RemovedServer != "" && !ob.KnowsPostponedWorkloads(inst.Instance) {
+		unknown := readiness.Finding{Name: componentWebservice, Message: "the operator has yet to check the pods"}
+		facts.Unhealthy = append(facts.Unhealthy, decision.Component{Finding: unknown, HasOldPods: true})
+	}
+
 	return ob.observeRetiredPods(ctx, inst, facts)
 }
 

@@ -159,7 +159,8 @@ func (p preparation) healthMessage() string {
 
 	if clients := p.clientsOfRemovedServer(); len(clients) > 0 {
 		return fmt.Sprintf("it deletes the server behind Service %s, which old pods may still use: %s. "+
-			"It begins once that rollout is complete; if the rollout is stuck, remove the cause or revert the edit",
+			"It begins once that rollout is complete; if the rollout is stuck, remove the cause, "+
+			"or set the values and the version back in one edit",
 			p.RemovedServer, p.describeComponents(clients))
 	}
 

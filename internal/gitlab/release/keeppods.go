@@ -58,6 +58,13 @@ func (r Reader) PostponesWorkloads(inst Instance) bool {
 	return len(r.memory.recall(inst.UID()).mounts.postponed) > 0
 }
 
+// KnowsPostponedWorkloads reports whether PostponesWorkloads can tell. After a restart of the operator it cannot,
+// until the release is applied again or its drift is corrected.
+func (r Reader) KnowsPostponedWorkloads(inst Instance) bool {
+	wasNeverApplied := inst.confirmedDigest() == ""
+	return wasNeverApplied || !r.memory.recall(inst.UID()).at.IsZero()
+}
+
 // checkMounts finds the workloads whose update would replace started pods with pods that cannot start, and the
 // ConfigMaps that have to stay as they are. The skipped argument lists the objects that the caller leaves out.
 //

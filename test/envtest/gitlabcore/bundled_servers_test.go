@@ -7,6 +7,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -156,6 +157,45 @@ var _ = Describe("A GitLabCore that moves off a bundled server with the annotati
 		Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("10.0.2"))
 		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
 	})
+
+	DescribeTable("keeps the server through a restart while the move waits for a Secret",
+		func(ctx context.Context, valuesWithVersion string) {
+			gitlab := runningOnChart9(ctx, useBundledDatabase)
+
+			By("moving with a password that does not exist yet")
+			gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
+				core.Spec.PostgreSQL.Host = "postgresql"
+				core.Spec.PostgreSQL.PasswordSecretRef.Name = "later"
+			})
+			gitlab.reconcile(ctx)
+			gitlab.completeJobs(ctx)
+			gitlab.reconcile(ctx)
+			gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
+				core.Spec.Version.Version = "10.0.2"
+				core.Spec.Chart.Values.Raw = mergeYAML(string(core.Spec.Chart.Values.Raw), valuesWithVersion)
+			})
+			gitlab.annotate(ctx, v2alpha1.AnnotationIgnoreHealth, "10.0.2/Preflight")
+			gitlab.reconcile(ctx)
+
+			By("creating the Secret while the operator is down")
+			gitlab.restartOperator()
+			gitlab.provideChart9()
+			key := gitlab.read(ctx).Spec.PostgreSQL.PasswordSecretRef.Key
+			mustCreate(ctx, &corev1.Secret{
+				ObjectMeta: objectMeta(gitlab.namespace, "later"),
+				StringData: map[string]string{key: "example"},
+			})
+			core := gitlab.reconcileTwice(ctx)
+			message := expectFalse(core, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonInstanceUnhealthy)
+			Expect(message).To(ContainSubstring("which old pods may still use: Deployment"))
+
+			By("upgrading once the pods are replaced")
+			gitlab.finishJobsAndRollouts(ctx)
+			Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("10.0.2"))
+		},
+		Entry("and the values stay", "{}"),
+		Entry("and other values are postponed", Label("slow"), "global: {time_zone: Europe/Berlin}"),
+	)
 })
 
 // runningOnChart9 installs chart 9.11.4, which bundles PostgreSQL, Redis and MinIO, after a change of the spec.
@@ -168,17 +208,22 @@ func runningOnChart9(ctx context.Context, change func(*v2alpha1.GitLabCore)) *in
 		return core
 	})
 
-	archives := build.Archives(GinkgoTB(), charts.GitLab(), "9.11.4", "10.0.2", "10.1.2")
-	gitlab.reconciler.Reviewer.Facts = facts.WithSecrets{
-		Cluster: engines.Facts(w.Server, gitlab.client, build.Catalogue(GinkgoTB(), archives), time.Hour),
-		Secrets: gitlab.client,
-	}
+	gitlab.provideChart9()
 	gitlab.createServerSecrets(ctx)
 
 	Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("9.11.4"))
 	gitlab.finishJobsAndRollouts(ctx)
 	gitlab.reconcile(ctx)
 	return gitlab
+}
+
+// provideChart9 gives the operator chart 9.11.4 and its successors, until the next restart.
+func (i *instance) provideChart9() {
+	archives := build.Archives(GinkgoTB(), charts.GitLab(), "9.11.4", "10.0.2", "10.1.2")
+	i.reconciler.Reviewer.Facts = facts.WithSecrets{
+		Cluster: engines.Facts(w.Server, i.client, build.Catalogue(GinkgoTB(), archives), time.Hour),
+		Secrets: i.client,
+	}
 }
 
 func useBundledDatabase(core *v2alpha1.GitLabCore) {
