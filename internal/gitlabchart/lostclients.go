@@ -103,32 +103,34 @@ func checkLostCertificates(r *review) []finding.Fault {
 	}
 
 	for _, cert := range findCertificates(r) {
-		if fault, isLost := checkLostCertificate(r, cert); isLost && !r.isNamedByUser(cert.secretName) {
+		_, isUntrusted := checkDefaultCertificate(r, cert)
+		isIssued := hasCertificateProvider(cert.owner) && !isUntrusted
+		if isIssued || r.isNamedByUser(cert.secretName) {
+			continue
+		}
+
+		old, wasTrusted := findReplacedTrusted(r, cert)
+		if !wasTrusted {
+			continue
+		}
+
+		if fault, isUnwanted := checkReplacement(r, old, cert); isUnwanted {
 			fault.Severity = finding.Error
-			fault = fault.WithNote(cert.describeLoss(r))
+			fault = fault.WithNote(old.describeAsLost(r))
 			return []finding.Fault{lowerIfNotPreventable(r, fault, certificateValues())}
 		}
 	}
 	return nil
 }
 
-// checkLostCertificate reports whether a certificate that clients reject takes the place of a trusted one.
+// checkReplacement reports a default certificate in place of a trusted one, unless the user has asked for it.
 //
 // Turning the chart's issuer off gives up only the certificates of that issuer. It says nothing about the user's own
 // certificate or issuer, because it is always off with those.
-func checkLostCertificate(r *review, cert certificateRef) (finding.Fault, bool) {
-	fault, isUntrusted := checkDefaultCertificate(r, cert)
-	if hasCertificateProvider(cert.owner) && !isUntrusted {
-		return finding.Fault{}, false
-	}
-
-	old, wasTrusted := findReplacedTrusted(r, cert)
-	if !wasTrusted {
-		return finding.Fault{}, false
-	}
-
+func checkReplacement(r *review, old, cert certificateRef) (finding.Fault, bool) {
 	wasUsersOwn := !usesChartIssuer(r, old.owner)
 	isListenerWithoutIssuer := !cert.isForIngress() && !hasCertificateProvider(cert.owner)
+
 	switch {
 	case wasUsersOwn && getsSelfSigned(r, cert):
 		askForIt := finding.Fix{When: "to use the self-signed one", Do: "set " + selfSignedAlgorithm + ": rsa"}
@@ -136,51 +138,48 @@ func checkLostCertificate(r *review, cert certificateRef) (finding.Fault, bool) 
 	case wasUsersOwn && isListenerWithoutIssuer && old.isSameReference(cert):
 		return defaultListenerSecretFault(r, cert), true
 	default:
-		return fault, isUntrusted
+		return checkDefaultCertificate(r, cert)
 	}
 }
 
-// defaultListenerSecretFault reports a listener that falls back to the chart's name for its Secret.
+// defaultListenerSecretFault reports a listener that has lost its issuer, or the name of its Secret.
 func defaultListenerSecretFault(r *review, cert certificateRef) finding.Fault {
 	references := gatewayPathsOf(r.Version).listeners + "." + cert.listener + ".tls.certificateRefs"
 	return r.warn(warning{
 		code:    finding.NotProvided,
 		id:      "certificate of a listener",
 		origin:  r.firstUserOrigin("global.gatewayApi.enabled"),
-		message: "a listener falls back to " + r.describeObject("Secret", cert.secretName) + ", which nothing issues",
+		message: "a listener gets " + r.describeObject("Secret", cert.secretName) + ", which nothing issues",
 		remedy:  "name your certificate in " + references,
+		fixes:   []finding.Fix{{When: "if the Gateway had an issuer", Do: "restore its annotation"}},
 	})
 }
 
 // findReplacedTrusted returns the certificate that the last render had in its place, if that was issued, or was in
-// another Secret than the self-signed one. A new Gateway replaces nothing while the Ingress keeps serving.
+// another Secret than the self-signed one. A Gateway takes the place of an Ingress only once that Ingress is removed.
 func findReplacedTrusted(r *review, cert certificateRef) (certificateRef, bool) {
-	oldCerts := certificatesOf(r.Previous.LastRender())
-	if slices.ContainsFunc(oldCerts, cert.equals) {
-		return certificateRef{}, false
-	}
-
 	newCerts := findCertificates(r)
-	for _, old := range oldCerts {
+	for _, old := range certificatesOf(r.Previous.LastRender()) {
 		// A user's own Secret can have the same suffix, as example-com-wildcard-tls does.
 		wasSelfSigned := old.secretName == old.owner.GetLabels()["release"]+selfSignedSuffix
 		wasTrusted := hasCertificateProvider(old.owner) || (!wasSelfSigned && old.secretName != cert.secretName)
 
-		hadSamePlace := old.isSameReference(cert) || old.hostname == cert.hostname
-		if wasTrusted && hadSamePlace && !slices.ContainsFunc(newCerts, old.equals) {
+		isChanged := old.isSameReference(cert) && !old.equals(cert)
+		leavesItsHost := old.hostname == cert.hostname && !slices.ContainsFunc(newCerts, old.isSameReference)
+		if wasTrusted && (isChanged || leavesItsHost) {
 			return old, true
 		}
 	}
 	return certificateRef{}, false
 }
 
-// describeLoss says which Ingress or Gateway had a trusted certificate.
-func (c certificateRef) describeLoss(r *review) string {
-	owner := "this " + c.owner.GetKind()
+// describeAsLost says which Ingress or Gateway had a trusted certificate.
+func (c certificateRef) describeAsLost(r *review) string {
+	owner := "the " + c.owner.GetKind()
 	if r.canShowNames() {
 		owner = r.describeObject(c.owner.GetKind(), c.owner.GetName())
 	}
-	return "until this change, the certificate for the host of " + owner + " was issued or named"
+	return "until this change, the certificate of " + owner + " was issued or named"
 }
 
 // isSameReference reports whether both belong to the same Ingress, or to the same listener.

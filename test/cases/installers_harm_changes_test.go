@@ -296,6 +296,23 @@ global:
 		}},
 	},
 	{
+		name:          "an edit leaves the host to a Gateway without certificates",
+		ways:          operatorWays, // Without the operator, chart 10 issues them by default.
+		publishedOnly: true,
+		from:          "10.3.0",
+		to:            "10.3.0",
+		before:        `global: {ingress: {tls: {secretName: site}}, gatewayApi: {enabled: true}}`,
+		edit:          `global: {ingress: {enabled: false, tls: null}}`,
+		wantCode:      finding.NotProvided,
+		waysPast: []wayPast{{
+			advice: "set global.gatewayApi.configureCertmanager: false",
+			edit:   `global: {gatewayApi: {configureCertmanager: false}}`,
+		}},
+		lookAlikes: map[string]string{
+			"another Secret for the Ingress": `global: {ingress: {tls: {secretName: renewed}}}`,
+		},
+	},
+	{
 		name:     "chart 10 loses the issued certificate",
 		from:     "9.11.4",
 		to:       "10.0.2",
