@@ -65,13 +65,26 @@ func (ob observer) observeHealth(ctx context.Context, inst instance, query hopQu
 		facts.Unhealthy = append(facts.Unhealthy, decision.Component{Finding: outage})
 	}
 
-	// A postponed Deployment looks rolled out, although its pods may use the server that the upgrade deletes.
-	if facts.RemovedServer != "" && !ob.KnowsPostponedWorkloads(inst.Instance) {
-		unknown := readiness.Finding{Name: componentWebservice, Message: "the operator has yet to check the pods"}
-		facts.Unhealthy = append(facts.Unhealthy, decision.Component{Finding: unknown, HasOldPods: true})
+	if err := ob.observeUncheckedPods(ctx, inst, facts); err != nil {
+		return err
+	}
+	return ob.observeRetiredPods(ctx, inst, facts)
+}
+
+// observeUncheckedPods keeps an upgrade that deletes a server from beginning right after a restart. A postponed
+// Deployment looks rolled out at that moment, although its pods may use the server.
+func (ob observer) observeUncheckedPods(ctx context.Context, inst instance, facts *decision.Observation) error {
+	if facts.RemovedServer == "" {
+		return nil
 	}
 
-	return ob.observeRetiredPods(ctx, inst, facts)
+	isUnchecked, err := ob.MayHaveForgottenPostponed(ctx, inst.Instance)
+	if isUnchecked {
+		const message = "the operator has just started, and looks at the pods again within a minute"
+		unchecked := readiness.Finding{Name: componentWebservice, Message: message}
+		facts.Unhealthy = append(facts.Unhealthy, decision.Component{Finding: unchecked, HasOldPods: true})
+	}
+	return err
 }
 
 // observeRetiredPods makes the remaining migrations wait for the deleted pods of Sidekiq, whose code cannot run

@@ -58,11 +58,15 @@ func (r Reader) PostponesWorkloads(inst Instance) bool {
 	return len(r.memory.recall(inst.UID()).mounts.postponed) > 0
 }
 
-// KnowsPostponedWorkloads reports whether PostponesWorkloads can tell. After a restart of the operator it cannot,
-// until the release is applied again or its drift is corrected.
-func (r Reader) KnowsPostponedWorkloads(inst Instance) bool {
-	wasNeverApplied := inst.confirmedDigest() == ""
-	return wasNeverApplied || !r.memory.recall(inst.UID()).at.IsZero()
+// MayHaveForgottenPostponed reports whether the operator has restarted, and has yet to find the postponed workloads
+// again by correcting drift. It is false without a stored copy, because no drift is corrected then.
+func (r Reader) MayHaveForgottenPostponed(ctx context.Context, inst Instance) (bool, error) {
+	if hasApplied := !r.memory.recall(inst.UID()).at.IsZero(); hasApplied {
+		return false, nil
+	}
+
+	stored, err := r.loadLastApplied(ctx, inst)
+	return len(stored.Objects) > 0, err
 }
 
 // checkMounts finds the workloads whose update would replace started pods with pods that cannot start, and the

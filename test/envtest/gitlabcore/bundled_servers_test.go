@@ -196,6 +196,20 @@ var _ = Describe("A GitLabCore that moves off a bundled server with the annotati
 		Entry("and the values stay", "{}"),
 		Entry("and other values are postponed", Label("slow"), "global: {time_zone: Europe/Berlin}"),
 	)
+
+	It("upgrades after a restart although the copy of the last apply is lost", Label("slow"), func(ctx context.Context) {
+		gitlab := runningOnChart9(ctx, func(*v2alpha1.GitLabCore) {})
+		gitlab.deleteSecret(ctx, "instance-last-applied")
+		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
+			core.Spec.Version.Version = "10.0.2"
+			core.Spec.Chart.Values.Raw = mergeYAML(string(core.Spec.Chart.Values.Raw), "global: {time_zone: UTC}")
+		})
+		gitlab.restartOperator()
+		gitlab.provideChart9()
+
+		Expect(gitlab.reconcileUntilUpgraded(ctx).Status.Version).To(Equal("10.0.2"))
+		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "instance-postgresql")
+	})
 })
 
 // runningOnChart9 installs chart 9.11.4, which bundles PostgreSQL, Redis and MinIO, after a change of the spec.
