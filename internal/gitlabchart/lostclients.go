@@ -164,8 +164,8 @@ func findReplacedTrusted(r *review, cert certificateRef) (certificateRef, bool) 
 		wasSelfSigned := old.secretName == old.owner.GetLabels()["release"]+selfSignedSuffix
 		wasTrusted := hasCertificateProvider(old.owner) || (!wasSelfSigned && old.secretName != cert.secretName)
 
-		isChanged := old.isSameReference(cert) && !old.equals(cert)
-		leavesItsHost := old.hostname == cert.hostname && !slices.ContainsFunc(newCerts, old.isSameReference)
+		isChanged := old.isSameReference(cert) && !old.hasSameSource(cert)
+		leavesItsHost := old.hostname == cert.hostname && !slices.ContainsFunc(newCerts, old.isContinuedBy)
 		if wasTrusted && (isChanged || leavesItsHost) {
 			return old, true
 		}
@@ -187,10 +187,14 @@ func (c certificateRef) isSameReference(other certificateRef) bool {
 	return c.owner.GetName() == other.owner.GetName() && c.listener == other.listener
 }
 
-// equals reports whether the same reference gets its certificate in the same way.
-func (c certificateRef) equals(other certificateRef) bool {
-	isIssuedAlike := hasCertificateProvider(c.owner) == hasCertificateProvider(other.owner)
-	return c.isSameReference(other) && c.secretName == other.secretName && isIssuedAlike
+// hasSameSource reports whether both use the same Secret, and get it filled in the same way.
+func (c certificateRef) hasSameSource(other certificateRef) bool {
+	return c.secretName == other.secretName && hasCertificateProvider(c.owner) == hasCertificateProvider(other.owner)
+}
+
+// isContinuedBy reports whether the reference still exists, or another one serves its host with its certificate.
+func (c certificateRef) isContinuedBy(next certificateRef) bool {
+	return c.isSameReference(next) || (c.hostname == next.hostname && c.hasSameSource(next))
 }
 
 // lowerIfNotPreventable marks an error as being about the change. It lowers the error if unknown values can set any of

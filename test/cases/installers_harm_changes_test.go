@@ -301,15 +301,17 @@ global:
 		publishedOnly: true,
 		from:          "10.3.0",
 		to:            "10.3.0",
-		before:        `global: {ingress: {tls: {secretName: site}}, gatewayApi: {enabled: true}}`,
-		edit:          `global: {ingress: {enabled: false, tls: null}}`,
-		wantCode:      finding.NotProvided,
+		before: `{global: {ingress: {tls: {secretName: site}}, gatewayApi: {enabled: true}},
+  gitlab: {webservice: {deployments: {default: {ingress: {path: /}}, api: {ingress: {path: /api}}}}}}`,
+		edit:     `global: {ingress: {enabled: false, tls: null}}`,
+		wantCode: finding.NotProvided,
 		waysPast: []wayPast{{
 			advice: "set global.gatewayApi.configureCertmanager: false",
 			edit:   `global: {gatewayApi: {configureCertmanager: false}}`,
 		}},
 		lookAlikes: map[string]string{
 			"another Secret for the Ingress": `global: {ingress: {tls: {secretName: renewed}}}`,
+			"one Ingress less":               `gitlab: {webservice: {deployments: {api: null}}}`,
 		},
 	},
 	{
