@@ -290,10 +290,12 @@ global:
   gatewayApiResources: {gateway: {listeners: {gitlab-web: {tls: {certificateRefs: [{name: site}]}}}}}}`,
 		edit:     `gatewayApiResources: null`,
 		wantCode: finding.NotProvided,
-		waysPast: []wayPast{{
-			advice: "name your certificate in gatewayApiResources.gateway.listeners.gitlab-web.tls.certificateRefs",
-			edit:   `gatewayApiResources: {gateway: {listeners: {gitlab-web: {tls: {certificateRefs: [{name: gitlab-tls}]}}}}}`,
-		}},
+		waysPast: []wayPast{
+			{
+				advice: "name your certificate in gatewayApiResources.gateway.listeners.gitlab-web.tls.certificateRefs",
+				edit:   `gatewayApiResources: {gateway: {listeners: {gitlab-web: {tls: {certificateRefs: [{name: gitlab-tls}]}}}}}`,
+			},
+		},
 	},
 	{
 		name:          "an edit leaves the host to a Gateway without certificates",

@@ -197,7 +197,7 @@ var _ = Describe("A GitLabCore that moves off a bundled server with the annotati
 		Entry("and other values are postponed", Label("slow"), "global: {time_zone: Europe/Berlin}"),
 	)
 
-	It("upgrades after a restart although the copy of the last apply is lost", Label("slow"), func(ctx context.Context) {
+	It("upgrades after a restart without the copy of the last apply", Label("slow"), func(ctx context.Context) {
 		gitlab := runningOnChart9(ctx, func(*v2alpha1.GitLabCore) {})
 		gitlab.deleteSecret(ctx, "instance-last-applied")
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {
