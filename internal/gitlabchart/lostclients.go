@@ -15,8 +15,8 @@ import (
 // The checks in this file refuse a change that cuts all clients off because a value is lost. They compare with the
 // objects of the last render, since the operator's reconciler does not have the values of those objects.
 
-// selfSignedAlgorithm is the value with which a user gives up a named certificate. No value turns the self-signed
-// certificate on, but every chart has this setting for it.
+// selfSignedAlgorithm is the value with which a user gives up a named certificate. The self-signed certificate is on
+// by default, so writing one of its settings is how a user asks for it.
 const selfSignedAlgorithm = "shared-secrets.selfsign.keyAlgorithm"
 
 // checkDroppedWebRoute refuses an edit that drops the last route to the hostname without turning it off.
@@ -162,7 +162,9 @@ func findReplacedTrusted(r *review, cert certificateRef) (certificateRef, bool) 
 	for _, old := range certificatesOf(r.Previous.LastRender()) {
 		// A user's own Secret can have the same suffix, as example-com-wildcard-tls does.
 		wasSelfSigned := old.secretName == old.owner.GetLabels()["release"]+selfSignedSuffix
-		wasTrusted := hasCertificateProvider(old.owner) || (!wasSelfSigned && old.secretName != cert.secretName)
+		wasNamed := !wasSelfSigned && old.secretName != cert.secretName
+		wasIssued := hasCertificateProvider(old.owner)
+		wasTrusted := wasIssued || wasNamed
 
 		isChanged := old.isSameReference(cert) && !old.hasSameSource(cert)
 		leavesItsHost := old.hostname == cert.hostname && !slices.ContainsFunc(newCerts, old.isContinuedBy)
