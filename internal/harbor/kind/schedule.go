@@ -88,7 +88,7 @@ func keepHiddenDryRun[P lifecycle.Managed](job string, scope *lifecycle.Scope[P,
 	}
 
 	// A schedule that is missing only later may have been a dry run.
-	if scope.Acquired && !scope.Live.isSet() {
+	if scope.Adopted && !scope.Live.isSet() {
 		record.Fields = append(record.Fields, field) // The new schedule is the resource's own.
 		return outcome.Continue{}
 	}

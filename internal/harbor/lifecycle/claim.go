@@ -132,6 +132,7 @@ func (r *Reconciler[P, R]) checkAdoption(p *pass[P, R], foreignState string) out
 // markAdopted notes the adoption in the status, and queues an event that explains the consequences.
 func (r *Reconciler[P, R]) markAdopted(p *pass[P, R]) {
 	p.own().Origin = v1alpha1.OriginAdopted
+	p.adopted = true
 
 	message := r.describeDeletionOfAdopted(p)
 

@@ -199,8 +199,8 @@ type Scope[P Managed, R any] struct {
 	Live R
 	// Created says that this reconcile has created the object.
 	Created bool
-	// Acquired says that the resource did not manage the object before this reconcile.
-	Acquired bool
+	// Adopted says that this reconcile has adopted the object. A restored or renamed resource adopts nothing.
+	Adopted bool
 	// Planning says that this reconcile is only a plan.
 	Planning bool
 	// StoredInstead is the object in Harbor if an update did not store all of its fields. It is nil otherwise.

@@ -42,6 +42,8 @@ type pass[P Managed, R any] struct {
 	id         string
 	// created and acquired say that this pass made the object, or began to manage an existing one.
 	created, acquired bool
+	// adopted says that no record showed the acquired object as the resource's own.
+	adopted bool
 	// unconfirmed says why Harbor is not known to have stored an accepted update. It is nil otherwise.
 	unconfirmed outcome.Outcome
 	// storedInstead is the object in Harbor if an update did not store all of its fields. It is nil otherwise.
@@ -164,7 +166,7 @@ func (r *Reconciler[P, R]) scope(p *pass[P, R]) *Scope[P, R] {
 		RetryAfter: func(after Again) { p.retry = after },
 
 		Created:       p.created,
-		Acquired:      p.acquired,
+		Adopted:       p.adopted,
 		Planning:      p.planned != nil,
 		StoredInstead: p.storedInstead,
 		MarkApplied:   p.markApplied,

@@ -48,7 +48,7 @@ var _ = Describe("An adopted GCSchedule", func() {
 		Entry("as false", false),
 	)
 
-	It("is not restored without dry_run after a person has removed it", func(ctx context.Context) {
+	DescribeTable("is not set again without dry_run after its removal", func(ctx context.Context, restore bool) {
 		byHand := `{` + atFour + `,"parameters":{"dry_run":true,"delete_untagged":true}}`
 		Expect(env.asAdmin().Put(ctx, "/system/gc/schedule", json.RawMessage(byHand))).To(Succeed())
 		schedule := adopted(atFour)
@@ -56,9 +56,17 @@ var _ = Describe("An adopted GCSchedule", func() {
 
 		never := json.RawMessage(`{"schedule":{"type":"None"},"parameters":{}}`)
 		Expect(env.asAdmin().Put(ctx, "/system/gc/schedule", never)).To(Succeed())
+		if restore {
+			deleteWithoutFinalizer(ctx, schedule)
+			schedule = adopted(atFour)
+			create(ctx, schedule)
+		}
 
 		env.expectNoWrites(func() { env.reconcileExpecting(ctx, schedule, v1alpha1.ReasonConflict) })
-	})
+	},
+		Entry("by the same resource", false),
+		Entry("by a restored resource", true),
+	)
 
 	It("is updated if Harbor had no schedule", func(ctx context.Context) {
 		schedule := adopted(atFour)
