@@ -61,8 +61,8 @@ func (c *redirectCheck) probe(request *http.Request) (*http.Response, error) {
 	return nil, nil
 }
 
-// hasMoved reports whether a probe is redirected to HTTPS on its own host, to the same path, or to the root of another
-// address. A redirect to any other page may be the login of a proxy, which lets a request with credentials through.
+// hasMoved reports whether a probe is redirected permanently, to HTTPS on its own host, to the same path, or to the
+// root of another address. Any other redirect may be the login of a proxy, which lets credentials through.
 func hasMoved(ping *http.Request, response *http.Response) bool {
 	target, err := response.Location()
 	if !isRedirect(response) || err != nil {
@@ -70,7 +70,10 @@ func hasMoved(ping *http.Request, response *http.Response) bool {
 	}
 
 	needsTLS := target.Scheme == "https" && strings.EqualFold(target.Hostname(), ping.URL.Hostname())
-	return needsTLS || strings.HasSuffix(target.Path, pingPath) || strings.Trim(target.Path, "/") == ""
+	isPermanent := response.StatusCode == http.StatusMovedPermanently ||
+		response.StatusCode == http.StatusPermanentRedirect
+	isNoPage := strings.HasSuffix(target.Path, pingPath) || strings.Trim(target.Path, "/") == ""
+	return needsTLS || isPermanent || isNoPage
 }
 
 func isRedirect(response *http.Response) bool {

@@ -34,6 +34,7 @@ var _ = Describe("An http address", func() {
 	}
 	samePath := func(r *http.Request) string { return "https://harbor.example.com" + r.URL.Path }
 	root := func(*http.Request) string { return "https://harbor.example.com" }
+	fixedPage := func(*http.Request) string { return "https://harbor.example.com/harbor/sign-in" }
 
 	// check reconciles a new connection, and returns the message of Ready.
 	check := func(ctx context.Context, address, credentials string) string {
@@ -62,6 +63,7 @@ var _ = Describe("An http address", func() {
 		},
 		Entry("of an account", Label("guard"), samePath, ""),
 		Entry("if it drops the path", root, ""),
+		Entry("if it names a fixed page for good", fixedPage, ""),
 		Entry("of a bearer token", samePath, `"type":"bearer","username":null`),
 	)
 
