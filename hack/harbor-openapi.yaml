@@ -707,6 +707,7 @@ components:
       properties:
         cron: {type: string}
         portcullis_owner: {type: string}
+        portcullis_paused: {type: string}
         portcullis_saved: {type: string}
     Filter:
       type: object

@@ -1,7 +1,7 @@
 package kind
 
 import (
-	"context"
+	"cmp"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,7 +12,13 @@ import (
 )
 
 // An adopted policy keeps Harbor's schedule if its spec has never had a trigger. spec.maxDeletions limits that
-// schedule too, so the status remembers it while the limit has removed it.
+// schedule too. While the limit has removed it, the policy in Harbor notes it, so that a renamed or restored resource
+// finds it there.
+
+// adoptedCron returns the schedule that an adopting resource takes over: the one in force, or else a paused one.
+func (b retentionBody) adoptedCron() string {
+	return cmp.Or(b.Trigger.cron(), b.Trigger.Settings.Paused)
+}
 
 // keepsHarborSchedule reports whether the resource has adopted its policy without ever setting spec.trigger.
 func keepsHarborSchedule(policy *v1alpha1.RetentionPolicy) bool {
@@ -37,8 +43,9 @@ func trackAdoptedSchedule(policy *v1alpha1.RetentionPolicy, stored retentionBody
 		status.AdoptedSchedule = nil
 	case status.AdoptedSchedule == nil && wasSpecApplied(policy):
 		// An earlier release armed this policy without the limit. It stays as it is until its next edit.
-	case stored.hasSchedule() || removedAdoptedSchedule(policy) == "":
-		status.AdoptedSchedule = &v1alpha1.AdoptedSchedule{Cron: stored.Trigger.cron()}
+	default:
+		isPaused := !stored.hasSchedule() && stored.adoptedCron() != ""
+		status.AdoptedSchedule = &v1alpha1.AdoptedSchedule{Cron: stored.adoptedCron(), Removed: isPaused}
 	}
 }
 
@@ -55,24 +62,4 @@ func wasSpecApplied(policy *v1alpha1.RetentionPolicy) bool {
 func isReadyAsWritten(resource lifecycle.Managed) bool {
 	ready := findCondition(resource, condition.Ready)
 	return ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == resource.GetGeneration()
-}
-
-// removedAdoptedSchedule returns the adopted schedule that the limit has removed, or "".
-func removedAdoptedSchedule(policy *v1alpha1.RetentionPolicy) string {
-	adopted := valueOrZero(policy.Status.AdoptedSchedule)
-	if !adopted.Removed {
-		return ""
-	}
-	return adopted.Cron
-}
-
-// saveAdoptedSchedule writes an adopted schedule to the status before the limit removes the only other copy.
-func saveAdoptedSchedule(ctx context.Context, scope *retentionScope) {
-	status := &scope.Object.Status
-	if status.AdoptedSchedule == nil || status.Schedule == "" {
-		return
-	}
-
-	status.AdoptedSchedule = &v1alpha1.AdoptedSchedule{Cron: status.Schedule, Removed: true}
-	_ = scope.Record(ctx) // Losing the schedule does less harm than a run beyond the limit.
 }

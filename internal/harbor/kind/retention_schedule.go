@@ -24,12 +24,18 @@ func removeSchedule(ctx context.Context, scope *retentionScope, id, reason strin
 		return result
 	}
 
-	saveAdoptedSchedule(ctx, scope)
-	if err := restoreRetention(ctx, scope.Harbor.Client, id, withoutSchedule); err != nil {
+	action := dropSchedule
+	if keepsHarborSchedule(scope.Object) {
+		action = pauseSchedule
+	}
+	if err := restoreRetention(ctx, scope.Harbor.Client, id, action); err != nil {
 		return connection.Outcome(err)
 	}
 
 	status := &scope.Object.Status
+	if action == pauseSchedule {
+		status.AdoptedSchedule = &v1alpha1.AdoptedSchedule{Cron: status.Schedule, Removed: true}
+	}
 	scope.Tell(v1alpha1.EventUpdated, "removed the schedule %q from the object with id %s: %s",
 		status.Schedule, id, reason)
 	status.Schedule = ""

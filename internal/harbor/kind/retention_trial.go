@@ -13,10 +13,15 @@ import (
 // Harbor can make a dry run only of the rules that it has stored. To try other rules, the operator briefly replaces
 // the project's policy with a trial policy that has no schedule, starts the run, and restores the original.
 
-// These constants are the values for the last parameter of restoreRetention.
+// scheduleAction says what restoreRetention does with the schedule of a policy.
+type scheduleAction int
+
 const (
-	withSchedule    = false
-	withoutSchedule = true
+	keepSchedule scheduleAction = iota
+	// dropSchedule removes the schedule for good, even if it is paused.
+	dropSchedule
+	// pauseSchedule removes the schedule, and notes it in the policy.
+	pauseSchedule
 )
 
 // savedPolicy is the backup of the policy that a trial replaced. It is stored inside the trial policy, in the same
@@ -48,7 +53,7 @@ func startTrial(
 	}
 
 	// Restore the policy even after a failed write, which may have arrived, and even while the manager shuts down.
-	restoreErr := restoreRetention(context.WithoutCancel(ctx), harbor, id, withSchedule)
+	restoreErr := restoreRetention(context.WithoutCancel(ctx), harbor, id, keepSchedule)
 	return executionID, errors.Join(err, restoreErr)
 }
 
@@ -64,6 +69,7 @@ func newTrialPolicy(live retentionBody, trialRules []retentionRuleBody) (retenti
 	trial.Rules = trialRules
 	trial.Trigger = scheduled("")
 	trial.Trigger.Settings.Owner = live.Trigger.Settings.Owner
+	trial.Trigger.Settings.Paused = live.Trigger.Settings.Paused
 	trial.Trigger.Settings.Saved = string(backup)
 	return trial, nil
 }
@@ -78,27 +84,32 @@ func undoTrial(ctx context.Context, harbor *harborclient.Client, id string, live
 	if !live.interrupted {
 		return nil
 	}
-	return restoreRetention(ctx, harbor, id, withSchedule)
+	return restoreRetention(ctx, harbor, id, keepSchedule)
 }
 
-// restoreRetention replaces a trial policy with its backup, and removes the schedule if dropSchedule is set.
+// restoreRetention replaces a trial policy with its backup, and applies the action to the schedule.
 // It changes nothing else, and does not write if neither change is needed.
-func restoreRetention(ctx context.Context, harbor *harborclient.Client, id string, dropSchedule bool) error {
+func restoreRetention(ctx context.Context, harbor *harborclient.Client, id string, action scheduleAction) error {
 	var stored retentionBody
 	if err := harbor.GetObject(ctx, retentionPath(id), &stored); err != nil {
 		return err
 	}
 
 	restored := stored.withoutTrial()
-	hasUnwantedSchedule := dropSchedule && restored.hasSchedule()
-	if !restored.interrupted && !hasUnwantedSchedule {
+	restored.ID = 0
+	settings := &restored.Trigger.Settings
+
+	switch {
+	case action == pauseSchedule && restored.hasSchedule():
+		settings.Paused = restored.Trigger.cron()
+		settings.Cron = new("")
+	case action == dropSchedule && restored.adoptedCron() != "":
+		settings.Paused = ""
+		settings.Cron = new("")
+	case !restored.interrupted:
 		return nil
 	}
 
-	restored.ID = 0
-	if hasUnwantedSchedule {
-		restored.Trigger.Settings.Cron = new("")
-	}
 	return harbor.Put(ctx, retentionPath(id), restored)
 }
 

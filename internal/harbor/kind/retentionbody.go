@@ -33,8 +33,6 @@ type retentionBody struct {
 	previewOnly bool
 	// proxyCache says that the project mirrors another registry.
 	proxyCache bool
-	// removedSchedule is an adopted schedule that the deletion limit has removed.
-	removedSchedule string
 	// exposure, if set, makes a forecast assume a change of an immutable tag rule.
 	exposure *exposure
 	// interrupted says that Harbor still has the trial rules of a dry run in place of these.
@@ -67,6 +65,8 @@ type retentionSettingsBody struct {
 	Cron *string `json:"cron,omitempty"`
 	// Saved is a savedPolicy, while a dry run has replaced it.
 	Saved string `json:"portcullis_saved,omitempty"`
+	// Paused is an adopted schedule, while the deletion limit has removed it.
+	Paused string `json:"portcullis_paused,omitempty"`
 	// Owner marks a policy that a resource wrote. Harbor stores unknown settings, and its web page sends them back.
 	Owner string `json:"portcullis_owner,omitempty"`
 }

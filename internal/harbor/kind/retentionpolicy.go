@@ -44,7 +44,7 @@ func retentionPolicy() lifecycle.Registrable {
 		// Without its resource, the policy would run without its limit.
 		EndsWithResource: func(o *v1alpha1.RetentionPolicy) bool { return o.Spec.MaxDeletions != nil },
 		Disable: func(ctx context.Context, s *retentionScope, id string, _ retentionBody) error {
-			return restoreRetention(ctx, s.Harbor.Client, id, withoutSchedule)
+			return restoreRetention(ctx, s.Harbor.Client, id, dropSchedule)
 		},
 		DeletesIfRefused: true,
 		DisabledState:    "without a schedule, because nothing enforces spec.maxDeletions any more",
@@ -71,8 +71,6 @@ func (retentions) Desired(ctx context.Context, refs *lifecycle.References, o *v1
 		previewOnly: o.Spec.DryRun && o.Status.PreviewOnly,
 		recorded:    recordedPolicies(o),
 		proxyCache:  project.Resource != nil && project.Resource.Spec.RegistryRef != nil,
-
-		removedSchedule: removedAdoptedSchedule(o),
 	}, wait
 }
 
@@ -169,8 +167,11 @@ func disarms(live, want retentionBody) bool {
 
 // Update changes the policy and marks it.
 func (r retentions) Update(ctx context.Context, id string, live, want retentionBody) error {
+	if want.dryRun && disarms(live, want) {
+		return restoreRetention(ctx, r.harbor, id, dropSchedule)
+	}
 	if want.dryRun {
-		return restoreRetention(ctx, r.harbor, id, disarms(live, want))
+		return restoreRetention(ctx, r.harbor, id, keepSchedule)
 	}
 	want.Trigger.Settings.Owner = want.owner
 	return putRetention(ctx, r.harbor, id, live.Trigger, want)
@@ -212,7 +213,7 @@ func retentionFields() fields[retentionBody] {
 		compared("rules", func(b *retentionBody) *[]retentionRuleBody { return &b.Rules }, sameRules).
 			shownAs(describeRules),
 		compared("trigger", func(b *retentionBody) *retentionTriggerBody { return &b.Trigger }, func(live, want retentionTriggerBody) bool {
-			return !live.broken() && live.cron() == want.cron()
+			return !live.broken() && live.cron() == want.cron() && live.Settings.Paused == ""
 		}).shownAs(describeTrigger),
 	}
 }
@@ -221,7 +222,7 @@ func retentionFields() fields[retentionBody] {
 func (retentions) Preserve(live, want retentionBody, named lifecycle.Fields) retentionBody {
 	want.owner = cmp.Or(live.Trigger.Settings.Owner, want.owner)
 	if !named.Has("trigger") {
-		want.Trigger = scheduled(cmp.Or(live.Trigger.cron(), want.removedSchedule))
+		want.Trigger = scheduled(live.adoptedCron())
 	}
 	return want
 }

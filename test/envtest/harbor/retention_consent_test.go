@@ -142,6 +142,40 @@ var _ = Describe("On any Harbor, a retention change that deletes releases", func
 			env.reconcileWithoutWrites(ctx, policy)
 		})
 
+		DescribeTable("gets a removed schedule back", func(ctx context.Context, replace replacement) {
+			const fields = adopting + `,"maxDeletions":4,`
+			env.createPolicyByHand(ctx, project, "pr-*")
+			old := env.retentionPolicy(fields + ruleKeeping("pr-*"))
+			env.createExpectingReason(ctx, old, v1alpha1.ReasonRetentionHeld)
+
+			policy := env.retentionPolicy(fields + ruleKeeping("pr-*"))
+			replace(ctx, old, policy)
+			env.expectNoWrites(func() { env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld) })
+
+			patchSpec(ctx, policy, `"maxDeletions":5`)
+			env.reconcileToReady(ctx, policy)
+			Expect(env.scheduleInHarbor()).To(Equal(yearly))
+		},
+			Entry("after a rename", replacement(func(ctx context.Context, old, next lifecycle.Managed) {
+				next.SetName("renamed")
+				create(ctx, next)
+				env.deleteAndExpectGone(ctx, old)
+			})),
+			Entry("after a restore", replacement(func(ctx context.Context, old, next lifecycle.Managed) {
+				deleteWithoutFinalizer(ctx, old)
+				create(ctx, next)
+			})),
+		)
+
+		It("does not bring a removed schedule back after the resource was deleted", func(ctx context.Context) {
+			env.createPolicyByHand(ctx, project, "pr-*")
+			old := env.retentionPolicy(adopting + `,"maxDeletions":4,` + ruleKeeping("pr-*"))
+			env.createExpectingReason(ctx, old, v1alpha1.ReasonRetentionHeld)
+			env.deleteAndExpectGone(ctx, old)
+
+			env.expectNoWrites(func() { env.createReady(ctx, env.retentionPolicy(adopting+","+ruleKeeping("pr-*"))) })
+		})
+
 		It("is limited from its next edit on, if an earlier release armed it", func(ctx context.Context) {
 			env.createPolicyByHand(ctx, project, "pr-*")
 			policy := env.retentionPolicy(adopting + `,"maxDeletions":5,` + ruleKeeping("pr-*"))
@@ -174,6 +208,9 @@ func (s *stage) pushReleasesAndBuilds(ctx context.Context) {
 	}
 	s.pushImages(ctx, append(releases, builds...)...)
 }
+
+// replacement puts a new resource in the place of an old one.
+type replacement func(ctx context.Context, old, next lifecycle.Managed)
 
 // advice returns the field of a RetentionPolicy that a message asks for.
 type advice func(message string) string
