@@ -118,6 +118,13 @@ func TestImportGitLabReadsAHelmRelease(t *testing.T) {
 			wantOutput: []string{"CLUSTER: eu-${NAME}", "API_TOKEN: ${TOKEN}"},
 		},
 		{
+			name:        "moves a variable whose default is a credential",
+			stdin:       releaseReplacing("edition: ce", `extraEnv: {API_TOKEN: "${TOKEN:=glpat-Zx81kQ0aLm}"}`),
+			args:        "-",
+			wantOutput:  []string{"kind: GitLabCore"},
+			wantOmitted: []string{"glpat-Zx81kQ0aLm"},
+		},
+		{
 			name:        "keeps values that override a ConfigMap, which would override a field",
 			stdin:       releaseReplacing("edition: ce", "psql: {host: other.example.com, password: {secret: pg}}"),
 			args:        "-",

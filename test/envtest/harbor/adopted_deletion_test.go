@@ -55,6 +55,15 @@ var _ = Describe("On any Harbor, deleting a resource that adopted its object", f
 		Expect(env.harbor.Objects("users")).To(ConsistOf(HaveKeyWithValue("sysadmin_flag", false)))
 	})
 
+	It("leaves that role to the account of the connection", func(ctx context.Context) {
+		env, fixture := openAdopted(ctx, "User", `,"sysadmin":true`)
+		env.connectAs(ctx, fixture.object.GetName())
+
+		env.expectNoWrites(func() { env.deleteAndExpectGone(ctx, fixture.object) })
+
+		Expect(env.harbor.Objects("users")).To(ConsistOf(HaveKeyWithValue("sysadmin_flag", true)))
+	})
+
 	It("leaves a label after a rename", func(ctx context.Context) {
 		env, fixture := openAdopted(ctx, "Label", "")
 		renamed := env.sampleWith("Label", `"name":"`+fixture.object.GetName()+`"`)
