@@ -38,6 +38,9 @@ func checkTagRuleChange(ctx context.Context, scope *tagRuleScope, id string, wan
 	}
 
 	message, outage := explainExposure(ctx, scope, want)
+	if message == "" {
+		message, outage = explainExposureWithoutResource(ctx, scope, want, "make the same change in Harbor")
+	}
 
 	switch {
 	case outage != nil:
@@ -57,7 +60,7 @@ func explainKeptRule(ctx context.Context, scope *tagRuleScope, want tagRuleBody)
 	message, outage := explainExposure(ctx, scope, want)
 	switch {
 	case message == "":
-		return explainExposureWithoutResource(ctx, scope, want)
+		return explainExposureWithoutResource(ctx, scope, want, "delete the rule in Harbor")
 	case scope.Planning:
 		return message + "; do that before you delete the resource", outage
 	default:
@@ -65,18 +68,24 @@ func explainKeptRule(ctx context.Context, scope *tagRuleScope, want tagRuleBody)
 	}
 }
 
-// explainExposureWithoutResource checks the deletion of a rule against a policy that only Harbor has.
-// A deleted RetentionPolicy leaves its adopted policy on the schedule, and the rule may be deleted next.
-func explainExposureWithoutResource(ctx context.Context, scope *tagRuleScope, want tagRuleBody) (string, error) {
+// explainExposureWithoutResource checks the change of a rule against a policy that only Harbor has. A deleted
+// RetentionPolicy leaves its adopted policy on the schedule, and the rule may change next. remedy is the way past.
+func explainExposureWithoutResource(
+	ctx context.Context, scope *tagRuleScope, want tagRuleBody, remedy string,
+) (message string, outage error) {
+	if !losesProtection(scope.Live, want) {
+		return "", nil
+	}
+
 	resources, err := projectPolicies(ctx, scope)
 	if err != nil {
-		return "", err
+		return "the project's retention policy is unknown: " + err.Error(), err
 	}
 
 	isManaged := slices.ContainsFunc(resources, func(policy *v1alpha1.RetentionPolicy) bool {
 		return !onlyPreviews(policy)
 	})
-	if isManaged || scope.Live.Disabled {
+	if isManaged {
 		return "", nil
 	}
 
@@ -91,21 +100,26 @@ func explainExposureWithoutResource(ctx context.Context, scope *tagRuleScope, wa
 	case harborclient.Is(err, harborclient.Forbidden):
 		return "", nil // A connection that may not read the policy or the artifacts has not managed that policy.
 	case err != nil:
-		return "the project's retention policy in Harbor could not be checked: " + err.Error(), outageOf(err)
+		return fmt.Sprintf("the project's retention policy in Harbor could not be checked: %s; to go on unchecked, %s",
+			err, remedy), outageOf(err)
 	case forecast == nil:
 		return "", nil
 	}
 
 	return fmt.Sprintf("without this rule's protection, the project's retention policy in Harbor would delete "+
-		"%d more artifacts, %s; to allow that, delete the rule in Harbor",
-		forecast.NewlyDeleted, formatExamples(forecast.NewlyDeletedArtifacts)), nil
+		"%d more artifacts, %s; to allow that, %s",
+		forecast.NewlyDeleted, formatExamples(forecast.NewlyDeletedArtifacts), remedy), nil
+}
+
+// losesProtection reports whether the live rule may protect a tag that the desired rule does not.
+func losesProtection(live, want tagRuleBody) bool {
+	return !live.Disabled && (want.Disabled || !live.same(want.selectorsBody))
 }
 
 // explainExposure says why the live rule must not become the desired rule, or returns "".
 // outage is set too if the reason is that Harbor is unavailable.
 func explainExposure(ctx context.Context, scope *tagRuleScope, want tagRuleBody) (message string, outage error) {
-	keepsProtection := !want.Disabled && scope.Live.same(want.selectorsBody)
-	if scope.Live.Disabled || keepsProtection {
+	if !losesProtection(scope.Live, want) {
 		return "", nil
 	}
 

@@ -107,7 +107,7 @@ func explainUnallowedChange(
 func isAllowed(forecast *v1alpha1.RetentionForecast, policy *v1alpha1.RetentionPolicy) bool {
 	limit := policy.Spec.MaxDeletions
 	isBounded := limit != nil && forecast.MostDeleted() <= *limit
-	return isBounded || policy.Spec.AcceptRules == forecast.Digest
+	return isBounded || acceptsForecast(policy, forecast)
 }
 
 // decideAfterScanFailure decides with the partial forecast that was made before the scan failed.
@@ -125,8 +125,7 @@ func decideAfterScanFailure(
 		return decision
 	}
 
-	isAccepted := policy.Spec.AcceptRules == partial.Digest
-	if want.dryRun || isAccepted || !mightBeHeld(partial, policy, live, want) {
+	if want.dryRun || acceptsForecast(policy, partial) || !mightBeHeld(partial, policy, live, want) {
 		decision.Warnings = []string{failure}
 		return decision
 	}

@@ -53,6 +53,7 @@ func forecastRun(
 	scanErr := tallyProject(ctx, harbor, policy, counter)
 
 	forecast := counter.forecast()
+	forecast.Digest = withProtection(forecast.Digest, counter.immutableRules)
 	forecast.Schedule = policy.Trigger.cron()
 	forecast.Time = metav1.NewTime(now)
 	if isScheduled {
@@ -94,7 +95,7 @@ func listTagRules(ctx context.Context, harbor *harborclient.Client, projectID st
 func isForecastOf(forecast *v1alpha1.RetentionForecast, policy *v1alpha1.RetentionPolicy, body retentionBody) bool {
 	return forecast != nil &&
 		forecast.ObservedGeneration == policy.Generation &&
-		forecast.Digest == digestOf(body.Rules) &&
+		withoutProtection(forecast.Digest) == digestOf(body.Rules) &&
 		forecast.Schedule == body.Trigger.cron()
 }
 
@@ -141,6 +142,9 @@ func unacceptedMessage(forecast *v1alpha1.RetentionForecast) string {
 
 // waysToAllow names the two edits of a policy that allow the deletions of a forecast.
 func waysToAllow(forecast *v1alpha1.RetentionForecast) string {
+	if forecast.MostDeleted() == 0 {
+		return fmt.Sprintf("set spec.acceptRules to %q, or set spec.maxDeletions", forecast.Digest)
+	}
 	return fmt.Sprintf("set spec.acceptRules to %q, or spec.maxDeletions to at least %d",
 		forecast.Digest, forecast.MostDeleted())
 }
@@ -148,7 +152,8 @@ func waysToAllow(forecast *v1alpha1.RetentionForecast) string {
 // unmatchedRuleMessage warns of a rule that matches nothing, such as "build_*" for tags named "build-1".
 // It returns "" if every rule matches, if nothing is deleted, or if spec.acceptRules accepts the rules.
 func unmatchedRuleMessage(forecast *v1alpha1.RetentionForecast, policy *v1alpha1.RetentionPolicy) string {
-	isAccepted := policy.Spec.AcceptRules == forecast.Digest
+	rulesDigest := withoutProtection(forecast.Digest)
+	isAccepted := withoutProtection(policy.Spec.AcceptRules) == rulesDigest
 	if len(forecast.UnmatchedRules) == 0 || forecast.WouldDelete == 0 || isAccepted {
 		return ""
 	}
@@ -156,7 +161,7 @@ func unmatchedRuleMessage(forecast *v1alpha1.RetentionForecast, policy *v1alpha1
 	// The forecast is about Harbor's rules if the spec's rules are not applied, which includes an invalid spec.
 	specRules, _ := retentionRules(policy.Spec.Rules)
 	ruleList := "spec.rules"
-	if digestOf(specRules) != forecast.Digest {
+	if digestOf(specRules) != rulesDigest {
 		ruleList = "Harbor's rules"
 	}
 

@@ -162,6 +162,67 @@ var _ = Describe("On any Harbor, an ImmutableTagRule beside a retention policy",
 		Entry("with a resource that only previews", true),
 	)
 
+	DescribeTable("is held beside a policy that was left there", func(ctx context.Context, edit string, want int) {
+		patchSpec(ctx, policy, `"deletionPolicy":"Orphan"`)
+		env.deleteAndExpectGone(ctx, policy)
+		planned := env.planOf(ctx, env.sampleWith("ImmutableTagRule", edit))[0]
+
+		patchSpec(ctx, rule, edit)
+		env.expectNoWrites(func() { env.reconcileExpecting(ctx, rule, v1alpha1.ReasonRetentionHeld) })
+		Expect(planned.Message).To(Equal(readyMessage(rule)))
+		Expect(readyMessage(rule)).To(HaveSuffix("make the same change in Harbor"))
+		Expect(env.runRetention(ctx)).To(BeEmpty())
+
+		env.copyTagRuleToHarbor(ctx, rule)
+		env.reconcileWithoutWrites(ctx, rule)
+		Expect(env.runRetention(ctx)).To(HaveLen(want))
+	},
+		Entry("when it is disabled", Label("guard"), disabled, 5),
+		Entry("when it is narrowed", narrowed, 4),
+	)
+
+	Context("and an accepted change of the policy", func() {
+		var accepted string
+
+		BeforeEach(func(ctx context.Context) {
+			patchSpec(ctx, policy, retentionSpec(yearly, keepNewest(10)))
+			env.reconcileToReady(ctx, policy)
+
+			stricter := retentionSpec(yearly, keepNewest(3))
+			planned := env.planOf(ctx, env.retentionPolicy(stricter))[0]
+			accepted = stricter + "," + adviceToAccept(planned.Message)
+		})
+
+		It("stays, if the policy is applied first", func(ctx context.Context) {
+			patchSpec(ctx, policy, accepted)
+			env.reconcileToReady(ctx, policy)
+			env.deleteAndExpectGone(ctx, rule)
+
+			Expect(env.runRetention(ctx)).To(HaveLen(2))
+		})
+
+		It("ends the acceptance, if it is deleted first", Label("guard"), func(ctx context.Context) {
+			env.deleteAndExpectGone(ctx, rule)
+			patchSpec(ctx, policy, accepted)
+			env.reconcileExpecting(ctx, policy, v1alpha1.ReasonRetentionHeld)
+			Expect(env.runRetention(ctx)).To(BeEmpty())
+
+			patchSpec(ctx, policy, adviceToAccept(readyMessage(policy)))
+			env.reconcileToReady(ctx, policy)
+			Expect(env.runRetention(ctx)).To(HaveLen(7))
+		})
+	})
+
+	It("stays in Harbor if its policy there gives an unexpected answer", func(ctx context.Context) {
+		patchSpec(ctx, policy, `"deletionPolicy":"Orphan"`)
+		env.deleteAndExpectGone(ctx, policy)
+		env.harbor.Fail(fakeharbor.Fault{Path: "/artifacts", Status: http.StatusBadRequest})
+
+		env.deleteAndExpectGone(ctx, rule)
+
+		Expect(env.harbor.Objects("tagrules")).To(HaveLen(1))
+	})
+
 	It("stays in Harbor while a first policy waits for its acceptance", func(ctx context.Context) {
 		env.deleteAndExpectGone(ctx, policy)
 		first := env.retentionPolicy(retentionSpec(yearly, keepNewest(3)))
@@ -181,6 +242,15 @@ var _ = Describe("On any Harbor, an ImmutableTagRule beside a retention policy",
 		Expect(planned).To(ConsistOf(HaveField("Action", lifecycle.Update), HaveField("Action", lifecycle.Create)))
 	})
 
+	It("is planned as held if the new rule is suspended", func(ctx context.Context) {
+		other := env.sampleWith("ImmutableTagRule", `"suspend":true,"tagSelectors":[{"pattern":"v1*"}]`)
+		other.SetName("other")
+
+		planned := env.planOf(ctx, env.sampleWith("ImmutableTagRule", narrowed), other)
+
+		Expect(planned).To(ContainElement(HaveField("Action", plan.Hold)))
+	})
+
 	It("is woken by an edit of the policy while it is held", func(ctx context.Context) {
 		woken := env.trackWakeUps(ctx, "ImmutableTagRule")
 		patchSpec(ctx, rule, disabled)
@@ -191,6 +261,20 @@ var _ = Describe("On any Harbor, an ImmutableTagRule beside a retention policy",
 		Expect(woken.Len()).To(Equal(1))
 	})
 })
+
+// copyTagRuleToHarbor edits the rule of a resource in Harbor, as a person would who follows the spec.
+func (s *stage) copyTagRuleToHarbor(ctx context.Context, resource lifecycle.Managed) {
+	GinkgoHelper()
+
+	rule := resource.(*v1alpha1.ImmutableTagRule)
+	stored := s.harbor.Objects("tagrules")[0]
+	delete(stored, "project") // Only the simulator stores that field.
+	stored["disabled"] = rule.Spec.Disabled
+	stored["tag_selectors"].([]any)[0].(fakeharbor.Object)["pattern"] = rule.Spec.TagSelectors[0].Pattern
+
+	path := fmt.Sprint("/projects/alpha/immutabletagrules/", rule.Status.HarborImmutableRuleID)
+	Expect(s.asAdmin().Put(ctx, path, stored)).To(Succeed())
+}
 
 // Each seed arms a random policy beside a random immutable tag rule, and then changes or deletes that rule.
 // Runs that really delete are the judge.

@@ -442,7 +442,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   digest:
-                    description: Digest identifies the rules.
+                    description: Digest identifies the rules, and the immutable tag
+                      rules that protect artifacts from them.
                     type: string
                   newlyDeleted:
                     description: NewlyDeleted is how many of the deleted artifacts
@@ -660,7 +661,8 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       digest:
-                        description: Digest identifies the rules.
+                        description: Digest identifies the rules, and the immutable
+                          tag rules that protect artifacts from them.
                         type: string
                       newlyDeleted:
                         description: NewlyDeleted is how many of the deleted artifacts
