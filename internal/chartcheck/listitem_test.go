@@ -67,9 +67,6 @@ func TestARefusedKeyOfAListItemIsBlamedAndNoAllowedKey(t *testing.T) {
 			if got := fault.Field; got != tt.wantField {
 				t.Errorf("field = %s, want %s", got, tt.wantField)
 			}
-			if got, want := fault.FormerField, "spec.values.pods[0].name"; got != want {
-				t.Errorf("field for fingerprints and ignores = %s, want %s", got, want)
-			}
 		})
 	}
 }

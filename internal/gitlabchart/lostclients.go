@@ -53,7 +53,6 @@ func checkDroppedWebRoute(r *review) []finding.Fault {
 			finding.Fix{When: "to do without it", Do: "set " + turnOffSettings(lostKinds)},
 			r.externalRouteFix("for a route of your own", finding.RouteRemoved, routeHTTP),
 		)
-	fault.FormerCode = finding.NoRoute
 	return []finding.Fault{lowerIfNotPreventable(r, withRouteName(fault, routeHTTP), httpValues())}
 }
 

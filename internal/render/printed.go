@@ -40,11 +40,6 @@ type Rebuilt struct {
 	Original object.Ref
 }
 
-// Rename records that a transformation changed the name or namespace of an object.
-type Rename struct {
-	From, To object.Ref
-}
-
 // printed returns the texts that "helm template" prints with these flags.
 // The caller must have checked that all rendered documents can be decoded.
 func (flags PrintFlags) printed(rendered output, helm4 bool) []Printed {
@@ -109,7 +104,6 @@ func (r Result) With(objects []Rebuilt) (Result, error) {
 		}
 	}
 
-	r.Renamed = findRenames(objects)
 	r.Warnings = dropObsoleteWarnings(r.Warnings, objects)
 
 	split, err := splitHooks(Request{Helm4: true, KeepNulls: true}, docs)
@@ -130,17 +124,6 @@ func (r Result) With(objects []Rebuilt) (Result, error) {
 	object.SortInstall(r.Definitions)
 
 	return r, nil
-}
-
-func findRenames(objects []Rebuilt) []Rename {
-	var renames []Rename
-	for _, rebuilt := range objects {
-		ref := object.RefOf(&unstructured.Unstructured{Object: rebuilt.Object})
-		if ref != rebuilt.Original {
-			renames = append(renames, Rename{From: rebuilt.Original, To: ref})
-		}
-	}
-	return renames
 }
 
 // dropObsoleteWarnings returns a copy of the warnings without the duplicate keys of objects that were removed.

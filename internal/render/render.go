@@ -115,9 +115,8 @@ type Result struct {
 	// LookedUp names the templates that called lookup, for Helm 4 only. Volatile says that one used randomness or the clock.
 	LookedUp []string
 	Volatile bool
-	// Printed is the text behind the objects, if the request asks for it. Renamed is set by With. Neither must be changed.
+	// Printed is the text behind the objects, if the request asks for it. It must not be changed.
 	Printed []Printed `json:",omitempty"`
-	Renamed []Rename  `json:",omitempty"`
 }
 
 // Hook is an object that runs at an event of the release instead of belonging to it.
