@@ -38,6 +38,8 @@ const (
 	DataDetached Code = "DataDetached"
 	// ServerRemoved reports a change that removes a server of a GitLab release while GitLab still uses it.
 	ServerRemoved Code = "ServerRemoved"
+	// GitLabRemoved reports a change that prunes a GitLabCore, or another release of GitLab's chart.
+	GitLabRemoved Code = "GitLabRemoved"
 	// ChangePostponed reports an edit of a GitLabCore's values that the operator does not apply at once.
 	ChangePostponed Code = "ChangePostponed"
 	// WindowDayOrWeekday reports a maintenance window whose schedule names both days and weekdays, so that it opens

@@ -32,20 +32,33 @@ func If(condition string) Doubt {
 // Lower turns an error into a warning and adds the reason to its text. No other code lowers a severity.
 // A finding that is already a warning gets the text too, but keeps its original WarningReason.
 func (f Fault) Lower(doubt Doubt) Fault {
-	alreadyStated := strings.Contains(f.Statement(), doubt.Reason)
-	if !alreadyStated {
-		if doubt.isCondition {
-			f.Message += ", " + doubt.Reason
-		} else {
-			f = f.WithNote(doubt.Reason)
-		}
-	}
-
+	f = f.WithDoubt(doubt)
 	if f.Severity == Error {
 		f.Severity = Warning
 		f.Lowered = doubt.Reason
 	}
 	return f
+}
+
+// WithDoubt adds the reason to the text of the finding, and keeps its severity.
+func (f Fault) WithDoubt(doubt Doubt) Fault {
+	switch {
+	case strings.Contains(f.Statement(), doubt.Reason):
+		return f
+	case doubt.isCondition:
+		f.Message += ", " + doubt.Reason
+		return f
+	default:
+		return f.WithNote(doubt.Reason)
+	}
+}
+
+// LowerUnlessLoss is Lower for a check that no later check backs up. A loss gets the reason, but stays an error.
+func (f Fault) LowerUnlessLoss(doubt Doubt) Fault {
+	if f.IsLoss() {
+		return f.WithDoubt(doubt)
+	}
+	return f.Lower(doubt)
 }
 
 // Soften lowers every error that isUncertain selects. It modifies the slice in place and returns it.

@@ -89,7 +89,7 @@ type dataMove struct {
 	edited values.Leaf
 }
 
-// lowerIfUncertain turns the error about a move into a warning if an unknown value can keep the data where it is.
+// lowerIfUncertain calls lowerForDoubt for the error about a move if an unknown value can keep the data where it is.
 func (b dataBaseline) lowerIfUncertain(r *review, fault finding.Fault, move dataMove) finding.Fault {
 	paths := b.preventingValues(r.Revision, move)
 	if r.Unknown.CanSet(paths...) {
@@ -99,12 +99,12 @@ func (b dataBaseline) lowerIfUncertain(r *review, fault finding.Fault, move data
 	for _, change := range move.changes {
 		fields := slices.Concat(change.From.Fields(), change.To.Fields())
 		if slices.ContainsFunc(fields, r.isPlaceholder) {
-			return fault.Lower(finding.Unless("a value that only the cluster knows prevents it"))
+			return r.lowerForDoubt(fault, finding.Unless("a value that only the cluster knows prevents it"))
 		}
 	}
 
 	if !b.hasRecord && b.revision.Unknown.CanSet(b.preventingValues(b.revision, move)...) {
-		return fault.Lower(finding.Because("values that were not read may already have this setting"))
+		return r.lowerForDoubt(fault, finding.Because("values that were not read may already have this setting"))
 	}
 	return fault
 }

@@ -91,10 +91,10 @@ func NotByThisEdit() finding.Doubt {
 	return finding.Because("this edit does not cause it")
 }
 
-// PlaceChange points a finding about a change to the value at path. An error becomes a warning if a source of values
+// PlaceChange points a finding about a change to the value at path. It calls lowerForDoubt if a source of values
 // that could not be read can override that value.
 func (i Installer) PlaceChange(revision Revision, fault finding.Fault, path values.Path) finding.Fault {
-	fault = revision.lowerIfUnknown(fault, path)
+	fault = i.lowerIfUnknownIn(revision, fault, path)
 	return i.placeAtValue(revision, fault, path)
 }
 

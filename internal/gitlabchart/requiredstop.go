@@ -63,15 +63,19 @@ func checkRequiredStop(r *review) []finding.Fault {
 	fault.Severity = finding.Error
 	if checkFails {
 		fault.Message += ", so the chart's upgrade check fails"
-	} else {
-		fault = fault.WithFix(IgnoreFix("if GitLab has run that version already", finding.UpgradePathBroken))
 	}
 
 	// Unread values can set another GitLab version. They can also turn the check off, which helps if only that objects.
-	if !migrationsSkipStop {
-		fault = r.lowerIfUnknown(fault, r.resolvePaths([]string{"upgradeCheck.enabled"})...)
+	versionPaths := []string{"global.gitlabVersion"}
+	if !migrationsSkipStop && r.MayHaveUnknown([]string{"upgradeCheck.enabled"}) {
+		return []finding.Fault{fault.Lower(finding.Unless("values that were not read turn that check off"))}
 	}
-	return []finding.Fault{r.lowerIfEitherUnknown(fault, []string{"global.gitlabVersion"})}
+
+	mayRunOtherVersion := r.MayHaveUnknown(versionPaths) || r.Previous.Edited().Unknown != nil
+	if !checkFails || mayRunOtherVersion {
+		fault = fault.WithFix(IgnoreFix("if GitLab has run that version already", finding.UpgradePathBroken))
+	}
+	return []finding.Fault{r.lowerIfEitherUnknown(fault, versionPaths)}
 }
 
 // skipsStop reports whether an upgrade starts before the minor version of stop and ends after it. Stop may be nil.

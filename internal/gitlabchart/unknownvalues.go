@@ -11,7 +11,8 @@ import (
 
 // A release can take values from an unknown source, which the checks cannot read, such as a Secret in valuesFrom that
 // exists only in the cluster. An error has to be certain, so it is lowered to a warning if such a source can set a
-// value that prevents it. This file does the lowering, and lists the values on which each kind of error depends.
+// value that prevents it. A loss stays an error, unless the operator checks it again with all values. This file does
+// the lowering, and lists the values on which each kind of error depends.
 
 // MayHaveUnknown reports whether an unknown source can set any of the chart values, such as "global.psql.host".
 func (r Revision) MayHaveUnknown(dottedPaths []string) bool {
@@ -32,19 +33,33 @@ func (r *review) hasUnknownSwitch(dottedPaths []string) bool {
 	return sources.CanSet(r.resolvePaths(dottedPaths)...)
 }
 
-// lowerIfUnknown turns an error into a warning if an unknown source of this revision can set any of the paths.
-func (r Revision) lowerIfUnknown(fault finding.Fault, paths ...values.Path) finding.Fault {
-	source, found := r.Unknown.FirstThatCanSet(paths...)
+// lowerForDoubt lowers an error that unknown values may prevent. Only the operator lowers a loss, because its
+// reconciler checks again once it has all values.
+func (i Installer) lowerForDoubt(fault finding.Fault, doubt finding.Doubt) finding.Fault {
+	if i.Operator {
+		return fault.Lower(doubt)
+	}
+	return fault.LowerUnlessLoss(doubt)
+}
+
+// lowerIfUnknownIn calls lowerForDoubt for an error if an unknown source of a revision can set any of the paths.
+func (i Installer) lowerIfUnknownIn(revision Revision, fault finding.Fault, paths ...values.Path) finding.Fault {
+	source, found := revision.Unknown.FirstThatCanSet(paths...)
 	if !found || fault.Severity != finding.Error {
 		return fault
 	}
 
 	defaultReason := finding.Unless("the values of " + source.Name + " prevent it")
-	return fault.Lower(cmp.Or(r.Doubt, defaultReason))
+	return i.lowerForDoubt(fault, cmp.Or(revision.Doubt, defaultReason))
 }
 
-// lowerIfPreviouslyUnknown turns an error into a warning if an unknown source of the previous revision can set any of
-// the chart values. This does not apply to the operator, which sees the running release and needs no earlier values.
+// lowerIfUnknown is lowerIfUnknownIn for the new revision.
+func (r *review) lowerIfUnknown(fault finding.Fault, paths ...values.Path) finding.Fault {
+	return r.lowerIfUnknownIn(r.Revision, fault, paths...)
+}
+
+// lowerIfPreviouslyUnknown is lowerIfUnknownIn for the previous revision.
+// This does not apply to the operator, which sees the running release and needs no earlier values.
 func (r *review) lowerIfPreviouslyUnknown(fault finding.Fault, dottedPaths []string) finding.Fault {
 	isInstall := r.Previous.Version == ""
 	if r.Operator || isInstall {
@@ -52,12 +67,14 @@ func (r *review) lowerIfPreviouslyUnknown(fault finding.Fault, dottedPaths []str
 	}
 
 	previous := r.Previous.Edited()
-	return previous.lowerIfUnknown(fault, previous.resolvePaths(dottedPaths)...)
+	return r.lowerIfUnknownIn(previous, fault, previous.resolvePaths(dottedPaths)...)
 }
 
-// lowerIfEitherUnknown turns an error into a warning if the chart values are uncertain before or after the change.
+// lowerIfEitherUnknown is lowerIfUnknownIn for the new revision, or else for the previous revision.
 func (r *review) lowerIfEitherUnknown(fault finding.Fault, dottedPaths []string) finding.Fault {
-	fault = r.lowerIfUnknown(fault, r.resolvePaths(dottedPaths)...)
+	if r.MayHaveUnknown(dottedPaths) {
+		return r.lowerIfUnknown(fault, r.resolvePaths(dottedPaths)...)
+	}
 	return r.lowerIfPreviouslyUnknown(fault, dottedPaths)
 }
 

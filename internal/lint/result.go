@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"io/fs"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -27,6 +28,8 @@ type Result struct {
 
 	// changeMasker masks the secrets of all compared revisions. It is nil outside a comparison.
 	changeMasker *Masker
+	// BaseFiles are the files of the base revision. They are nil if the run compares nothing.
+	BaseFiles fs.FS
 }
 
 // UnreadValues lists the values files in a chart's folder that no known release reads.

@@ -129,31 +129,37 @@ func (r revision) projectContents() map[resourceKey][]string {
 	return contents
 }
 
-// warnDeletedByRename warns that a rename deletes an object in Harbor, and says how to keep the object.
+// warnDeletedByRename reports that a rename deletes an object in Harbor, and says how to keep the object.
+// That is an error, except for a Project, which Harbor keeps as long as it has images.
 func warnDeletedByRename(before, after *unstructured.Unstructured) []finding.Fault {
 	oldName := harborName(before)
-	message := describeRenameLoss(before.GetKind(), oldName, harborName(after))
+	fault := finding.Fault{
+		Code:    finding.DeletedByRename,
+		Field:   "metadata.name",
+		Message: describeRenameLoss(before.GetKind(), oldName, harborName(after)),
+	}
+	if before.GetKind() == "Project" {
+		fault.Severity = finding.Warning
+	}
 
 	if keyOf(before) == keyOf(after) {
-		warning := warn(finding.DeletedByRename, "spec.name", "%s", message)
-		return withFixes(warning, finding.Fix{
+		fault.Field = "spec.name"
+		return withFixes([]finding.Fault{fault}, finding.Fix{
 			When: "to keep it",
 			Do:   fmt.Sprintf("set spec.name to %q, or first deploy deletionPolicy: Orphan", oldName),
 		})
 	}
 
-	warning := warn(finding.DeletedByRename, "metadata.name", "%s", message)
-
 	// The operator hands no object over to another namespace or Harbor, so spec.name alone would not keep it.
 	isMove := before.GetNamespace() != after.GetNamespace() || oldName == harborName(after)
 	if isMove {
-		return withFixes(warning, finding.Fix{
+		return withFixes([]finding.Fault{fault}, finding.Fix{
 			When: "to move it",
 			Do:   fmt.Sprintf("first deploy deletionPolicy: Orphan, then adopt it with spec.name %q", oldName),
 		})
 	}
 
-	return withFixes(warning, finding.Fix{
+	return withFixes([]finding.Fault{fault}, finding.Fix{
 		When: fmt.Sprintf("if you only renamed the resource %q", before.GetName()),
 		Do:   fmt.Sprintf("set spec.name to %q", oldName),
 	})

@@ -16,6 +16,8 @@ type dataLoss struct {
 	description string
 	// unless is a condition outside the resource under which the data survives. It is empty if the loss is certain.
 	unless string
+	// isGuess is true if nothing suggests that the operator deletes the data, so that the condition probably holds.
+	isGuess bool
 }
 
 // onlyIf returns the loss if isDeleted is true, and no loss otherwise.
@@ -28,8 +30,10 @@ func (d dataLoss) onlyIf(isDeleted bool) dataLoss {
 
 // DataSurvivalCondition returns the condition under which the data of a deleted object survives, as a clause that
 // follows "unless". It returns "" if the loss that DescribeData names is certain.
-func DataSurvivalCondition(obj *unstructured.Unstructured) string {
-	return customResourceLoss(obj).unless
+// isProbable is true for an unknown kind that only asks for storage.
+func DataSurvivalCondition(obj *unstructured.Unstructured) (condition string, isProbable bool) {
+	loss := customResourceLoss(obj)
+	return loss.unless, loss.isGuess
 }
 
 // HasOperatorVolumes reports whether an operator creates claims that are named after a resource.

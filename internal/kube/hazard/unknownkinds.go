@@ -41,7 +41,7 @@ func guessLoss(resource *unstructured.Unstructured) dataLoss {
 	case bucketKindPattern.MatchString(resource.GetKind()):
 		return dataLoss{description: "its bucket", unless: unless}
 	case requestsStorage(spec):
-		return dataLoss{description: "the storage that it asks for", unless: unless}
+		return dataLoss{description: "the storage that it asks for", unless: unless, isGuess: true}
 	default:
 		return dataLoss{}
 	}

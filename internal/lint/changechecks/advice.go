@@ -151,9 +151,9 @@ func keepSettingStep(action string, setting compare.KeepSetting) finding.Step {
 	return finding.Step{Do: action + " this annotation on " + setting.Object + ":", Copy: setting.Annotation}
 }
 
-// acceptLossFix returns the last fix of a DataLoss finding, which is to ignore the finding.
-func acceptLossFix(node *compare.Node, edit compare.Edit) finding.Fix {
-	return fixWithSteps("to accept the loss", ignoreFindingStep(finding.DataLoss, node, edit))
+// acceptLossFix returns the last fix of a loss, which is to ignore the finding.
+func acceptLossFix(code finding.Code, node *compare.Node, edit compare.Edit) finding.Fix {
+	return fixWithSteps("to accept the loss", ignoreFindingStep(code, node, edit))
 }
 
 // ignoreFindingStep returns the step that ignores a finding about an object. It prefers a comment on the reported

@@ -1,6 +1,7 @@
 package changechecks
 
 import (
+	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -12,14 +13,33 @@ import (
 )
 
 // A condition is a fact that the files do not show and that would prevent a predicted problem. It is worded to follow
-// "unless" in a finding, and turns an error into a warning. The empty string means that there is no such fact.
+// "unless" in a finding, and goes into a compare.Certainty. The empty string means that there is no such fact.
 const (
 	// firstUpgradeCondition is for objects and fields that the cluster only has after an earlier Helm upgrade.
 	firstUpgradeCondition = "this is the first upgrade of the release"
 
 	unknownValueCondition  = "a value that only the cluster knows prevents it"
+	notAppliedCondition    = "it is not applied, as the files suggest"
 	dataNotNeededCondition = "the data has been moved or is not needed"
 )
+
+// certaintyOfLoss says how certain it is that an object's data is gone if a change of the cause deletes the object.
+func certaintyOfLoss(comparison *compare.Comparison, lost, cause *compare.Node) compare.Certainty {
+	return certaintyOfDeletedData(lost).Merge(certaintyOfInputs(comparison, cause, nil))
+}
+
+// certaintyOfInputs is unknownInputCondition for a loss, which only some of those conditions make unlikely.
+func certaintyOfInputs(comparison *compare.Comparison, node *compare.Node, fields []diff.Field) compare.Certainty {
+	condition := unknownInputCondition(comparison, node, fields)
+	switch {
+	case node.RemovedVariableSource() != nil:
+		return compare.UnlikelyIf(condition)
+	case len(fields) == 0 && isProbablyRenamedByVariable(comparison, node):
+		return compare.UnlikelyIf(unknownValueCondition)
+	default:
+		return compare.CertainUnless(condition)
+	}
+}
 
 // unknownInputCondition returns a condition if an input outside the files, such as a Secret with Helm values, may
 // prevent the change of some fields of an object. Without fields, it asks about the object as a whole.
@@ -47,7 +67,7 @@ func unknownInputCondition(comparison *compare.Comparison, node *compare.Node, f
 	if len(fields) > 0 && !hasKnownDifference(node, fields) {
 		return unknownValueCondition
 	}
-	if len(fields) == 0 && mayMatchUnknownName(comparison, node) {
+	if len(fields) == 0 && len(matchesOfUnknownName(comparison, node)) > 0 {
 		return unknownValueCondition
 	}
 
@@ -93,12 +113,17 @@ func hasKnownDifference(node *compare.Node, fields []diff.Field) bool {
 	})
 }
 
-// mayMatchUnknownName reports whether only the other revision has an object that may be the node itself, because the
-// name of either has a placeholder. The node then only seems to be added or removed.
-//
-// One added name, such as ${APP}, can match several removed claims. Each claim then gets only a warning, although at
-// most one of them survives.
-func mayMatchUnknownName(comparison *compare.Comparison, node *compare.Node) bool {
+// isProbablyRenamedByVariable reports whether an object only seems to be added or removed, because its name gains or
+// loses a variable. One added name, such as ${APP}, can match several removed claims, but saves at most one of them.
+func isProbablyRenamedByVariable(comparison *compare.Comparison, node *compare.Node) bool {
+	matches := matchesOfUnknownName(comparison, node)
+
+	return len(matches) > 0 && len(matchesOfUnknownName(comparison, matches[0])) <= len(matches)
+}
+
+// matchesOfUnknownName returns the objects that only the other revision has, and that may be the node itself because
+// the name of either has a placeholder.
+func matchesOfUnknownName(comparison *compare.Comparison, node *compare.Node) []*compare.Node {
 	mayMatch := func(other *compare.Node) bool {
 		if other == nil || other.InOtherRevision != nil || other.Side == node.Side {
 			return false
@@ -112,20 +137,46 @@ func mayMatchUnknownName(comparison *compare.Comparison, node *compare.Node) boo
 			values.MayBeEqual(other.ID.Name, node.ID.Name)
 	}
 
-	return slices.ContainsFunc(comparison.Changes, func(change *compare.Change) bool {
-		return mayMatch(change.Before) || mayMatch(change.After)
-	})
-}
-
-// dataRetainedCondition returns a condition if the data of an object may outlive it,
-// for example because the StorageClass of a claim retains its volume.
-func dataRetainedCondition(node *compare.Node) string {
-	if condition := hazard.DataSurvivalCondition(node.Unstructured); condition != "" {
-		return condition
+	var matches []*compare.Node
+	for _, change := range comparison.Changes {
+		if other := cmp.Or(change.Before, change.After); mayMatch(other) {
+			matches = append(matches, other)
+		}
 	}
 
-	if volumeName := node.StringAt("spec", "volumeName"); volumeName != "" {
-		if isVolumeDeletedWithClaim(node, volumeName) {
+	return matches
+}
+
+// certaintyOfDeletedData says whether the data of an object may outlive it, as with a retained volume.
+func certaintyOfDeletedData(node *compare.Node) compare.Certainty {
+	retained := compare.UnlikelyIf(volumeRetainedCondition(node))
+	unknown := compare.CertainUnless(unknownVolumeCondition(node))
+
+	return certaintyOfOperator(node).Merge(retained).Merge(unknown)
+}
+
+// certaintyOfOperator says whether the operator of a deleted custom resource may keep its data.
+func certaintyOfOperator(node *compare.Node) compare.Certainty {
+	condition, isProbable := hazard.DataSurvivalCondition(node.Unstructured)
+
+	return compare.Certainty{Unless: condition, Unlikely: isProbable}
+}
+
+// unknownVolumeCondition returns a condition if a claim names a PersistentVolume that is not in the files.
+func unknownVolumeCondition(claim *compare.Node) string {
+	if claim.StringAt("spec", "volumeName") == "" || findVolume(claim) != nil {
+		return ""
+	}
+
+	return "its PersistentVolume is retained"
+}
+
+// volumeRetainedCondition returns a condition if the files show that the volume of an object outlives it.
+func volumeRetainedCondition(node *compare.Node) string {
+	if volume := findVolume(node); volume != nil {
+		// Kubernetes cannot delete the files of most volumes other than CSI volumes.
+		policy := volume.StringAt("spec", "persistentVolumeReclaimPolicy")
+		if policy == "Delete" && volume.ValueAt("spec", "csi") != nil {
 			return ""
 		}
 		return "its PersistentVolume is retained"
@@ -144,13 +195,13 @@ func dataRetainedCondition(node *compare.Node) string {
 	return ""
 }
 
-// isVolumeDeletedWithClaim reports whether the files show that the PersistentVolume of a claim is deleted with it.
-// Only CSI volumes count, because Kubernetes cannot delete the files of most other volumes.
-func isVolumeDeletedWithClaim(claim *compare.Node, volumeName string) bool {
-	volumes := claim.Side.Find("PersistentVolume", "", volumeName)
-	return slices.ContainsFunc(volumes, func(volume *compare.Node) bool {
-		return inSameClusterAndServer(volume, claim) &&
-			volume.StringAt("spec", "persistentVolumeReclaimPolicy") == "Delete" &&
-			volume.ValueAt("spec", "csi") != nil
-	})
+// findVolume returns the PersistentVolume that a claim names, or nil if the files do not have it.
+func findVolume(claim *compare.Node) *compare.Node {
+	for _, volume := range claim.Side.Find("PersistentVolume", "", claim.StringAt("spec", "volumeName")) {
+		if inSameClusterAndServer(volume, claim) {
+			return volume
+		}
+	}
+
+	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -34,7 +35,7 @@ func checkDeletions(ctx context.Context, comparison *compare.Comparison) []Findi
 		findings = append(findings, checkDeletion(ctx, comparison, advisor, node)...)
 	}
 
-	return groupUnappliedLosses(findings)
+	return append(groupUnappliedLosses(findings), reportRemovedGitLabs(ctx, comparison)...)
 }
 
 // hasInvalidName reports whether every API server refuses the namespace of an object, or the name of a claim.
@@ -101,19 +102,28 @@ func reportDeletion(
 		fault = dataLossFault(node, "it becomes a hook, which Helm deletes in every upgrade").Advise(adviceRevert)
 	}
 
-	wasApplied := compare.CertainUnless(neverAppliedCondition(comparison, node, deletion))
+	isEmpty := compare.UnlikelyIf(correctedNamespaceCondition(node))
+	return deletionFinding(comparison, node, edit, fault, deletion, certaintyOfDeletedData(node).Merge(isEmpty))
+}
+
+// deletionFinding returns the finding for a loss that follows from the deletion of an object of the base.
+// lossCertainty has the conditions under which the deletion would do no harm.
+func deletionFinding(
+	comparison *compare.Comparison,
+	node *compare.Node,
+	edit compare.Edit,
+	fault finding.Fault,
+	deletion *compare.Deletion,
+	lossCertainty compare.Certainty,
+) Finding {
+	wasApplied := compare.UnlikelyIf(neverAppliedCondition(comparison, node, deletion))
 	if !wasApplied.IsCertain() {
 		warning := objectFinding(node, edit, fault, wasApplied)
 		warning.StaysWarning = true
 		return warning
 	}
 
-	lossCertainty := compare.CertainUnless(
-		dataRetainedCondition(node),
-		correctedNamespaceCondition(node),
-		unknownInputCondition(comparison, deletion.Trigger, nil),
-	)
-	certainty := deletion.Certainty.Merge(lossCertainty)
+	certainty := deletion.Certainty.Merge(lossCertainty).Merge(certaintyOfInputs(comparison, deletion.Trigger, nil))
 
 	// The condition about the unknown tool of an undeclared root chart would hide the advice to declare the chart.
 	trigger := deletion.Trigger
@@ -131,7 +141,7 @@ func neverAppliedCondition(comparison *compare.Comparison, node *compare.Node, d
 	upgrade := comparison.UpgradeOf(node)
 	switch {
 	case deletion.IsOfUnappliedObject():
-		return cmp.Or(deletion.Certainty.Unless, "it is not applied, as the files suggest")
+		return cmp.Or(deletion.Certainty.Unless, notAppliedCondition)
 	case upgrade != nil && upgrade.RepairsValues():
 		return "the base was never installed, because " + upgrade.Before.Missing[0] + " was missing"
 	case comparison.InRepairedBuild(node):

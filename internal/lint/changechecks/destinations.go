@@ -36,7 +36,7 @@ func checkChangedDestinations(ctx context.Context, comparison *compare.Compariso
 			Fixes:  []finding.Fix{{Do: "keep the destination"}},
 		}
 		edit, _ := firstSpecEdit(ctx, comparison, after)
-		certainty := compare.CertainUnless("both are the same cluster")
+		certainty := compare.UnlikelyIf("both are the same cluster")
 		findings = append(findings, objectFinding(after, edit, fault, certainty))
 	}
 

@@ -27,10 +27,7 @@ func checkRenamedStatefulSets(ctx context.Context, comparison *compare.Compariso
 
 		fault := finding.Fault{Code: finding.DataLoss, Message: message, Remedy: adviceKeepName}
 		edit := editCausingPaths(ctx, comparison, change)
-		certainty := compare.CertainUnless(
-			coexistenceCondition(change),
-			unknownInputCondition(comparison, workload, nil),
-		)
+		certainty := certaintyOfReplacement(change).Merge(certaintyOfInputs(comparison, workload, nil))
 		findings = append(findings, objectFinding(workload, edit, fault, certainty))
 	}
 

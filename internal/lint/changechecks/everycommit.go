@@ -117,7 +117,7 @@ func checkVersionInObject(
 		}
 
 		fault := dataLossFault(node, reason+", which is a part of its name").Advise("keep the version out of its name")
-		certainty := compare.CertainUnless(unless, dataRetainedCondition(node))
+		certainty := compare.CertainUnless(unless).Merge(certaintyOfDeletedData(node))
 		return []Finding{objectFinding(node, edit, fault, certainty)}
 	}
 

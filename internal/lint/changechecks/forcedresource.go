@@ -67,7 +67,7 @@ func checkForcedCustomResource(ctx context.Context, comparison *compare.Comparis
 
 	fault := dataLossFault(live, "its spec changes, and the force setting recreates it after a refused update")
 	edit := comparison.CausingEdits(ctx, change, &field)[0]
-	certainty := compare.CertainUnless("its operator accepts the new spec")
+	certainty := compare.UnlikelyIf("its operator accepts the new spec")
 	return []Finding{objectFinding(change.After, edit, fault.WithFix(fix), certainty)}
 }
 
@@ -120,7 +120,7 @@ func reportForcedLosses(
 		fault := refusal
 		fault.Code = finding.DataLoss
 		fault.Message += "; the force setting then deletes " + name + " with " + hazard.DescribeData(lost.Unstructured)
-		certainty := refusalCertainty.Merge(compare.CertainUnless(hazard.DataSurvivalCondition(lost.Unstructured)))
+		certainty := refusalCertainty.Merge(certaintyOfOperator(lost))
 		findings[i] = objectFinding(subject, locateEdit(), fault, certainty)
 	}
 

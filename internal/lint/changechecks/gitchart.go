@@ -85,11 +85,11 @@ func copyPendingFindings(deployed, pending *lint.Entry) {
 			continue
 		}
 
-		// A hazard of the update is only a warning, because this commit does not start that update.
-		if found.Transition {
+		// This commit does not start the update, so a hazard is only a warning. But no later commit reports a loss.
+		if found.Transition || found.IsLoss() {
 			postponed := finding.Because("once the chart is deployed")
 			found.Message = postponed.Reason + ", " + found.Message
-			found.Fault = found.Lower(postponed)
+			found.Fault = found.LowerUnlessLoss(postponed)
 		}
 
 		deployed.Findings = append(deployed.Findings, found)
@@ -149,7 +149,7 @@ func addPackagedLoss(comparison *compare.Comparison, packaged *compare.Packaged,
 	folder, _ := release.ChartFolder()
 	raiseVersion := finding.Fix{When: purposeKeep, Do: "first raise the version in Chart.yaml in a commit of its own"}
 	loss.Fault = loss.WithNote(fmt.Sprintf(note, folder, commit))
-	loss.Fault = loss.WithoutFixes().WithFix(raiseVersion, acceptLossFix(subject, *loss.Edit))
+	loss.Fault = loss.WithoutFixes().WithFix(raiseVersion, acceptLossFix(loss.Code, subject, *loss.Edit))
 
 	hideReplacedFindings(loss.covering(subject))
 	addFinding(comparison, loss)

@@ -95,26 +95,13 @@ func changedKeySecrets(removed, added *compare.ReleaseNode) []binding.Change {
 	}
 
 	// Within one namespace, the operator protects a GitLabCore itself.
-	isProtected := isGitLabCore(added) && !changesNamespace
-	for i, change := range changes {
-		isUnknown := hasUnknownDataSettings(removed, change.Kind) || hasUnknownDataSettings(added, change.Kind)
-		if isUnknown || isProtected {
+	if isGitLabCore(added) && !changesNamespace {
+		for i := range changes {
 			changes[i].Refused = false
 		}
 	}
 
 	return changes
-}
-
-// hasUnknownDataSettings reports whether unknown values can give a release another database, or other keys of a kind.
-func hasUnknownDataSettings(release *compare.ReleaseNode, keys binding.Kind) bool {
-	input, isGitLab := release.GitLabInput()
-	if !isGitLab {
-		return false
-	}
-
-	databaseSettings := []string{"global.psql.host", "global.psql.port", "global.psql.database", "global.psql.main"}
-	return input.Current.MayHaveUnknown(slices.Concat(databaseSettings, keys.Values()))
 }
 
 // isRenamedGitaly reports whether the rules for GitLab report the replacement of a StatefulSet as DataDetached.

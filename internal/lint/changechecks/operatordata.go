@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -38,7 +37,7 @@ func checkDestructiveFields(ctx context.Context, comparison *compare.Comparison)
 			Remedy:  "revert " + dropped.Path.String() + " to keep it",
 		}
 		edit := editCausingPaths(ctx, comparison, change, dropped.Path)
-		certainty := compare.CertainUnless(dropped.Unless, unknownInputCondition(comparison, resource, change.Fields))
+		certainty := compare.CertainUnless(dropped.Unless).Merge(certaintyOfInputs(comparison, resource, change.Fields))
 		findings = append(findings, objectFinding(resource, edit, fault, certainty))
 	}
 
@@ -72,13 +71,13 @@ func reportScaleDown(
 ) Finding {
 	before := change.Before
 	after := change.After
-	unless := cmp.Or(dataRetainedCondition(before), unknownInputCondition(comparison, after, change.Fields))
+	certainty := certaintyOfDeletedData(before).Merge(certaintyOfInputs(comparison, after, change.Fields))
 
 	// Removing the field, or letting Argo CD ignore it, is the usual way to leave it to an autoscaler.
 	removesReplicas := before.ValueAt("spec", "replicas") != nil && after.ValueAt("spec", "replicas") == nil
 	isIgnored := compare.IgnoredDifferences(after)
 	if removesReplicas || isIgnored(*changedFieldAt(change, path)) {
-		unless = "an autoscaler has taken over spec.replicas"
+		certainty = compare.UnlikelyIf("an autoscaler has taken over spec.replicas")
 	}
 
 	fault := finding.Fault{
@@ -89,10 +88,10 @@ func reportScaleDown(
 		},
 	}
 	edit := editCausingPaths(ctx, comparison, change, path)
-	return objectFinding(after, edit, fault, compare.CertainUnless(unless))
+	return objectFinding(after, edit, fault, certainty)
 }
 
-// checkOperatorVolumes warns of custom resources whose operator keeps their claims but stops using them.
+// checkOperatorVolumes reports custom resources whose operator keeps their claims but stops using them.
 // That happens when such a resource is renamed, or no longer asks for storage.
 func checkOperatorVolumes(ctx context.Context, comparison *compare.Comparison) []Finding {
 	var findings []Finding
@@ -112,7 +111,7 @@ func checkOperatorVolumes(ctx context.Context, comparison *compare.Comparison) [
 	return findings
 }
 
-// checkRenamedResource warns that the replacement of a deleted resource does not find the old claims.
+// checkRenamedResource reports that the replacement of a deleted resource does not find the old claims.
 // If the data is deleted with the resource, checkDeletions reports that instead.
 func checkRenamedResource(ctx context.Context, comparison *compare.Comparison, removed *compare.Node) []Finding {
 	if removed.HoldsData() || removed.Deletion() == nil {

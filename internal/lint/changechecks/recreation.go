@@ -124,11 +124,7 @@ func reportHelmRecreation(
 
 		fault := dataLossFault(lost, reason).WithFix(fixWithSteps("", cause.fixSteps...))
 		edit := editStartingHelm(release)
-		lossCertainty := compare.CertainUnless(
-			dataRetainedCondition(lost),
-			unknownInputCondition(comparison, desired, nil),
-		)
-		certainty := cause.certainty.Merge(lossCertainty)
+		certainty := cause.certainty.Merge(certaintyOfLoss(comparison, lost, desired))
 		findings[i] = objectFinding(subject, edit, fault, certainty).covering(desired)
 	}
 

@@ -129,11 +129,7 @@ func reportUninstall(comparison *compare.Comparison, release *compare.ReleaseNod
 				Advise("correct the upgrade").
 				Advise("set spec.upgrade.remediation.strategy: rollback").
 				WithFix(fixWithSteps("", keepSettingStep("add", node.KeepSetting())))
-			certainty := compare.CertainUnless(
-				unless,
-				dataRetainedCondition(lost),
-				unknownInputCondition(comparison, node, nil),
-			)
+			certainty := compare.CertainUnless(unless).Merge(certaintyOfLoss(comparison, lost, node))
 			findings = append(findings, objectFinding(lost, edit, fault, certainty).covering(node))
 		}
 	}

@@ -135,7 +135,9 @@ func reportResourceFault(
 	if resource.Side.IsBase {
 		if deletion := resource.Deletion(); deletion != nil {
 			edit, _ := explainDeletion(ctx, comparison, resource, deletion)
-			return objectFinding(resource, edit, fault, compare.CertainUnless(deletion.Certainty.Unless))
+			certainty := deletion.Certainty
+			certainty.Race = ""
+			return objectFinding(resource, edit, fault, certainty)
 		}
 
 		resource = resource.InOtherRevision
@@ -150,5 +152,9 @@ func reportResourceFault(
 	}
 
 	edit := compare.Edit{Position: resource.Entry.Locate(fault), Origin: values.Origin{Field: fault.Field}}
+	if fault.IsLoss() && fault.Severity == finding.Error {
+		fault = fault.WithFix(acceptLossFix(fault.Code, resource, edit))
+	}
+
 	return findingAtEdit(resource.Entry, edit, fault).covering(resource)
 }

@@ -197,10 +197,7 @@ func (l *stepLoss) report(
 	reason := describeStep(l.step, changed) + ", and " + l.effect
 	fault := dataLossFault(lost, reason).WithFix(l.chooseFix(ctx, advisor, lost, changed))
 
-	lossCertainty := compare.CertainUnless(
-		dataRetainedCondition(lost),
-		unknownInputCondition(l.step.Comparison, l.step.Find(l.trigger), nil),
-	)
+	lossCertainty := certaintyOfLoss(l.step.Comparison, lost, l.step.Find(l.trigger))
 	return objectFinding(lost, edit, fault, l.certainty.Merge(lossCertainty))
 }
 

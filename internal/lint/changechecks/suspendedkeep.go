@@ -11,7 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// checkUnappliedKeepAnnotation warns of data that only an annotation protects from deletion, if a suspended Flux
+// checkUnappliedKeepAnnotation reports data that only an annotation protects from deletion, if a suspended Flux
 // resource may never have applied that annotation. The annotation only has an effect once it is in the cluster.
 // It may be on the object with the data, or on an owner whose deletion would cascade to that object.
 func checkUnappliedKeepAnnotation(
@@ -37,7 +37,8 @@ func checkUnappliedKeepAnnotation(
 		fault := dataLossFault(data, reason).WithFix(advisor.completeFix(data, setting, purposeKeep, resume))
 
 		unless := fmt.Sprintf("%s was applied before %s was suspended", setting, suspended)
-		return []Finding{objectFinding(data, edit, fault, compare.CertainUnless(unless))}
+		certainty := compare.CertainUnless(unless).Merge(certaintyOfDeletedData(data))
+		return []Finding{objectFinding(data, edit, fault, certainty)}
 	}
 
 	return nil

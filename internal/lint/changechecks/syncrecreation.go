@@ -170,6 +170,10 @@ func recreationBySync(application, live, manifest *compare.Node) (syncRecreation
 		recreated.annotation = argocd.AnnotationSyncOptions
 		recreated.fixSteps = forceReplaceSteps(application, live)
 		recreated.needsIgnore = hasForceOption(live)
+		if !hasForceOption(manifest) {
+			// This commit is the repair, and without automated sync the user can still correct the live object.
+			recreated.certainty = compare.UnlikelyIf(recreated.certainty.Unless)
+		}
 	default:
 		return syncRecreation{}, false
 	}
@@ -226,28 +230,24 @@ func (r syncRecreation) reportLoss(
 	}
 
 	fault := dataLossFault(lost, reason).WithFix(r.fixWithIgnore(finding.DataLoss, reportedOn))
-	lossCertainty := compare.CertainUnless(
-		dataRetainedCondition(lost),
-		unknownInputCondition(comparison, r.subject, nil),
-	)
-	certainty := r.certainty.Merge(lossCertainty)
+	certainty := r.certainty.Merge(certaintyOfLoss(comparison, lost, r.subject))
 	return objectFinding(reportedOn, edit, fault, certainty).covering(r.subject)
 }
 
-// reportLossBeforePruning returns the error for an object whose removal is only a warning, as with a manual prune.
-// The error takes the position of that warning, and so keeps its fingerprint and its ignores.
+// reportLossBeforePruning returns the certain loss of an object whose removal is not certain, as with a manual prune.
+// It takes the position of the finding for that removal, and so keeps its fingerprint and its ignores.
 func (r syncRecreation) reportLossBeforePruning(
 	ctx context.Context,
 	comparison *compare.Comparison,
 	lost *compare.Node,
 ) []Finding {
 	for _, pruned := range checkDeletion(ctx, comparison, newKeepAdvisor(comparison), lost) {
-		if pruned.Severity == finding.Error || pruned.StaysWarning {
+		if !pruned.Certainty.DependsOnCluster() || pruned.StaysWarning {
 			continue
 		}
 
 		loss := r.reportLoss(comparison, lost, lost, *pruned.Edit)
-		if loss.Severity == finding.Error {
+		if !loss.Certainty.DependsOnCluster() {
 			return []Finding{loss}
 		}
 	}
@@ -256,7 +256,7 @@ func (r syncRecreation) reportLossBeforePruning(
 }
 
 // reportPossibleSync returns the warning for a change elsewhere in the cluster.
-// Its code is not DataLoss, because most configurations raise that code to an error.
+// Its code is not DataLoss, which would block every team that shares the cluster.
 func (r syncRecreation) reportPossibleSync(ctx context.Context, comparison *compare.Comparison) Finding {
 	fix := fixWithSteps("", r.fixSteps...)
 	if slices.Contains(dataDeletedWith(r.live), r.live) {

@@ -94,11 +94,7 @@ func reportReleaseTakeover(comparison *compare.Comparison, running, replacing *c
 
 		for _, lost := range dataDeletedWith(node) {
 			fault := dataLossFault(lost, reason).Advise("correct spec.releaseName so that the two differ")
-			certainty := compare.CertainUnless(
-				unless,
-				dataRetainedCondition(lost),
-				unknownInputCondition(comparison, node, nil),
-			)
+			certainty := compare.CertainUnless(unless).Merge(certaintyOfLoss(comparison, lost, node))
 			findings = append(findings, objectFinding(lost, edit, fault, certainty))
 		}
 	}

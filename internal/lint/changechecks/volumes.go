@@ -1,7 +1,6 @@
 package changechecks
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -75,8 +74,8 @@ func reportUnreadableFiles(
 	return objectFinding(change.After, edit, fault, compare.CertainUnless("the files are converted first"))
 }
 
-// reportHiddenData reports a directory of a workload that no longer shows its old data. That is usually a warning,
-// because the user may have moved the data. It can be an error if the workload switches to a new, empty claim.
+// reportHiddenData reports a directory of a workload that no longer shows its old data.
+// The user may have moved that data, except to a claim that is new and empty.
 func reportHiddenData(
 	ctx context.Context,
 	comparison *compare.Comparison,
@@ -89,7 +88,7 @@ func reportHiddenData(
 		Message: change.After.String() + " " + hidden.Message,
 		Remedy:  hidden.Remedy,
 	}
-	unless := dataNotNeededCondition
+	certainty := compare.CertainUnless(dataNotNeededCondition)
 	staysWarning := false
 
 	if hidden.Unmounted {
@@ -98,18 +97,20 @@ func reportHiddenData(
 		case claims.isHarmless(change):
 			return nil
 		case claims.oldClaim == nil && isClaimInOtherNamespace(change.Before, hidden.Claim):
-			unless = "it never started, as the files suggest: they have that claim only in another namespace"
+			certainty = compare.UnlikelyIf(
+				"it never started, as the files suggest: they have that claim only in another namespace",
+			)
 			staysWarning = true
 		case claims.isNewClaimEmpty:
 			fault.Message += ", and " + claims.newClaim.String() + " is new and empty"
 			if !claims.isOldClaimInUse {
-				unless = cmp.Or(coexistenceCondition(change), unknownInputCondition(comparison, claims.newClaim, nil))
+				certainty = certaintyOfReplacement(change).Merge(certaintyOfInputs(comparison, claims.newClaim, nil))
 			}
 		}
 	}
 
 	edit := editCausingPaths(ctx, comparison, change, hidden.Paths...)
-	result := objectFinding(change.After, edit, fault, compare.CertainUnless(unless))
+	result := objectFinding(change.After, edit, fault, certainty)
 	result.StaysWarning = staysWarning
 	return []Finding{result}
 }

@@ -104,22 +104,21 @@ func mayReplace(removed, added *compare.Node) bool {
 	return removed.ID.Namespace == added.ID.Namespace || removed.ID.Name == added.ID.Name
 }
 
-// coexistenceCondition returns an "unless" clause if a new workload may not replace the old workload after all.
-// Otherwise it returns "".
-func coexistenceCondition(change *compare.Change) string {
+// certaintyOfReplacement says how certain it is that the new workload of a change takes the place of the old one.
+func certaintyOfReplacement(change *compare.Change) compare.Certainty {
 	deletion := change.Before.Deletion()
 	isPruned := deletion != nil && !deletion.Manual
 	isAdded := change.After.InOtherRevision == nil
 
 	switch {
-	case !change.After.HasKnownTool():
-		return "it is not deployed"
 	case isAdded && !isPruned:
-		return "it is meant to run beside " + change.Before.String() + ", which is not pruned"
+		return compare.UnlikelyIf("it is meant to run beside " + change.Before.String() + ", which is not pruned")
 	case !sharesIdentity(change.Before, change.After):
-		return "it is another application than " + change.Before.String()
+		return compare.UnlikelyIf("it is another application than " + change.Before.String())
+	case !change.After.HasKnownTool():
+		return compare.CertainUnless("it is not deployed")
 	default:
-		return ""
+		return compare.Certainty{}
 	}
 }
 

@@ -6,8 +6,10 @@ import "cmp"
 // The zero value is certain.
 type Certainty struct {
 	// Unless is a fact outside the files that would prevent the outcome, such as "progressive syncs are enabled".
-	// It turns a finding into a warning.
+	// It turns a finding into a warning, but a loss stays an error.
 	Unless string
+	// Unlikely is true if the files suggest that Unless holds. Even a loss is then only a warning.
+	Unlikely bool
 	// Race is an order of the controllers that would prevent the outcome, such as "the new chart arrives first".
 	// Nothing ensures that order, so a finding stays an error.
 	Race string
@@ -18,9 +20,23 @@ func CertainUnless(conditions ...string) Certainty {
 	return Certainty{Unless: cmp.Or(conditions...)}
 }
 
-// Merge returns a copy of c in which each empty condition is taken from other.
+// UnlikelyIf is CertainUnless for conditions that probably hold, such as "its PersistentVolume is retained".
+func UnlikelyIf(conditions ...string) Certainty {
+	condition := cmp.Or(conditions...)
+
+	return Certainty{Unless: condition, Unlikely: condition != ""}
+}
+
+// Merge returns a copy of c in which each empty condition is taken from other. A condition that probably holds also
+// replaces one that does not, because it decides the severity.
 func (c Certainty) Merge(other Certainty) Certainty {
-	return Certainty{Unless: cmp.Or(c.Unless, other.Unless), Race: cmp.Or(c.Race, other.Race)}
+	if c.Unless == "" || (other.Unlikely && !c.Unlikely) {
+		c.Unless = other.Unless
+		c.Unlikely = other.Unlikely
+	}
+	c.Race = cmp.Or(c.Race, other.Race)
+
+	return c
 }
 
 // IsCertain reports whether no known condition prevents the outcome.
@@ -39,10 +55,14 @@ func (c Certainty) DependsOnlyOnOrder() bool {
 }
 
 // Exceeds reports whether c is more certain than other. An outcome that depends only on the order of the controllers
-// is more certain than an outcome that depends on the cluster.
+// is more certain than an outcome that depends on the cluster, and an unlikely outcome is the least certain.
 func (c Certainty) Exceeds(other Certainty) bool {
-	if c.IsCertain() {
+	switch {
+	case c.IsCertain():
 		return !other.IsCertain()
+	case c.DependsOnlyOnOrder():
+		return other.DependsOnCluster()
+	default:
+		return !c.Unlikely && other.Unlikely
 	}
-	return c.DependsOnlyOnOrder() && other.DependsOnCluster()
 }

@@ -62,6 +62,9 @@ func (n *Node) Deletion() *Deletion {
 	return n.pruneDeletion(headOwner)
 }
 
+// OrphansDependentsOf reports whether Kubernetes keeps the objects that have an owner reference to a deleted object.
+func (d *Deletion) OrphansDependentsOf(deleted *Node) bool { return d.orphans && d.Trigger == deleted }
+
 // addUnless records a fact outside the files that would prevent the deletion. The first recorded fact is kept.
 func (d *Deletion) addUnless(condition string) {
 	d.Certainty = d.Certainty.Merge(Certainty{Unless: condition})
@@ -85,7 +88,7 @@ func (n *Node) cascadeDeletion() *Deletion {
 	}
 
 	isOwnerTrigger := deletion.Trigger == n.Owner
-	if isOwnerTrigger && deletion.orphans && n.OwnedBy(argocd.KindApplicationSet) {
+	if deletion.OrphansDependentsOf(n.Owner) && n.OwnedBy(argocd.KindApplicationSet) {
 		return nil
 	}
 
@@ -166,7 +169,8 @@ func (d *Deletion) addOldSpecConditions(n, headOwner *Node) {
 		d.addUnless(headOwner.suspendedOwnerCondition())
 	} else if n.OwnedBy(flux.KindKustomization) && !n.DeleteRule().Prunes {
 		// This does not count as a race, because the other order has not been observed with Flux.
-		d.addUnless(n.Owner.String() + " first applies this commit with its old spec, which does not prune")
+		condition := n.Owner.String() + " first applies this commit with its old spec, which does not prune"
+		d.Certainty = d.Certainty.Merge(UnlikelyIf(condition))
 	}
 
 	updated := step.UpdatedNode(n)

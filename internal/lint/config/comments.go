@@ -37,6 +37,24 @@ type ignoreComments struct {
 	// invalid holds the warnings about malformed comments.
 	invalid      []repo.Located
 	scannedFiles map[string]bool
+	// byFile has the comments that apply to a line, in the order of each file.
+	byFile map[string][]writtenComment
+}
+
+// writtenComment identifies an ignore comment in both revisions of a file, although its line number may change.
+type writtenComment struct {
+	// arguments has one code of the comment, and its reason.
+	arguments string
+	// target is the line that the comment applies to, without indentation.
+	target string
+}
+
+func newIgnoreComments() *ignoreComments {
+	return &ignoreComments{
+		byLine:       rulesByLine{},
+		scannedFiles: map[string]bool{},
+		byFile:       map[string][]writtenComment{},
+	}
 }
 
 // rulesByLine indexes rules by the line that they apply to. Its keys have no column.
@@ -50,9 +68,11 @@ func (r rulesByLine) forLine(position repo.Position) []*ignoreRule {
 func readIgnoreComments(
 	snapshot *repo.Snapshot, result *lint.Result, checkedPaths []string, isExcluded func(string) bool,
 ) *ignoreComments {
-	comments := &ignoreComments{byLine: rulesByLine{}, scannedFiles: map[string]bool{}}
+	comments := newIgnoreComments()
 	for _, root := range checkedPaths {
-		comments.scanTree(snapshot, root, isExcluded)
+		walkYAMLFiles(snapshot.Files, root, isExcluded, func(name string) {
+			comments.scanFile(snapshot.DisplayPath(name), readText(snapshot.Files, name))
+		})
 	}
 
 	// Only the files scanned so far were checked completely, so only their comments can be reported as unused.
@@ -67,10 +87,10 @@ func readIgnoreComments(
 	return comments
 }
 
-// scanTree scans the YAML files at or below root. It skips hidden folders and excluded paths.
-func (c *ignoreComments) scanTree(snapshot *repo.Snapshot, root string, isExcluded func(string) bool) {
+// walkYAMLFiles visits the YAML files at or below root. It skips hidden folders and excluded paths.
+func walkYAMLFiles(files fs.FS, root string, isExcluded func(string) bool, visit func(name string)) {
 	// Errors are ignored, because loading the repository has already reported unreadable paths.
-	_ = fs.WalkDir(snapshot.Files, root, func(name string, entry fs.DirEntry, _ error) error {
+	_ = fs.WalkDir(files, root, func(name string, entry fs.DirEntry, _ error) error {
 		if entry == nil {
 			return nil
 		}
@@ -83,7 +103,7 @@ func (c *ignoreComments) scanTree(snapshot *repo.Snapshot, root string, isExclud
 
 		isYAML := path.Ext(name) == ".yaml" || path.Ext(name) == ".yml"
 		if entry.Type().IsRegular() && isYAML && !isExcluded(name) {
-			c.scanFile(snapshot.DisplayPath(name), readText(snapshot.Files, name))
+			visit(name)
 		}
 		return nil
 	})
@@ -131,6 +151,10 @@ func (c *ignoreComments) scanFile(file string, text []byte) {
 		hasContent := content != "" && content != "---" && content[0] != '#'
 		if hasContent && len(pending) > 0 {
 			c.byLine[repo.Position{File: file, Line: i + 1}] = pending
+			for _, rule := range pending {
+				rule.comment.target = content
+				c.byFile[file] = append(c.byFile[file], rule.comment)
+			}
 			pending = nil
 		}
 	}
@@ -169,7 +193,8 @@ func (c *ignoreComments) parseComment(position repo.Position, arguments string) 
 			c.addInvalid(position, UnknownCode(code))
 			continue
 		}
-		rules = append(rules, &ignoreRule{position: position, code: finding.Code(code)})
+		comment := writtenComment{arguments: code + " " + strings.Join(words[1:], " ")}
+		rules = append(rules, &ignoreRule{position: position, code: finding.Code(code), comment: comment})
 	}
 
 	return rules

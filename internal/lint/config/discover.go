@@ -10,7 +10,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -41,7 +40,6 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 		Version:             Version,
 		Exclude:             excluded,
 		Clusters:            slices.SortedFunc(maps.Values(clusters), byName),
-		Severity:            map[finding.Code]Level{finding.DataLoss: Error},
 		needsArgoCDClusters: slices.ContainsFunc(result.Entries, selectsUnknownClusters),
 	}, nil
 }

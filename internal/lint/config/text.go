@@ -10,10 +10,6 @@ import (
 
 const fileHeader = "# Configuration of portcullis. For a JSON schema, run: portcullis schema config\n"
 
-// severityHint is inserted above the "severity" key.
-const severityHint = "\n\n# DataLoss also fails where something outside the files may save the data. " +
-	"Any code takes error, warning or \"off\"."
-
 // argoCDHint is added if an ApplicationSet selects clusters that the repository does not describe.
 const argoCDHint = "\n# Under argocd.clusters, list the clusters that are registered with Argo CD. " +
 	`ApplicationSets are then checked for each of them.
@@ -33,6 +29,9 @@ const hints = `
 # repositories:
 #   - url: https://git.example.com/team/charts
 #     path: ../charts
+
+# Any code takes error, warning or "off".
+# severity: {UnknownValue: error}
 
 # ignores:
 #   - code: UnknownValue
@@ -54,7 +53,5 @@ func (c *Config) Text() ([]byte, error) {
 		buffer.WriteString(argoCDHint)
 	}
 
-	const severityKey = "\nseverity:\n"
-	text := bytes.Replace(buffer.Bytes(), []byte(severityKey), []byte(severityHint+severityKey), 1)
-	return append(text, hints...), nil
+	return append(buffer.Bytes(), hints...), nil
 }

@@ -155,6 +155,7 @@ func codesOfChanges() []finding.Code {
 		finding.RouteRemoved,
 		finding.DataDetached,
 		finding.ServerRemoved,
+		finding.GitLabRemoved,
 		finding.ExternalGitalyNotUpgraded,
 		// Harbor
 		finding.DeletedByMove,

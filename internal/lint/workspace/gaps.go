@@ -16,7 +16,7 @@ import (
 func reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Gap) {
 	for _, gap := range gaps {
 		if gap.InWorkTree {
-			lowerDataLosses(result, gap.Path)
+			qualifyDataLosses(result, gap.Path)
 		}
 
 		problem := repo.Located{
@@ -36,13 +36,12 @@ func reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Ga
 	}
 }
 
-// lowerDataLosses turns DataLoss errors into warnings, because an object that seems removed may have moved to the
-// unreadable path.
-func lowerDataLosses(result *lint.Result, unreadablePath string) {
+// qualifyDataLosses says in each DataLoss error that an object may only have moved to an unreadable path.
+func qualifyDataLosses(result *lint.Result, unreadablePath string) {
 	for _, entry := range result.Entries {
 		for i, reported := range entry.Findings {
 			if reported.Code == finding.DataLoss && reported.Severity == finding.Error {
-				entry.Findings[i].Fault = reported.Lower(finding.Unless("it moved to " + unreadablePath))
+				entry.Findings[i].Fault = reported.WithDoubt(finding.Unless("it moved to " + unreadablePath))
 			}
 		}
 	}
