@@ -57,6 +57,17 @@ func (r Release) withDeclaredInstall(resource *unstructured.Unstructured) Releas
 	return r
 }
 
+// InstalledAs returns the release of a chart folder with the name, namespace and values of another release.
+func (r Release) InstalledAs(other Release) Release {
+	r.Key.Name = other.Key.Name
+	r.Key.Namespace = other.Key.Namespace
+	r.Helm3 = other.Helm3
+	r.SecretFiles = other.SecretFiles
+	r.layers = other.layers
+
+	return r
+}
+
 // declaredLayers returns the values of a declared installation: one layer for each file, and then the inline values.
 // A file that cannot be read or decoded is reported and recorded as a missing source of values.
 func declaredLayers(install fields, repository fs.FS, cache *Cache) layers {

@@ -36,9 +36,21 @@ func (e *Entry) SkipsSubstitution() bool {
 }
 
 // UsesGuessedValues reports whether the entry comes from a chart folder that no known release installs.
-// Such a chart is rendered with its default values, which may not be the values that are deployed.
+// Such a chart is rendered with values that may not be those that are deployed, usually its defaults.
 func (e *Entry) UsesGuessedValues() bool {
-	return e.Document.ChartFolder != "" && e.Document.Cluster == ""
+	return e.Document.ChartFolder != "" && e.Document.Cluster == "" && !e.Document.InstallsItself
+}
+
+// IsSelfInstall reports whether the entry is the release of an Application that a chart folder renders, and that
+// installs this folder from the checked revision.
+func (e *Entry) IsSelfInstall() bool {
+	isChildOfRoot := e.Parent != nil && e.Parent.Parent == nil && e.Document.ChartFolder != ""
+	if !isChildOfRoot || !isApplication(e.Object) || e.Release == nil || e.Release.GitOps == nil {
+		return false
+	}
+
+	source := e.Release.GitOps.Chart
+	return source.Files != nil && source.Label == nil && source.Path == e.Document.ChartFolder
 }
 
 // Scope returns a key that is equal for the entries of a cluster that are applied together.

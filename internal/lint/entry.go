@@ -24,6 +24,9 @@ type Entry struct {
 	Object *unstructured.Unstructured
 	// Release is nil for a resource that installs no chart.
 	Release *Release
+	// InstalledAs is the release with which a chart folder installs itself, and whose values replace the defaults.
+	// It is nil for any other entry.
+	InstalledAs *Release
 
 	Findings []Finding
 	// Hidden has a reason for each finding that Hide has removed.

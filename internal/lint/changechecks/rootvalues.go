@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// checkGuessedApplications warns of the edit of an Application if its objects were only compared as the defaults of an
-// undeclared root chart render it, while the chart's own Application passes other values.
-// It does not block the change, because every new image tag in such a repository is an edit of this kind.
+// checkGuessedApplications reports the edit of an Application as not compared, if an undeclared root chart installs
+// itself with other values that could not be followed, as with one Application for each of several clusters.
 func checkGuessedApplications(_ context.Context, comparison *compare.Comparison) []Finding {
 	const remedy = "list the chart with the values of its own Application " +
 		"under clusters[].rootCharts in .portcullis.yaml"
@@ -22,8 +22,9 @@ func checkGuessedApplications(_ context.Context, comparison *compare.Comparison)
 		}
 
 		fault := finding.Fault{
-			Severity: finding.Warning,
-			Code:     finding.NotCompared,
+			Severity:  finding.Warning,
+			Code:      finding.NotCompared,
+			Unchecked: lint.RootValuesUnknown,
 			Message: "the change of " + change.After.String() + " is not compared, because its objects are only " +
 				"known with the default values of the root chart",
 			Remedy: remedy,

@@ -101,7 +101,9 @@ func (o otherRevision) stateOfManifest(n *Node) objectState {
 // isUninstalled reports whether a base resource is rendered in the head only because its chart, which no release
 // installs any more, is checked on its own.
 func (n *Node) isUninstalled() bool {
-	return n.Side.IsBase && !n.Entry.UsesGuessedValues() && n.InOtherRevision.Entry.UsesGuessedValues()
+	wasInstalledByRelease := !n.Entry.UsesGuessedValues() && !n.Entry.Document.InstallsItself
+
+	return n.Side.IsBase && wasInstalledByRelease && n.InOtherRevision.Entry.UsesGuessedValues()
 }
 
 // mayApplyUnknownObjects reports whether a resource has a source or a release that was not built or rendered.

@@ -29,7 +29,7 @@ func (f *Fleet) checkChartFolders(ctx context.Context, firstChart int) error {
 
 	err := parallel.Each(ctx, len(charts), func(ctx context.Context, i int) (err error) {
 		if !installed[charts[i].ChartFolder] {
-			chartEntries[i], err = f.checkDocument(ctx, charts[i])
+			chartEntries[i], err = f.checkChartFolder(ctx, charts[i])
 		}
 		return err
 	})
@@ -83,9 +83,9 @@ func (c installedCharts) addReleases(entries []*lint.Entry) {
 			continue
 		}
 
-		// Rendering a chart with its defaults, only to check it, does not count as installing it.
+		// Rendering a chart by itself does not count as installing it, even if the chart's own Application does so.
 		source := entry.Release.GitOps.Chart
-		isStandaloneCheck := entry.UsesGuessedValues() && source.Path == entry.Document.ChartFolder
+		isStandaloneCheck := entry.Cluster == "" && source.Path == entry.Document.ChartFolder
 		if isInCheckedRepository(source) && !isStandaloneCheck {
 			c[source.Path] = true
 		}
