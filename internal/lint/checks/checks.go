@@ -29,6 +29,7 @@ func All() []lint.Check {
 		checkRenderedObjects,
 		recordKindsWithoutCRD,
 		checkUnsubstitutedVariables,
+		checkEmptyCharts,
 		checkReleaseSize,
 		checkVersionSuffix,
 		checkCRDSize,

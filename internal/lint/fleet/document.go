@@ -2,7 +2,6 @@ package fleet
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -24,7 +23,7 @@ func (f *Fleet) checkDocument(ctx context.Context, doc *repo.Document) ([]*lint.
 		reportUnreadableDocument(entry)
 	case !needsChecker(doc, f.supportedKinds):
 		checkPlainManifest(entry)
-		reportRefusedFolders(entry)
+		reportStalls(entry)
 	case f.options.Checkers.For(doc.GroupVersionKind()) == nil:
 		entry.AddAt(doc.DuplicateKeyFindings()...)
 		entry.Add(unsupportedKindFault(doc.GroupVersionKind(), f.supportedKinds))
@@ -64,24 +63,23 @@ func checkPlainManifest(entry *lint.Entry) {
 	entry.Add(entry.Document.DataFaults...)
 }
 
-// reportRefusedFolders counts an ArtifactGenerator as not checked for each folder that stalls it. The builds of its
-// artifacts are checked all the same, because they are applied once the folder is gone.
-func reportRefusedFolders(entry *lint.Entry) {
-	const format = "stalls at the folder %q, so no artifact is updated: %s"
+// reportStalls counts an ArtifactGenerator as not checked for each mistake that stalls it. The builds of its
+// artifacts are checked all the same, because they are applied once the mistake is gone.
+func reportStalls(entry *lint.Entry) {
 	const cause finding.Cause = "ArtifactGenerator stalls"
 
 	if entry.Document.Built == nil {
 		return
 	}
 
-	for _, folder := range entry.Document.Built.RefusedFolders {
+	for _, stall := range entry.Document.Built.Stalls {
 		fault := finding.Fault{
 			Severity: finding.Warning,
 			Code:     finding.NotBuilt,
-			Field:    "spec.pathPattern",
-			Message:  fmt.Sprintf(format, folder.Path, folder.Reason),
+			Field:    stall.Field,
+			Message:  stall.Message,
 		}
-		entry.Add(fault.AsGap(cause, "rename the folder, or list it in .sourceignore if it is not to be deployed"))
+		entry.Add(fault.AsGap(cause, stall.Remedy))
 	}
 }
 

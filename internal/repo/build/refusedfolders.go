@@ -11,27 +11,125 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// RefusedFolder is a match of a pathPattern that stalls its ArtifactGenerator, which then updates no artifact.
-type RefusedFolder struct {
-	Path string
-	// Reason says which rule the name of the folder breaks.
-	Reason string
+const pathPatternField = "spec.pathPattern"
+
+// Stall is a mistake at which an ArtifactGenerator stops, so that its artifacts keep their old content.
+type Stall struct {
+	// Field is the field of the generator that leads to the mistake.
+	Field   string
+	Message string
+	Remedy  string
 }
 
-// addRefusedFolders sets the RefusedFolders of each ArtifactGenerator that is applied.
-func (r *run) addRefusedFolders() {
+// addStalls sets the Stalls of each ArtifactGenerator that is applied.
+func (r *run) addStalls() {
 	for i := range r.result.Resources {
-		resource := &r.result.Resources[i]
-		if resource.Object["kind"] == "ArtifactGenerator" && resource.AppliedBy != nil {
-			resource.RefusedFolders = r.findRefusedFolders(resource.Cluster, resource.Object)
+		generator := &r.result.Resources[i]
+		if generator.Object["kind"] != "ArtifactGenerator" || generator.AppliedBy == nil {
+			continue
 		}
+
+		generator.Stalls = slices.Concat(
+			findUnknownAlias(generator.Object),
+			r.findRefusedFolders(generator.Cluster, generator.Object),
+			r.findFailingSteps(generator.Cluster, generator.Object),
+		)
 	}
 }
 
-// findRefusedFolders returns the folders of this repository that stall an ArtifactGenerator.
-func (r *run) findRefusedFolders(cluster string, generator map[string]any) []RefusedFolder {
+// findUnknownAlias returns a stall if the pathPattern of a generator starts with the alias of no source.
+func findUnknownAlias(generator map[string]any) []Stall {
+	alias, _, hasPattern := strings.Cut(values.StringAt(generator, "spec", "pathPattern"), "/")
+	if !hasPattern || values.Unknown(alias) || findAliasedSource(generator, strings.TrimPrefix(alias, "@")) != nil {
+		return nil
+	}
+
+	return []Stall{{
+		Field:   pathPatternField,
+		Message: fmt.Sprintf("stalls, so no artifact is updated: the pathPattern names no source with %q", alias),
+		Remedy:  "start the pathPattern with the alias of one of spec.sources",
+	}}
+}
+
+// findFailingSteps returns a stall for each artifact that no Kustomization uses, and whose copy step fails.
+// The build of a Kustomization reports the steps of its own artifact.
+func (r *run) findFailingSteps(cluster string, generator map[string]any) []Stall {
 	pathPattern := values.StringAt(generator, "spec", "pathPattern")
-	alias, pattern, hasPattern := strings.Cut(pathPattern, "/")
+	used := r.usedArtifactNames(cluster)
+
+	var stalls []Stall
+	for _, match := range r.repository.matchPathPattern(pathPattern) {
+		for i, artifact := range values.MapsAt(generator, "spec", "artifacts") {
+			name := strings.ToLower(match.fill(values.StringAt(artifact, "name")))
+			if used[name] {
+				continue
+			}
+
+			reason := r.explainFailingArtifact(r.readCopySteps(cluster, generator, artifact, match))
+			if reason == "" || !r.isMatchDelivered(cluster, generator, match) {
+				continue
+			}
+
+			stalls = append(stalls, Stall{
+				Field:   fmt.Sprintf("spec.artifacts[%d].copy", i),
+				Message: fmt.Sprintf("stalls at the artifact %q, so later artifacts are not updated: %s", name, reason),
+				Remedy:  "correct the step, or add the files that it copies",
+			})
+		}
+	}
+
+	return stalls
+}
+
+// usedArtifactNames returns the names of the ExternalArtifacts that the Kustomizations of a cluster build.
+func (r *run) usedArtifactNames(cluster string) map[string]bool {
+	names := map[string]bool{}
+	for _, resource := range r.result.Resources {
+		source := values.At(resource.Object, "spec", "sourceRef")
+		if resource.Cluster == cluster && values.StringAt(source, "kind") == "ExternalArtifact" {
+			names[values.StringAt(source, "name")] = true
+		}
+	}
+
+	return names
+}
+
+// explainFailingArtifact says why a copy step of an artifact fails. It returns "" if it knows of no reason.
+func (r *run) explainFailingArtifact(steps []copyStep) string {
+	for _, step := range steps {
+		var source location
+		if step.gitRepository != nil {
+			if root, failure := r.resolveGitFolder(step.gitRepository, "."); failure == nil {
+				source = root
+			}
+		}
+
+		if reason := r.explainFailingStep(step, source); reason != "" {
+			return reason
+		}
+	}
+
+	return ""
+}
+
+// isMatchDelivered reports whether the source of a generator has a folder that its pathPattern matches in the files.
+// It is true for a generator without a pattern.
+func (r *run) isMatchDelivered(cluster string, generator map[string]any, match captures) bool {
+	alias, pattern, hasPattern := strings.Cut(values.StringAt(generator, "spec", "pathPattern"), "/")
+	if !hasPattern {
+		return true
+	}
+
+	source := findAliasedSource(generator, strings.TrimPrefix(alias, "@"))
+	gitRepository := r.findGitRepository(cluster, generator, source)
+
+	return gitRepository != nil && r.deliversFolder(gitRepository, match.fill(pattern))
+}
+
+// findRefusedFolders returns the folders of this repository that stall an ArtifactGenerator.
+func (r *run) findRefusedFolders(cluster string, generator map[string]any) []Stall {
+	pathPattern := values.StringAt(generator, "spec", "pathPattern")
+	_, pattern, hasPattern := strings.Cut(pathPattern, "/")
 	if !hasPattern {
 		return nil
 	}
@@ -42,14 +140,8 @@ func (r *run) findRefusedFolders(cluster string, generator map[string]any) []Ref
 		return nil
 	}
 
-	source := findAliasedSource(generator, strings.TrimPrefix(alias, "@"))
-	gitRepository := r.findGitRepository(cluster, generator, source)
-	if gitRepository == nil {
-		return nil
-	}
-
 	delivered := slices.DeleteFunc(slices.Clone(matches), func(match captures) bool {
-		return !r.deliversFolder(gitRepository, match.fill(pattern))
+		return !r.isMatchDelivered(cluster, generator, match)
 	})
 
 	return refusedAmong(generator, pattern, delivered)
@@ -66,8 +158,8 @@ func (r *run) deliversFolder(gitRepository map[string]any, folder string) bool {
 //
 // source-watcher 2.2 puts the captures of the pathPattern into lower case. It refuses a capture that is no label value,
 // and an artifact name that is no object name or is not unique.
-func refusedAmong(generator map[string]any, pattern string, matches []captures) []RefusedFolder {
-	var refused []RefusedFolder
+func refusedAmong(generator map[string]any, pattern string, matches []captures) []Stall {
+	var refused []Stall
 	folderByArtifact := map[string]string{}
 	for _, match := range matches {
 		folder := match.fill(pattern)
@@ -78,7 +170,11 @@ func refusedAmong(generator map[string]any, pattern string, matches []captures) 
 			problem = lowered.claimArtifactNames(generator, folder, folderByArtifact)
 		}
 		if problem != "" {
-			refused = append(refused, RefusedFolder{Path: folder, Reason: problem})
+			refused = append(refused, Stall{
+				Field:   pathPatternField,
+				Message: fmt.Sprintf("stalls at the folder %q, so no artifact is updated: %s", folder, problem),
+				Remedy:  "rename the folder, or list it in .sourceignore if it is not to be deployed",
+			})
 		}
 	}
 

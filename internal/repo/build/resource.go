@@ -51,8 +51,8 @@ type Resource struct {
 	Inflation *Inflation
 	// ChartArtifact is set for a HelmRelease whose chart an ArtifactGenerator assembles.
 	ChartArtifact ArtifactInputs
-	// RefusedFolders are set for an ArtifactGenerator that stalls.
-	RefusedFolders []RefusedFolder
+	// Stalls are set for an ArtifactGenerator that stops updating its artifacts.
+	Stalls []Stall
 	// Inputs are the files that the build read. The resources of a build share the slice.
 	Inputs []string
 

@@ -6,13 +6,15 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"reflect"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// maxPasses limits how often a run builds the whole repository.
+// maxPasses limits how often a run builds the whole repository. Each source in a chain of variables adds one pass.
 const maxPasses = 5
 
 // run holds the state of one call of Build.
@@ -130,7 +132,9 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 
 // runPassesUntilStable repeats the pass as long as it learns something that would change its own result.
 func (r *run) runPassesUntilStable(ctx context.Context, roots []*startPoint) error {
-	for range maxPasses {
+	chainedSources := map[objectKey]bool{}
+	for pass := 0; pass < maxPasses+len(chainedSources); pass++ {
+		objectsBefore := maps.Clone(r.objects.known)
 		clear(r.objects.missing)
 		ignoredBefore := len(r.ignoredByFlux)
 
@@ -146,7 +150,10 @@ func (r *run) runPassesUntilStable(ctx context.Context, roots []*startPoint) err
 			foundArgoClusters = len(r.argoClusters) > 0
 		}
 
-		foundMissingObjects := r.objects.resolved()
+		changedSources := r.changedVariableSources(objectsBefore)
+		maps.Copy(chainedSources, changedSources)
+
+		foundMissingObjects := r.objects.resolved() || len(changedSources) > 0
 		foundIgnoredFiles := len(r.ignoredByFlux) > ignoredBefore
 		if !foundFalseRoots && !foundArgoClusters && !foundMissingObjects && !foundIgnoredFiles {
 			return nil
@@ -155,6 +162,25 @@ func (r *run) runPassesUntilStable(ctx context.Context, roots []*startPoint) err
 		roots = r.withFalseRootsLast(roots)
 	}
 	return nil
+}
+
+// changedVariableSources returns the objects of substituteFrom that the pass has built with other content than the
+// pass before, because they use variables themselves. A Kustomization may have read them earlier in the pass.
+func (r *run) changedVariableSources(before map[objectKey]map[string]any) map[objectKey]bool {
+	changed := map[objectKey]bool{}
+	for _, resource := range r.result.Resources {
+		for _, source := range values.MapsAt(resource.Object, "spec", "postBuild", "substituteFrom") {
+			key := keyIn(resource.Cluster, resource.Object)
+			key.kind = values.StringAt(source, "kind")
+			key.name = values.StringAt(source, "name")
+
+			if before[key] != nil && !reflect.DeepEqual(before[key], r.objects.known[key]) {
+				changed[key] = true
+			}
+		}
+	}
+
+	return changed
 }
 
 // withFalseRootsLast moves the roots that a later build included to the end, in reverse order.
@@ -299,7 +325,7 @@ func (r *run) completeResult() {
 	r.addChartKustomizations()
 	r.dropUnownedDuplicates()
 	r.addChartArtifacts()
-	r.addRefusedFolders()
+	r.addStalls()
 
 	result.SecretVariables = slices.Sorted(maps.Keys(r.objects.secrets))
 	result.Guesses = r.guesses
