@@ -166,7 +166,7 @@ func checkSparseCheckouts(t *testing.T, programs string) {
 			wantExit:   1,
 		},
 		{
-			name: "a claim that moved out of the checkout gets a warning",
+			name: "a claim that may have moved out of the checkout is refused",
 			setup: []string{
 				"mkdir other",
 				"cp shop/settings.yaml other",
@@ -176,8 +176,8 @@ func checkSparseCheckouts(t *testing.T, programs string) {
 				"git sparse-checkout set shop",
 			},
 			command:    "portcullis validate --base main .",
-			wantOutput: `(?s)other/data.yaml is not compared.*warning: .*unless it moved to other/data.yaml`,
-			wantExit:   2,
+			wantOutput: `error: .*unless it moved to other/data.yaml`,
+			wantExit:   1,
 		},
 	})
 }

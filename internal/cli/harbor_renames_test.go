@@ -18,17 +18,19 @@ func TestHarborRenamesThatDeleteAnObject(t *testing.T) {
 
 	validateHarborChanges(t, []harborChange{
 		{
-			name:        "reports a renamed user",
-			before:      userYAML("ci"),
-			after:       userYAML("release"),
-			wantFinding: "DeletedByRename",
+			name:         "refuses a renamed user",
+			before:       userYAML("ci"),
+			after:        userYAML("release"),
+			wantFinding:  "DeletedByRename",
+			wantExitCode: 1,
 		},
 		{
-			name:              "reports a user that is renamed by force",
+			name:              "refuses a user that is renamed by force",
 			before:            userYAML("ci"),
 			after:             userYAML("ci", "name: release"),
 			kustomizationSpec: "prune: true, force: true",
 			wantFinding:       "DeletedByRename",
+			wantExitCode:      1,
 		},
 		{
 			name:        "accepts a user that keeps its name in Harbor",
@@ -56,10 +58,11 @@ func TestHarborRenamesThatDeleteAnObject(t *testing.T) {
 			wantFinding: noFinding,
 		},
 		{
-			name:        "reports a renamed label",
-			before:      shop + label("a"),
-			after:       shop + label("b"),
-			wantFinding: "DeletedByRename",
+			name:         "refuses a renamed label",
+			before:       shop + label("a"),
+			after:        shop + label("b"),
+			wantFinding:  "DeletedByRename",
+			wantExitCode: 1,
 		},
 		{
 			name:        "accepts a label that keeps its name in Harbor",

@@ -11,8 +11,8 @@ import (
 
 // A release can take values from an unknown source, which the checks cannot read, such as a Secret in valuesFrom that
 // exists only in the cluster. An error has to be certain, so it is lowered to a warning if such a source can set a
-// value that prevents it. A loss stays an error, unless the operator checks it again with all values. This file does
-// the lowering, and lists the values on which each kind of error depends.
+// value that prevents it. A loss stays an error, unless the operator checks it again with all values.
+// This file does the lowering, and lists the values on which each kind of error depends.
 
 // MayHaveUnknown reports whether an unknown source can set any of the chart values, such as "global.psql.host".
 func (r Revision) MayHaveUnknown(dottedPaths []string) bool {

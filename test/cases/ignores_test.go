@@ -14,16 +14,6 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// otherFindings has the commits and cases in which a finding stands where that commit reported something else.
-var otherFindings = map[string]string{
-	"14ee4862 repositories/chart-output-kustomize-refuses": "accepting a warning about a duplicate key " +
-		"must not hide that Kustomize builds nothing",
-	"14ee4862 unknown-inputs/one-loss-behind-two-placeholders": "7a5bacce names it alike, " +
-		"and released another fingerprint",
-	"1600aa5e gitlab/gitlabcore-over-its-size-limit": "accepting a crash of the check " +
-		"must not hide that the resource is refused",
-}
-
 // An ignore that a released commit accepted still matches: with one for each finding, as that commit named it, the
 // exit code is 0.
 func TestReleasedIgnoresStillMatch(t *testing.T) {
@@ -35,15 +25,13 @@ func TestReleasedIgnoresStillMatch(t *testing.T) {
 		}
 
 		for commit := range strings.FieldsSeq(f.Commits) {
-			if otherFindings[commit+" "+f.Case] == "" {
-				released[f.Case][commit] = append(released[f.Case][commit], f)
-			}
+			released[f.Case][commit] = append(released[f.Case][commit], f)
 		}
 	}
 
 	names := selectCases(t, selection{
 		appliesTo:    func(c storedCase) bool { return c.isValidation() && released[c.name] != nil },
-		alwaysSample: []string{"gitignore-with", "was-renamed", "ksops-ignore", "base-is-commented"},
+		alwaysSample: []string{"gitignore-with", "was-renamed", "base-is-commented"},
 		atLeast:      10,
 	})
 	for _, name := range names {

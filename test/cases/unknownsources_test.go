@@ -28,17 +28,17 @@ type harmfulEdit struct {
 	from, to string
 	// before and after are the values of the two revisions.
 	before, after string
-	// wantErrorWith has the unknown target paths that cannot prevent the harm.
+	// wantErrorWith has the unknown target paths beside which it stays an error, as a loss always does.
 	wantErrorWith []string
-	// wantWarningWith has the unknown target paths that can.
+	// wantWarningWith has the unknown target paths that can prevent any other harm.
 	wantWarningWith []string
 }
 
 // otherGitLabValues are values that the published charts need in addition to workingValues.
 const otherGitLabValues = "{certmanager-issuer: {email: ops@example.com}, registry: {storage: {secret: registry}}}"
 
-// A harmful edit of GitLab's values stays an error beside a Secret of unknown content, and becomes a warning only if
-// that Secret could prevent the harm. PUBLISHED_CHARTS takes the place of the stand-in charts.
+// A loss in GitLab's values stays an error beside a Secret of unknown content, even if that Secret could prevent
+// it. PUBLISHED_CHARTS takes the place of the stand-in charts.
 func TestUnknownSourcesOfGitLab(t *testing.T) {
 	folder := gitLabChartFolder(t)
 	_, published := os.LookupEnv("PUBLISHED_CHARTS")
@@ -47,11 +47,10 @@ func TestUnknownSourcesOfGitLab(t *testing.T) {
 
 	edits := map[string]harmfulEdit{
 		"keys are named": {
-			code:            "DataDetached",
-			from:            "10.3.0",
-			after:           "global: {railsSecrets: {secret: new}}",
-			wantErrorWith:   []string{"global.email.from", "global.psql.host"},
-			wantWarningWith: []string{wholeFile},
+			code:          "DataDetached",
+			from:          "10.3.0",
+			after:         "global: {railsSecrets: {secret: new}}",
+			wantErrorWith: []string{"global.email.from", "global.psql.host", wholeFile},
 		},
 		"keys are renamed": {
 			code:          "DataDetached",
@@ -61,42 +60,37 @@ func TestUnknownSourcesOfGitLab(t *testing.T) {
 			wantErrorWith: []string{wholeFile},
 		},
 		"keys are no longer named": {
-			code:            "DataDetached",
-			from:            "10.3.0",
-			before:          "global: {railsSecrets: {secret: old}}",
-			wantErrorWith:   []string{"global.smtp.enabled"},
-			wantWarningWith: []string{wholeFile},
+			code:          "DataDetached",
+			from:          "10.3.0",
+			before:        "global: {railsSecrets: {secret: old}}",
+			wantErrorWith: []string{"global.smtp.enabled", wholeFile},
 		},
 		"PostgreSQL is removed": {
-			code:            "ServerRemoved",
-			from:            "9.11.4",
-			before:          "global: {psql: null}",
-			after:           "{global: {psql: {host: null}}, postgresql: {install: false}}",
-			wantErrorWith:   []string{"global.email.from"},
-			wantWarningWith: []string{wholeFile},
+			code:          "ServerRemoved",
+			from:          "9.11.4",
+			before:        "global: {psql: null}",
+			after:         "{global: {psql: {host: null}}, postgresql: {install: false}}",
+			wantErrorWith: []string{"global.email.from", wholeFile},
 		},
 		"PostgreSQL is left with the upgrade": {
-			code:            "ServerRemoved",
-			from:            "9.11.4",
-			to:              "10.0.2",
-			before:          "global: {psql: null}",
-			wantErrorWith:   []string{"global.email.from"},
-			wantWarningWith: []string{wholeFile},
+			code:          "ServerRemoved",
+			from:          "9.11.4",
+			to:            "10.0.2",
+			before:        "global: {psql: null}",
+			wantErrorWith: []string{"global.email.from", wholeFile},
 		},
 		"Ingress is lost": {
-			code:            "RouteRemoved",
-			from:            "9.11.4",
-			to:              "10.0.2",
-			before:          noServers,
-			wantErrorWith:   []string{"global.email.from", "global.hosts.domain"},
-			wantWarningWith: []string{wholeFile},
+			code:          "RouteRemoved",
+			from:          "9.11.4",
+			to:            "10.0.2",
+			before:        noServers,
+			wantErrorWith: []string{"global.email.from", "global.hosts.domain", wholeFile},
 		},
 		"stop is skipped": {
-			code:            "UpgradePathBroken",
-			from:            "10.1.2",
-			to:              "10.3.0",
-			wantErrorWith:   []string{"global.email.from"},
-			wantWarningWith: []string{wholeFile},
+			code:          "UpgradePathBroken",
+			from:          "10.1.2",
+			to:            "10.3.0",
+			wantErrorWith: []string{"global.email.from", wholeFile},
 		},
 	}
 	if published { // The stand-ins have no upgradeCheck.enabled.
@@ -158,7 +152,7 @@ stringData:
   {{- if and .Values.signed (ne (len .Values.token) 64) }}{{ fail "cannot sign" }}{{ end }}`
 )
 
-// The same holds for a chart that the command has no rules for.
+// In any chart, a loss stays an error too. Other errors become warnings if the Secret could prevent them.
 func TestUnknownSourcesOfAnyChart(t *testing.T) {
 	folder := t.TempDir()
 	must(t, os.CopyFS(folder, fstest.MapFS{
@@ -171,11 +165,10 @@ func TestUnknownSourcesOfAnyChart(t *testing.T) {
 
 	edits := map[string]harmfulEdit{
 		"claim that values can keep": {
-			code:            "DataLoss",
-			before:          "data: {enabled: true}",
-			after:           "data: {enabled: false}",
-			wantErrorWith:   []string{"password", "metrics.enabled"},
-			wantWarningWith: []string{wholeFile, "data.keep", "mode"},
+			code:          "DataLoss",
+			before:        "data: {enabled: true}",
+			after:         "data: {enabled: false}",
+			wantErrorWith: []string{"password", "metrics.enabled", wholeFile, "data.keep", "mode"},
 		},
 		"claim that no value can keep": {
 			code:          "DataLoss",
@@ -184,10 +177,9 @@ func TestUnknownSourcesOfAnyChart(t *testing.T) {
 			wantErrorWith: []string{wholeFile, "mode"},
 		},
 		"claim that was on by default": {
-			code:            "DataLoss",
-			after:           "cache: {enabled: false}",
-			wantErrorWith:   []string{"password"},
-			wantWarningWith: []string{wholeFile},
+			code:          "DataLoss",
+			after:         "cache: {enabled: false}",
+			wantErrorWith: []string{"password", wholeFile},
 		},
 		"class is changed": {
 			code:            "UpdateRefused",

@@ -107,7 +107,7 @@ func TestEachClusterUsesTheHelmOfItsOwnArgoCD(t *testing.T) {
 
 // If no cluster applies the manifest of Argo CD, only its path tells which cluster it belongs to.
 func TestAnArgoCDThatIsInstalledByHandIsMatchedToAClusterByItsPath(t *testing.T) {
-	const uncertainLoss = `warning: .*web/pg is deleted.*unless the change upgrades the Argo CD of another cluster`
+	const uncertainLoss = `error: .*web/pg is deleted.*unless the change upgrades the Argo CD of another cluster`
 	older := repoServer("3.4.6")
 	newer := repoServer("3.5.1")
 	upgraded := repoServer(Changed("3.4.6", "3.5.1"))
@@ -136,31 +136,34 @@ func TestAnArgoCDThatIsInstalledByHandIsMatchedToAClusterByItsPath(t *testing.T)
 			WantNoMatch:  "stage",
 		},
 		{
-			Name: "only warns of the first upgrade if no path names a cluster",
+			Name: "refuses the first upgrade for each cluster if no path names a cluster",
 			Files: prodAndStage().With(Files{
 				"a/a.yaml": older,
 				"b/a.yaml": upgraded,
 			}),
-			WantFindings: []string{"warning DataLoss", "warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "error DataLoss"},
 			WantMatch:    uncertainLoss,
 		},
 		{
-			Name: "only warns of the second upgrade if no path names a cluster",
+			Name: "refuses the second upgrade for each cluster if no path names a cluster",
 			Files: prodAndStage().With(Files{
 				"a/a.yaml": older,
 				"b/a.yaml": upgraded,
 				"c/a.yaml": newer,
 			}),
-			WantFindings: []string{"warning DataLoss", "warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "error DataLoss"},
 			WantMatch:    uncertainLoss,
 		},
 		{
-			Name: "only warns of the last upgrade if no path names a cluster",
+			Name: "refuses the last upgrade for each cluster if no path names a cluster",
 			Files: prodAndStage().With(Files{
 				"a/a.yaml": upgraded,
 				"b/a.yaml": newer,
 			}),
-			WantFindings: []string{"warning DataLoss", "warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "error DataLoss"},
 			WantMatch:    uncertainLoss,
 		},
 		{

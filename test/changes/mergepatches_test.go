@@ -65,7 +65,7 @@ func TestMergePatchesAreRefusedExactlyWhenKustomizeRefusesThem(t *testing.T) {
 }
 
 // The change points the patch at a missing ConfigMap, and the configuration accepts what cannot be built.
-func TestAnIgnoreOfNotBuiltStillAcceptsAFailingMergePatch(t *testing.T) {
+func TestAnIgnoreOfNotBuiltLeavesTheErrorOfAFailingMergePatch(t *testing.T) {
 	t.Parallel()
 	files := FluxCluster(Files{
 		".portcullis.yaml":        "{version: 1, ignores: [{code: NotBuilt, reason: known}]}",
@@ -78,5 +78,5 @@ func TestAnIgnoreOfNotBuiltStillAcceptsAFailingMergePatch(t *testing.T) {
 		}.YAML(),
 	})
 
-	Case{Files: files, WantExitCode: cli.ExitOK}.Check(t)
+	Case{Files: files, WantExitCode: cli.ExitFaults, WantFindings: []string{"error ManifestInvalid"}}.Check(t)
 }

@@ -115,7 +115,7 @@ func TestRenamingGeneratedApplicationsIsALoss(t *testing.T) {
 		{
 			name:         "possible for each folder that a placeholder matches",
 			files:        setWithFolderPerCluster(),
-			wantFindings: []string{"warning DataLoss", "warning DataLoss"},
+			wantFindings: []string{"error DataLoss", "error DataLoss"},
 		},
 	}
 	for _, tt := range tests {

@@ -15,9 +15,10 @@ func TestTheRootOfArgoCDIsInferred(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
-			Name:         "warns of a loss if a chart that may be the root drops an Application",
+			Name:         "refuses a loss if a chart that may be the root drops an Application",
 			Files:        chartDropsDB,
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantMatch:    `web/pg is deleted.*no longer renders Application argocd/db`,
 		},
 		{

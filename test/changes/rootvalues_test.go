@@ -18,8 +18,8 @@ const (
 	rootChartsAdvice  = "declare them under clusters[].rootCharts in .portcullis.yaml"
 )
 
-// Only an Application that always installs the root chart, with the same result as its defaults, confirms them.
-func TestALossBelowARootChartIsAnErrorOnlyIfItsValuesAreKnown(t *testing.T) {
+// Only an Application that always installs the root chart, settles its values.
+func TestALossBelowARootChartNamesAConditionUnlessItsValuesAreKnown(t *testing.T) {
 	for lossName, loss := range lossesBelowARootChart() {
 		for name, root := range rootsWithKnownValues() {
 			t.Run(lossName+"/"+name, func(t *testing.T) {
@@ -41,7 +41,8 @@ func TestALossBelowARootChartIsAnErrorOnlyIfItsValuesAreKnown(t *testing.T) {
 				Case{
 					Files:        undeclaredRootChart().With(loss).With(root),
 					Flags:        []string{"--allow-unchecked"}, // Another revision or repository is not available.
-					WantFindings: []string{"warning DataLoss"},
+					WantExitCode: cli.ExitFaults,
+					WantFindings: []string{"error DataLoss"},
 					WantOutput:   rootChartsAdvice,
 				}.Check(t, "NotBuilt")
 			})
@@ -74,10 +75,11 @@ func TestTheValuesFileOfARootChartsOwnApplicationHidesNoLoss(t *testing.T) {
 
 			RunCases(t, []Case{
 				{
-					Name:         "warns of a rename in the file",
+					Name:         "refuses a rename in the file",
 					Files:        renamed,
-					WantFindings: []string{"warning NotCompared"},
-					WantOutput:   "clusters[].rootCharts",
+					WantExitCode: cli.ExitFaults,
+					WantFindings: []string{"error DataLoss"},
+					WantNoMatch:  "unless",
 				},
 				{
 					Name:         "refuses the rename once the chart is declared",
@@ -86,9 +88,8 @@ func TestTheValuesFileOfARootChartsOwnApplicationHidesNoLoss(t *testing.T) {
 					WantFindings: []string{"error DataLoss"},
 				},
 				{
-					Name:         "only warns of a rename in the defaults, which the file overrides",
-					Files:        withClaimName(file, Changed("pages", "example"), "pages"),
-					WantFindings: []string{"warning DataLoss"},
+					Name:  "accepts a rename in the defaults, which the file overrides",
+					Files: withClaimName(file, Changed("pages", "example"), "pages"),
 				},
 				{
 					Name:  "accepts an edit of the file that keeps the name",
@@ -99,17 +100,21 @@ func TestTheValuesFileOfARootChartsOwnApplicationHidesNoLoss(t *testing.T) {
 	}
 }
 
-func TestDeclaringARootChartSettlesTheWarningOfALoss(t *testing.T) {
+func TestDeclaringARootChartSettlesTheConditionOfALoss(t *testing.T) {
 	for name, loss := range lossesBelowARootChart() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			files := undeclaredRootChart().With(loss)
-			Case{Files: files, WantFindings: []string{"warning DataLoss"}, WantOutput: rootChartsAdvice}.Check(t)
+			lost := []string{"error DataLoss"}
+			Case{Files: files, WantExitCode: cli.ExitFaults, WantFindings: lost, WantOutput: rootChartsAdvice}.Check(t)
 
 			files[configFile] = declaredRoot
-			Case{Files: files, WantExitCode: cli.ExitFaults, WantFindings: []string{"error DataLoss"}}.Check(t)
+			Case{Files: files, WantExitCode: cli.ExitFaults, WantFindings: lost, WantNoMatch: "unless"}.Check(t)
 
 			// With these values no cluster has the Application.
+			switchedOff := Files{ownApplicationKey: ownApplication("helm: {valuesObject: {wiki: false}}")}
+			Case{Files: undeclaredRootChart().With(loss).With(switchedOff)}.Check(t)
+
 			files[configFile] = strings.Replace(declaredRoot, "argocd", "argocd, values: {wiki: false}", 1)
 			Case{Files: files}.Check(t)
 		})
@@ -141,9 +146,10 @@ func TestARootChartWithKnownValuesPrunesTheApplicationsThatItDrops(t *testing.T)
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name:         "warns of the last child of a chart that has no Application of its own",
+			Name:         "refuses the last child of a chart that has no Application of its own",
 			Files:        withoutPath(withTemplates(own, Removed(wiki)), ownApplicationKey),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: cli.ExitFaults,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   rootChartsAdvice,
 		},
 		{
@@ -152,9 +158,10 @@ func TestARootChartWithKnownValuesPrunesTheApplicationsThatItDrops(t *testing.T)
 				With(Files{"wiki/all.yaml": ConfigMap{Name: "wiki"}.YAML()}),
 		},
 		{
-			Name:         "warns of a dropped child if its own Application is conditional",
+			Name:         "refuses a dropped child if its own Application is conditional",
 			Files:        withTemplates("{{ if .Values.managed }}\n"+own+"{{ end }}", Removed(wiki)),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: cli.ExitFaults,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   rootChartsAdvice,
 		},
 	})
@@ -253,6 +260,7 @@ func rootsWithKnownValues() map[string]Files {
 	return map[string]Files{
 		"its own Application":     {ownApplicationKey: ownApplication("")},
 		"a revision from a value": {ownApplicationKey: ownApplication("targetRevision: '{{ .Values.revision }}'")},
+		"a manual sync":           {ownApplicationKey: Application{Name: "root", Path: "root"}.YAML()},
 		"a parameter without effect": {
 			ownApplicationKey: ownApplication("helm: {parameters: [{name: stage, value: dev}]}"),
 		},
@@ -269,7 +277,6 @@ func rootsWithGuessedValues() map[string]Files {
 	return map[string]Files{
 		"no own Application":        {},
 		"a conditional Application": {ownApplicationKey: "{{ if .Values.managed }}\n" + own + "{{ end }}"},
-		"a manual sync":             {ownApplicationKey: Application{Name: "root", Path: "root"}.YAML()},
 		"another cluster":           {ownApplicationKey: strings.Replace(own, "in-cluster", "edge", 1)},
 		"another revision":          {ownApplicationKey: ownApplication("targetRevision: v1.0.0")},
 		"another repository":        {ownApplicationKey: strings.Replace(own, "fleet.git", "other.git", 1)},
@@ -281,7 +288,6 @@ func rootsWithGuessedValues() map[string]Files {
 		"a value that is passed on": {
 			ownApplicationKey: ownApplication("helm: {valuesObject: {wiki: {{ .Values.wiki }} }}"),
 		},
-		"wiki switched off":   {ownApplicationKey: ownApplication("helm: {valuesObject: {wiki: false}}")},
 		"added by the change": {ownApplicationKey: Added(own)},
 	}
 }

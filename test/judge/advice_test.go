@@ -11,9 +11,6 @@ import (
 	"github.com/portcullis-operator/portcullis/test/judge/seeded"
 )
 
-// failOnLoss is the setting that portcullis init writes.
-const failOnLoss = "\nseverity: {DataLoss: error}\n"
-
 // The suite tries the command's advice on real controllers, so every phrase of the advice needs an entry in
 // clauses.go. This test finds a missing entry without a cluster. The scenarios are in seeded/written.go.
 func TestTheSuiteCanFollowEveryRemedy(t *testing.T) {
@@ -43,7 +40,7 @@ func TestTheSuiteCanFollowEveryRemedy(t *testing.T) {
 func expectCommitsToPass(t *testing.T, binary string, scenario judge.Scenario, plan judge.Plan) {
 	t.Helper()
 
-	settings := failOnLoss + "ignores: [" + strings.Join(plan.Ignores, ", ") + "]\n"
+	settings := "\nignores: [" + strings.Join(plan.Ignores, ", ") + "]\n"
 	for _, revision := range []flux.Files{plan.First, plan.Final} {
 		if revision == nil {
 			continue // The plan has no commit before the change.

@@ -18,15 +18,11 @@ import (
 func (o *observation) predict(t *testing.T) {
 	t.Helper()
 
-	o.report = o.runValidate(t, "")
-	o.strictExitCode = o.report.ExitCode
+	o.report = o.runValidate(t)
 	if o.report.ExitCode != 0 {
 		return
 	}
 
-	if len(o.verdict().Losses) > 0 {
-		o.strictExitCode = o.runValidate(t, failOnLoss).ExitCode
-	}
 	if slices.ContainsFunc(o.report.Findings, func(f judge.Finding) bool { return f.Severity == "error" }) {
 		t.Errorf("an error with exit code 0: %s", o.describe(o.report.Findings))
 	}
@@ -57,14 +53,14 @@ func (o *observation) expectFindingsToMatch(t *testing.T) {
 		// These fail the test.
 		{row: falseErrors, when: len(verdict.FalseErrors) > 0, report: t.Errorf, show: verdict.FalseErrors},
 		{row: silentLosses, when: len(verdict.SilentLosses) > 0, report: t.Errorf, show: allFindings},
-		{row: passedLossesStrict, when: lost && o.strictExitCode == 0, report: t.Errorf, show: allFindings},
+		{row: passedLosses, when: lost && passed, report: t.Errorf, show: allFindings},
 
 		// These are logged.
 		{row: undecided, when: len(verdict.TimeOuts) > 0, report: t.Logf, show: allFindings},
 		{row: hiddenErrors, when: len(verdict.Hidden) > 0, report: t.Logf, show: verdict.Hidden},
 		{row: races, when: len(verdict.Races) > 0, report: t.Logf, show: verdict.Races},
+		{row: conditionalLosses, when: len(verdict.Conditional) > 0, report: t.Logf, show: verdict.Conditional},
 		{row: deferredErrors, when: len(verdict.Deferred) > 0, report: t.Logf, show: verdict.Deferred},
-		{row: passedLosses, when: lost && passed, report: t.Logf, show: allFindings},
 		{row: missedFailures, when: verdict.Failed && !verdict.Reported, report: t.Logf, show: allFindings},
 		{row: harmlessUnchecked, when: harmless && o.report.ExitCode == 2, report: t.Logf, show: allFindings},
 
@@ -114,10 +110,10 @@ func (o *observation) expectBuildToMatch(t *testing.T, revision string, files fl
 }
 
 // runValidate runs "portcullis validate --base", with further lines of .portcullis.yaml.
-func (o *observation) runValidate(t *testing.T, settings string) judge.Report {
+func (o *observation) runValidate(t *testing.T) judge.Report {
 	t.Helper()
 
-	command, err := judge.NewCommand(o.binary, o.scenario, filepath.Join(t.TempDir(), "case"), settings)
+	command, err := judge.NewCommand(o.binary, o.scenario, filepath.Join(t.TempDir(), "case"), "")
 	if err != nil {
 		t.Errorf("%s: writing the scenario: %v", o.folder, err)
 		return judge.Report{}

@@ -32,9 +32,8 @@ type observation struct {
 	bench    *judge.Bench // The cluster, or nil if only stored outcomes are compared.
 	counts   *tally
 
-	outcome        *judge.Outcome // What the controller did.
-	report         judge.Report   // What the command predicted.
-	strictExitCode int            // For a loss, the command's exit code if DataLoss is configured as an error.
+	outcome *judge.Outcome // What the controller did.
+	report  judge.Report   // What the command predicted.
 }
 
 // loadOrObserve sets the outcome. It runs the scenario on the cluster only if no usable outcome is stored.

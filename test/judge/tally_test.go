@@ -13,24 +13,24 @@ import (
 // The rows of the summary that TestFlux and TestArgoCD print. A new row also needs a place in rowOrder.
 const (
 	// These rows count scenarios.
-	noOutcome          = "Without an outcome"
-	otherSources       = "Not run, since a source is not served"
-	changes            = "Changes"
-	undecided          = "Undecided after a time-out"
-	falseErrors        = "False errors"
-	hiddenErrors       = "Errors hidden by another failure"
-	races              = "Races that did no harm"
-	deferredErrors     = "Errors that only a new cluster bears out"
-	nextSyncErrors     = "Errors that only the next sync bears out"
-	losses             = "Losses"
-	silentLosses       = "Losses that no finding names"
-	passedLosses       = "Losses with exit code 0"
-	passedLossesStrict = "Losses with exit code 0 although DataLoss is an error"
-	failures           = "Failures"
-	missedFailures     = "Failures that no finding names"
-	passedFailures     = "Failures with exit code 0"
-	harmlessChanges    = "Harmless changes"
-	harmlessUnchecked  = "Harmless changes with exit code 2"
+	noOutcome         = "Without an outcome"
+	otherSources      = "Not run, since a source is not served"
+	changes           = "Changes"
+	undecided         = "Undecided after a time-out"
+	falseErrors       = "False errors"
+	hiddenErrors      = "Errors hidden by another failure"
+	races             = "Races that did no harm"
+	conditionalLosses = "Losses whose stated condition held"
+	deferredErrors    = "Errors that only a new cluster bears out"
+	nextSyncErrors    = "Errors that only the next sync bears out"
+	losses            = "Losses"
+	silentLosses      = "Losses that no finding names"
+	passedLosses      = "Losses with exit code 0"
+	failures          = "Failures"
+	missedFailures    = "Failures that no finding names"
+	passedFailures    = "Failures with exit code 0"
+	harmlessChanges   = "Harmless changes"
+	harmlessUnchecked = "Harmless changes with exit code 2"
 
 	// These rows count the ways to follow the advice on a scenario. Only unknownRemedies counts scenarios.
 	followedRemedies   = "Remedies followed"
@@ -48,8 +48,8 @@ const (
 // rowOrder is the order of the summary.
 var rowOrder = []string{
 	noOutcome, otherSources, changes, undecided,
-	falseErrors, hiddenErrors, races, deferredErrors, nextSyncErrors,
-	losses, silentLosses, passedLosses, passedLossesStrict,
+	falseErrors, hiddenErrors, races, conditionalLosses, deferredErrors, nextSyncErrors,
+	losses, silentLosses, passedLosses,
 	failures, missedFailures, passedFailures,
 	harmlessChanges, harmlessUnchecked,
 	followedRemedies, workingRemedies, undecidedRemedies, incompleteRemedies, unknownRemedies, unrunRemedies,

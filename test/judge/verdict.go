@@ -20,6 +20,8 @@ type Verdict struct {
 	// Races are the errors that say that they depend on an order, which the suite cannot force for every pair of
 	// controllers.
 	Races []Finding
+	// Conditional are the losses that name a condition under which they do not happen, such as no manual prune.
+	Conditional []Finding
 	// Deferred are the errors in a chart that keeps its version, on which only a new cluster fails.
 	Deferred []Finding
 	// AtNextSync are the errors about an object that every sync deletes, if only a later sync deleted it.
@@ -79,6 +81,8 @@ func (v *Verdict) addUnconfirmedError(s Scenario, f Finding, o *Outcome) {
 		v.Hidden = append(v.Hidden, f) // Whatever failed there is gone.
 	case isLoss && strings.Contains(f.Message, "; nothing ensures that "):
 		v.Races = append(v.Races, f)
+	case f.isConditionalLoss():
+		v.Conditional = append(v.Conditional, f)
 	case o.Installed != nil && f.explainsAny(s, &Outcome{New: *o.Installed}):
 		v.Deferred = append(v.Deferred, f)
 	case syncedAgain && f.confirmed(o.NextSync):
@@ -88,6 +92,14 @@ func (v *Verdict) addUnconfirmedError(s Scenario, f Finding, o *Outcome) {
 	default:
 		v.FalseErrors = append(v.FalseErrors, f)
 	}
+}
+
+// isConditionalLoss says whether a loss depends on something that the scenario does not do, or on a later commit.
+func (f Finding) isConditionalLoss() bool {
+	fault := finding.Fault{Code: finding.Code(f.Code)}
+	waitsForVersion := strings.Contains(f.Message, "once the chart is deployed")
+
+	return fault.IsLoss() && (waitsForVersion || strings.Contains(f.Message, ", unless "))
 }
 
 // AboutEverySync says whether a finding predicts the loss in the next sync, and leaves open which commit starts it.

@@ -356,8 +356,8 @@ func outcomeOfDeletion(t *testing.T, groupKind, fields string) dataOutcome {
 	}
 	resource := &unstructured.Unstructured{Object: content}
 
-	switch {
-	case hazard.DataSurvivalCondition(resource) != "":
+	switch condition, _ := hazard.DataSurvivalCondition(resource); {
+	case condition != "":
 		return atRisk
 	case hazard.DescribeData(resource) != "":
 		return lost

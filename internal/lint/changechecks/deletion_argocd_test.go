@@ -31,9 +31,10 @@ func TestAChangeThatMakesArgoCDDeleteAClaimIsDataLoss(t *testing.T) {
 			WantOutput:   "argocd.argoproj.io/sync-options: Prune=false,Delete=false",
 		},
 		{
-			Name:         "warns of a removed claim under manual sync",
+			Name:         "refuses a removed claim under manual sync",
 			Files:        ArgoRelease{Template: Removed(dataClaim)}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name: "accepts a removed claim with Prune=false",

@@ -88,9 +88,10 @@ func TestAChangeThatMakesFluxPruneDataIsDataLoss(t *testing.T) {
 			WantOutput:   "nothing ensures that Kustomization flux-system/flux-system takes it over",
 		},
 		{
-			Name:         "warns of a removed claim with no known owner",
+			Name:         "refuses a removed claim with no known owner",
 			Files:        Files{"a.yaml": Namespace("shop") + Removed(dataClaim)},
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 	})
 }

@@ -88,19 +88,21 @@ func TestAChangeThatMakesHelmDeleteAClaimIsDataLoss(t *testing.T) {
 			}.Files(),
 		},
 		{
-			Name: "warns of a removed claim if some values are unknown",
+			Name: "refuses a removed claim if some values are unknown",
 			Files: FluxRelease{
 				Template: Removed(dataClaim),
 				Spec:     "valuesFrom: [{kind: Secret, name: more}]",
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless the values of Secret more prevent it",
 		},
 		{
 			// A volume that was made by hand may outlive its claim.
-			Name:         "warns of a removed claim that names its volume",
+			Name:         "refuses a removed claim that names its volume",
 			Files:        FluxRelease{Template: Removed(Claim{Name: "data", Spec: "volumeName: nfs"}.YAML())}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name:  "accepts a claim that spells out its default namespace",

@@ -91,13 +91,14 @@ func TestDeletingACustomResourceThatOwnsDataIsDataLoss(t *testing.T) {
 			}),
 		},
 		{
-			Name: "warns of a removed managed bucket",
+			Name: "refuses a removed managed bucket",
 			Files: remove(resource{
 				apiVersion: "s3.aws.upbound.io/v1beta1",
 				kind:       "Bucket",
 				body:       "spec: {forProvider: {region: a}}",
 			}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name: "accepts a removed bucket that is orphaned",

@@ -33,11 +33,12 @@ func TestAClaimThatIsNoLongerRenderedIsDataLoss(t *testing.T) {
 			WantMatch:    "only at install, and this change upgrades.*kubectl annotate",
 		},
 		{
-			Name: "warns of a claim removed from a chart that Kustomize inflates",
+			Name: "refuses a claim removed from a chart that Kustomize inflates",
 			Files: WebChart(EmptyConfigMap("a") + Removed(dataClaim)).With(Files{
 				"kustomization.yaml": "helmCharts: [{name: web, releaseName: web}]",
 			}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "does not prune; to keep it, first deploy a setting that turns pruning off",
 		},
 		{

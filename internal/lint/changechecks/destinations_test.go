@@ -120,12 +120,13 @@ func TestAnOwnerThatMovesToAnotherClusterLeavesItsDataBehind(t *testing.T) {
 			WantOutput:   "web/data is deleted with the data on its volume: it is removed",
 		},
 		{
-			Name: "warns only once of a StatefulSet that mounts its claim",
+			Name: "refuses only once a StatefulSet that mounts its claim",
 			Files: applicationWith(toEdge, withMounts(
 				Database{Name: "db", Namespace: "web", Image: "pg"}.YAML(),
 				"{name: data, mountPath: /data}",
 			)),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 	})
 }

@@ -33,13 +33,14 @@ func TestAChartInGitIsDeployedOnlyWithANewVersion(t *testing.T) {
 			}.Files(),
 		},
 		{
-			Name: "warns of a loss that waits for the next version",
+			Name: "refuses a loss that waits for the next version",
 			Files: gitChartRelease{
 				Template: EmptyConfigMap("web") + Removed(dataClaim),
 				Values:   "{}",
 				Version:  "1.0.0",
 			}.Files(),
-			WantFindings: []string{"warning DataLoss", "warning ChartNotDeployed"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "warning ChartNotDeployed"},
 			WantOutput:   "once the chart is deployed",
 		},
 		{

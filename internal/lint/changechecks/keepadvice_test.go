@@ -81,7 +81,7 @@ func TestAdviceOnALossKeepsEverythingThatTheDataNeeds(t *testing.T) {
 				"web/all.yaml": deploymentThatUnmounts + Removed(dataClaim),
 			},
 			WantExitCode: 1,
-			WantFindings: []string{"error DataLoss", "warning DataLoss"},
+			WantFindings: []string{"error DataLoss", "error DataLoss"},
 			WantMatch:    "keep it mounted: .* Deployment web/web starts without it",
 		},
 		{

@@ -83,13 +83,14 @@ func TestStoppingDeletionsInTheCommitThatRemovesAClaimIsTooLate(t *testing.T) {
 			WantOutput:   "commit the change to spec.suspend first",
 		},
 		{
-			Name: "warns if the HelmRelease was already suspended",
+			Name: "refuses the change if the HelmRelease was already suspended",
 			Files: FluxRelease{
 				Template:      EmptyConfigMap("web") + Removed(dataClaim),
 				Spec:          "suspend: true",
 				WithNamespace: true,
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless HelmRelease web/web stays suspended",
 		},
 	})

@@ -77,7 +77,7 @@ func TestAHandoverBetweenApplicationsIsDataLoss(t *testing.T) {
 			WantOutput:   "does not have its new spec yet",
 		},
 		{
-			Name: "warns of a claim that moves to a new root",
+			Name: "refuses a claim that moves to a new root",
 			Files: Files{
 				"root.yaml": Application{
 					Name: Changed("a", "b"),
@@ -87,7 +87,8 @@ func TestAHandoverBetweenApplicationsIsDataLoss(t *testing.T) {
 				"a/all.yaml": EmptyConfigMap("a") + Removed(dataClaim),
 				"b/all.yaml": Added(dataClaim),
 			},
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "argocd/a applies this commit before it is removed",
 		},
 		{

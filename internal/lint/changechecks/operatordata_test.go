@@ -7,7 +7,7 @@ import (
 )
 
 // The MariaDB operator keeps the claims of a deleted resource, but a successor does not find them.
-func TestACustomResourceThatLeavesItsVolumesBehindGetsAWarning(t *testing.T) {
+func TestACustomResourceThatLeavesItsVolumesBehindIsDataLoss(t *testing.T) {
 	const storage = "storage: {size: 1Gi}"
 
 	type server struct{ name, spec string }
@@ -23,18 +23,20 @@ func TestACustomResourceThatLeavesItsVolumesBehindGetsAWarning(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
-			Name: "warns of a rename",
+			Name: "refuses a rename",
 			Files: FluxApps{
 				Spec:      "prune: true",
 				Manifests: mariaDB(server{name: Changed("a", "b"), spec: storage}),
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "MariaDB web/b replaces MariaDB web/a and starts on empty volumes",
 		},
 		{
-			Name:         "warns of a rename in a chart",
+			Name:         "refuses a rename in a chart",
 			Files:        FluxRelease{Template: mariaDB(server{name: Changed("a", "b"), spec: storage})}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name:  "accepts a rename without storage",
@@ -60,12 +62,13 @@ func TestACustomResourceThatLeavesItsVolumesBehindGetsAWarning(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name: "warns of removed storage",
+			Name: "refuses removed storage",
 			Files: FluxApps{
 				Spec:      "prune: true",
 				Manifests: mariaDB(server{name: "a", spec: Removed(storage)}),
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "no longer asks for storage",
 		},
 		{

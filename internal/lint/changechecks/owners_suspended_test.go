@@ -7,7 +7,7 @@ import (
 )
 
 // A suspended Kustomization holds back the specs of its children, but not the files that they read.
-func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
+func TestALossThatASuspendedAncestorHoldsBackIsAnError(t *testing.T) {
 	toFolderWithoutClaim := Changed("./old", "./new")
 
 	type chain struct{ appsSpec, parentSpec, childPath string }
@@ -28,9 +28,10 @@ func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
-			Name:         "warns of a new path below a suspended parent",
+			Name:         "refuses a new path below a suspended parent",
 			Files:        nested(chain{parentSpec: "suspend: true", childPath: toFolderWithoutClaim}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless Kustomization flux-system/parent stays suspended",
 		},
 		{
@@ -47,13 +48,14 @@ func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name: "warns if a suspended grandparent holds back the parent's resumption",
+			Name: "refuses the change if a suspended grandparent holds back the parent's resumption",
 			Files: nested(chain{
 				appsSpec:   "suspend: true",
 				parentSpec: Removed("suspend: true"),
 				childPath:  toFolderWithoutClaim,
 			}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless Kustomization flux-system/apps stays suspended",
 		},
 		{
@@ -80,7 +82,7 @@ func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name: "warns of a new release name below a suspended Kustomization",
+			Name: "refuses a new release name below a suspended Kustomization",
 			Files: FluxRelease{Template: dataClaim, Spec: Added("releaseName: shop")}.Files().With(Files{
 				"clusters/prod/apps.yaml": Kustomization{
 					Name: "apps",
@@ -88,7 +90,8 @@ func TestALossThatASuspendedAncestorHoldsBackIsOnlyAWarning(t *testing.T) {
 					Spec: "prune: true, suspend: true",
 				}.YAML(),
 			}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless Kustomization flux-system/apps stays suspended",
 		},
 	})

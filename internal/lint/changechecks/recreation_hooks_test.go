@@ -44,12 +44,13 @@ func TestAHookClaimIsLostOnlyIfHelmRunsTheHookAgain(t *testing.T) {
 			Files: FluxRelease{Template: hookClaim, Spec: "suspend: true\n  " + changedValues}.Files(),
 		},
 		{
-			Name: "warns of an upgrade hook that may never have run",
+			Name: "refuses an upgrade hook that may never have run",
 			Files: FluxRelease{
 				Template: annotatedClaim("helm.sh/hook: 'pre-upgrade'"),
 				Spec:     changedValues,
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless this is the first upgrade of the release",
 		},
 		{

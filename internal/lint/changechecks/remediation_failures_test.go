@@ -45,12 +45,13 @@ func TestOnlyAFailureWhileApplyingAnUpgradeUninstallsTheRelease(t *testing.T) {
 			WantFindings: []string{"warning ObjectInvalid"},
 		},
 		{
-			Name: "warns of the loss if the update may be refused",
+			Name: "refuses the loss if the update may be refused",
 			Files: FluxRelease{
 				Template: dataClaim + JobWithChangedImage{Name: "j", Spec: "ttlSecondsAfterFinished: 60"}.YAML(),
 				Spec:     uninstallsOnFailure,
 			}.Files(),
-			WantFindings: []string{"warning DataLoss", "warning UpdateRefused"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "warning UpdateRefused"},
 			WantOutput:   "unless the upgrade succeeds",
 		},
 		{
@@ -88,13 +89,14 @@ func TestOnlyAFailureWhileApplyingAnUpgradeUninstallsTheRelease(t *testing.T) {
 			WantFindings: []string{"error DataLoss", "error ObjectInvalid"},
 		},
 		{
-			Name: "warns of the loss for a field that only server-side apply refuses",
+			Name: "refuses the loss for a field that only server-side apply refuses",
 			Files: FluxRelease{
 				Template: dataClaim +
 					Object{Kind: "ConfigMap", Name: "a", Namespace: "web", Body: Added("extra: 1")}.YAML(),
 				Spec: uninstallsOnFailure,
 			}.Files().With(Files{".portcullis.yaml": `{version: 1, fluxVersion: "2.9"}`}),
-			WantFindings: []string{"warning DataLoss", "warning ObjectInvalid"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "warning ObjectInvalid"},
 			WantMatch:    "(?s)unless the upgrade succeeds.*before 2.8",
 		},
 		{

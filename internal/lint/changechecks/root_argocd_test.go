@@ -32,12 +32,13 @@ func TestARootApplicationThatLeavesItsOwnFilesPrunesItself(t *testing.T) {
 			},
 		},
 		{
-			Name: "warns of a removed root that is synced by hand",
+			Name: "refuses a removed root that is synced by hand",
 			Files: Files{
 				"apps/root.yaml": Removed(Application{Name: "root", Metadata: ResourcesFinalizer, Path: "apps"}.YAML()),
 				"apps/all.yaml":  dataClaim,
 			},
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless it is left out of every manual prune",
 		},
 	})
@@ -77,14 +78,15 @@ func TestACopyOfARemovedRootHelpsOnlyIfAnotherApplicationAppliesIt(t *testing.T)
 			WantOutput:   "is no longer in its own source, so it prunes itself",
 		},
 		{
-			Name: "warns if another root may take it over",
+			Name: "refuses the change if another root may take it over",
 			Files: Files{
 				"top.yaml":       Application{Name: "top", Path: "top", Spec: AutomatedPrune}.YAML(),
 				"top/all.yaml":   EmptyConfigMap("top") + Added(root),
 				"apps/root.yaml": Removed(root),
 				"apps/all.yaml":  dataClaim,
 			},
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "Application argocd/top takes it over",
 		},
 	})

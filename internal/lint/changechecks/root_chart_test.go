@@ -60,13 +60,14 @@ func TestARootChartThatStopsRenderingItsOwnApplicationPrunesItself(t *testing.T)
 			}.YAML()),
 		},
 		{
-			Name: "warns of a dropped root that is synced by hand",
+			Name: "refuses a dropped root that is synced by hand",
 			Files: dropBootstrappedRoot(Application{
 				Name:     "root",
 				Metadata: ResourcesFinalizer,
 				Path:     "root",
 			}.YAML()),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless it is left out of every manual prune",
 		},
 		{

@@ -121,12 +121,13 @@ func TestAFluxRootThatLeavesItsOwnFilesPrunesTheCluster(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name: "warns if a FluxInstance may take the root over",
+			Name: "refuses the change if a FluxInstance may take the root over",
 			Files: unlistRootBesideFluxInstance(
 				"sync: {kind: GitRepository, url: https://git.example.com/fleet.git, ref: refs/heads/main, " +
 					"path: clusters/prod}",
 			),
-			WantFindings: []string{"warning DataLoss", "warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "error DataLoss"},
 			WantOutput:   "FluxInstance flux-system/flux takes it over",
 		},
 		{

@@ -29,9 +29,10 @@ func TestAnOldSpecThatFailsOnTheNewFilesPrunesNothing(t *testing.T) {
 			Files: moveNamespaceToSpec(Claim{Name: "data"}.YAML()),
 		},
 		{
-			Name:         "warns if the old spec puts the claim in a namespace that may not exist",
+			Name:         "refuses the change if the old spec puts the claim in a namespace that may not exist",
 			Files:        moveNamespaceToSpec(Claim{Name: "data", Namespace: "other"}.YAML()),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   `"other" does not exist`,
 		},
 	})

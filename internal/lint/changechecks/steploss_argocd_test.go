@@ -62,9 +62,10 @@ func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
 			WantOutput:   "argocd/db is removed from the repository",
 		},
 		{
-			Name:         "warns of a generated Application that becomes empty",
+			Name:         "refuses a generated Application that becomes empty",
 			Files:        webAndDBGeneratedBy(set{webManifests: Removed(dataClaim)}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "automated sync needs allowEmpty to remove the last object",
 		},
 		{
@@ -97,12 +98,13 @@ func TestAnApplicationMaySyncTheNewFilesWithItsOldSpec(t *testing.T) {
 		},
 		{
 			// The files do not tell when somebody applies the new spec.
-			Name: "warns if pruning is turned off in an Application that is applied by hand",
+			Name: "refuses the change if pruning is turned off in an Application that is applied by hand",
 			Files: Files{
 				"app.yaml":     webStopsPruning,
 				"web/all.yaml": EmptyConfigMap("web") + Removed(dataClaim),
 			},
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			// Without allowEmpty, an automated sync of the old path does not prune the last object.

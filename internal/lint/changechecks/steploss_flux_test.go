@@ -41,7 +41,7 @@ func TestAKustomizationMayBuildTheNewFilesWithItsOldSettings(t *testing.T) {
 			WantOutput:   "changes spec.releaseName of HelmRelease web/web, which uninstalls the release",
 		},
 		{
-			Name: "warns of a loss that a suspended Kustomization holds back",
+			Name: "refuses a loss that a suspended Kustomization holds back",
 			Files: FluxRelease{
 				Template: EmptyConfigMap("web") + renderedIf(".Values.data", dataClaim),
 				Spec:     "values: {data: " + Changed("true", "false") + "}",
@@ -52,7 +52,8 @@ func TestAKustomizationMayBuildTheNewFilesWithItsOldSettings(t *testing.T) {
 					Spec: "prune: true, suspend: true",
 				}.YAML(),
 			}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless Kustomization flux-system/apps stays suspended",
 		},
 		{

@@ -90,23 +90,25 @@ func TestAValueThatMovesBetweenOwnersMustNeverBeMissing(t *testing.T) {
 			}),
 		},
 		{
-			Name: "warns of a move out of a ConfigMap that is not watched",
+			Name: "refuses a move out of a ConfigMap that is not watched",
 			Files: releaseWithValuesFrom(cluster{
 				manifestsA:  valuesIn(configMap{name: "one", values: Removed("data: true")}),
 				manifestsB:  twoGainsValue,
 				releaseSpec: readsBoth,
 			}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless ConfigMap web/two is updated before the release is next reconciled",
 		},
 		{
-			Name: "warns of a move to a new optional ConfigMap",
+			Name: "refuses a move to a new optional ConfigMap",
 			Files: releaseWithValuesFrom(cluster{
 				manifestsA:  oneLosesValue,
 				manifestsB:  Added(valuesIn(configMap{name: "two", values: "data: true"})),
 				releaseSpec: readsTwoOptionally,
 			}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless the values of ConfigMap two prevent it",
 		},
 		{

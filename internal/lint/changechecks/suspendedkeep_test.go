@@ -31,13 +31,14 @@ func TestASuspendedOwnerMayNotHaveAppliedAKeepAnnotation(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
-			Name:         "warns of a removed claim protected by an annotation",
+			Name:         "refuses a removed claim protected by an annotation",
 			Files:        FluxApps{Spec: "prune: true, " + resumed, Manifests: Removed(protectedClaim)}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   adviceToResumeApps,
 		},
 		{
-			Name: "warns of a removed claim protected by a label",
+			Name: "refuses a removed claim protected by a label",
 			Files: FluxApps{
 				Spec: "prune: true, " + resumed,
 				Manifests: Removed(Claim{
@@ -46,44 +47,50 @@ func TestASuspendedOwnerMayNotHaveAppliedAKeepAnnotation(t *testing.T) {
 					Metadata:  "labels: {" + fluxPruneDisabled + "}",
 				}.YAML()),
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   adviceToResumeApps,
 		},
 		{
-			Name: "warns of a removed claim protected by commonMetadata",
+			Name: "refuses a removed claim protected by commonMetadata",
 			Files: FluxApps{
 				Spec:      "prune: true, " + resumed + ", " + commonMetadata("annotations", fluxPruneDisabled),
 				Manifests: Removed(dataClaim),
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   adviceToResumeApps,
 		},
 		{
-			Name:         "warns if the Kustomization stays suspended",
+			Name:         "refuses the change if the Kustomization stays suspended",
 			Files:        FluxApps{Spec: "prune: true, suspend: true", Manifests: Removed(protectedClaim)}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   adviceToResumeApps,
 		},
 		{
-			Name: "warns of a kept claim removed from a resumed HelmRelease",
+			Name: "refuses a kept claim removed from a resumed HelmRelease",
 			Files: FluxRelease{
 				Template:      EmptyConfigMap("web") + Removed(annotatedClaim(helmKeepPolicy)),
 				Spec:          resumed,
 				WithNamespace: true,
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   adviceToResumeRelease,
 		},
 		{
-			Name:         "warns of a removed release with a kept claim",
+			Name:         "refuses a removed release with a kept claim",
 			Files:        resumeAndRemove(release, annotatedClaim(helmKeepPolicy)),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   adviceToResumeApps,
 		},
 		{
-			Name:         "warns of a removed release that is itself protected",
+			Name:         "refuses a removed release that is itself protected",
 			Files:        resumeAndRemove(protectedRelease, dataClaim),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   adviceToResumeApps,
 		},
 		{

@@ -22,11 +22,12 @@ func TestForceWithReplaceDeletesAClaimInEverySync(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name: "warns of an edit under manual sync",
+			Name: "refuses an edit under manual sync",
 			Files: ArgoRelease{
 				Template: Claim{Name: "data", Annotations: forceAndReplace}.YAML() + editThatStartsSync,
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name: "refuses Force on the claim with Replace on the Application",

@@ -51,9 +51,10 @@ func TestATakeoverLosesAClaimOnlyIfItsUpgradeDeletesIt(t *testing.T) {
 			Files: takeOver(change{nextSpec: "suspend: true"}),
 		},
 		{
-			Name:         "warns if the new values are unknown",
+			Name:         "refuses the change if the new values are unknown",
 			Files:        takeOver(change{nextSpec: "valuesFrom: [{kind: Secret, name: more}]"}),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless the values of Secret more prevent it",
 		},
 		{

@@ -24,7 +24,7 @@ func TestAnInvalidReleaseUnderForceRisksAClaimThatItAlsoResizes(t *testing.T) {
 			}.YAML(),
 		}),
 		WantExitCode: 1,
-		WantFindings: []string{"error FieldInvalid", "warning DataLoss"},
+		WantFindings: []string{"error DataLoss", "error FieldInvalid"},
 	}.Check(t)
 }
 
@@ -46,10 +46,10 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
-			Name:         "warns of the loss for an invalid field of a HelmRelease",
+			Name:         "reports the loss for an invalid field of a HelmRelease",
 			Files:        releaseWithClaim(settings{force: "true", releaseSpec: invalidField}),
 			WantExitCode: 1,
-			WantFindings: []string{"error FieldInvalid", "warning DataLoss"},
+			WantFindings: []string{"error DataLoss", "error FieldInvalid"},
 			WantOutput:   "deletes it, and so PersistentVolumeClaim web/data",
 		},
 		{
@@ -59,25 +59,25 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 			WantFindings: []string{"error FieldInvalid"},
 		},
 		{
-			Name: "warns of the loss for a violated rule of a HelmRelease",
+			Name: "reports the loss for a violated rule of a HelmRelease",
 			Files: releaseWithClaim(settings{
 				force:       "true",
 				releaseSpec: Added("upgrade: {strategy: {name: RemediateOnFailure, retryInterval: 1m}}"),
 			}),
 			WantExitCode: 1,
-			WantFindings: []string{"error RuleViolated", "warning DataLoss"},
+			WantFindings: []string{"error DataLoss", "error RuleViolated"},
 		},
 		{
-			Name: "warns of the loss for an invalid label of a claim",
+			Name: "reports the loss for an invalid label of a claim",
 			Files: FluxApps{
 				Spec:      "prune: true, force: true",
 				Manifests: Claim{Name: "data", Namespace: "web", Metadata: Added("labels: {a: 'b c'}")}.YAML(),
 			}.Files(),
 			WantExitCode: 1,
-			WantFindings: []string{"error FieldInvalid", "warning DataLoss"},
+			WantFindings: []string{"error DataLoss", "error FieldInvalid"},
 		},
 		{
-			Name: "warns of the loss for an invalid label under Argo CD",
+			Name: "reports the loss for an invalid label under Argo CD",
 			Files: ArgoRelease{
 				Template: Claim{
 					Name:        "data",
@@ -88,7 +88,7 @@ func TestForceDeletesAnObjectWhoseUpdateIsInvalid(t *testing.T) {
 				Spec: AutomatedPrune,
 			}.Files(),
 			WantExitCode: 1,
-			WantFindings: []string{"error ObjectInvalid", "warning DataLoss"},
+			WantFindings: []string{"error DataLoss", "error ObjectInvalid"},
 		},
 		{
 			Name: "reports a certain loss if an immutable field changes too",

@@ -30,12 +30,13 @@ func TestAnUpgradeDeletesAClaimThatItNoLongerRenders(t *testing.T) {
 		},
 		{
 			// In an upgrade the lookup finds the claim, so the chart leaves it out.
-			Name: "warns of a claim that is rendered unless it exists",
+			Name: "refuses a claim that is rendered unless it exists",
 			Files: FluxRelease{
 				Template: renderedIf(`not (lookup "v1" "PersistentVolumeClaim" "web" "data")`, claim),
 				Spec:     changedValues,
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name: "accepts an edit that starts no upgrade",
@@ -56,9 +57,10 @@ func TestAnUpgradeDeletesAClaimThatItNoLongerRenders(t *testing.T) {
 			Files: FluxRelease{Template: renderedIf(".Release.IsUpgrade", claim), Spec: changedValues}.Files(),
 		},
 		{
-			Name:         "warns of a removed claim that only upgrades rendered",
+			Name:         "refuses a removed claim that only upgrades rendered",
 			Files:        FluxRelease{Template: renderedIf(".Release.IsUpgrade", Removed(claim))}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "unless this is the first upgrade of the release",
 		},
 		{

@@ -8,25 +8,27 @@ import (
 
 // A database reads the files of only some of its other versions. Each case changes the image of a Deployment that
 // mounts a claim at the given path.
-func TestADatabaseImageThatCannotReadItsFilesGetsAWarning(t *testing.T) {
+func TestADatabaseImageThatCannotReadItsFilesIsAnError(t *testing.T) {
 	database := func(image, mountPath string) Files {
 		return serverWithVolumes{Image: image, Mounts: "{name: data, mountPath: " + mountPath + "}"}.Files()
 	}
 
 	RunCases(t, []Case{
 		{
-			Name:         "warns of a new major version of PostgreSQL",
+			Name:         "refuses a new major version of PostgreSQL",
 			Files:        database(Changed("postgres:16.4-alpine", "postgres:17.2-alpine"), "/var/lib/postgresql/data"),
-			WantFindings: []string{"warning DataFormatChanged"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataFormatChanged"},
 			WantMatch:    "db.yaml:13:.*pg_upgrade",
 		},
 		{
-			Name: "warns of a new PostgreSQL major in the tag of an extension",
+			Name: "refuses a new PostgreSQL major in the tag of an extension",
 			Files: database(
 				Changed("pgvector/pgvector:0.8.0-pg16", "pgvector/pgvector:0.8.0-pg17"),
 				"/var/lib/postgresql/data",
 			),
-			WantFindings: []string{"warning DataFormatChanged"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataFormatChanged"},
 		},
 		{
 			Name: "accepts a new major version of only the extension",
@@ -36,9 +38,10 @@ func TestADatabaseImageThatCannotReadItsFilesGetsAWarning(t *testing.T) {
 			),
 		},
 		{
-			Name:         "warns of a new PostgreSQL major with its claim at /data",
+			Name:         "refuses a new PostgreSQL major with its claim at /data",
 			Files:        database(Changed("postgres:16", "postgres:17"), "/data"),
-			WantFindings: []string{"warning DataFormatChanged"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataFormatChanged"},
 		},
 		{
 			Name:  "accepts a PostgreSQL image that only mounts backups",
@@ -57,9 +60,10 @@ func TestADatabaseImageThatCannotReadItsFilesGetsAWarning(t *testing.T) {
 			Files: database(Changed("mysql:8.0", "mysql:8.4"), "/var/lib/mysql"),
 		},
 		{
-			Name:         "warns of a skipped series of MySQL",
+			Name:         "refuses a skipped series of MySQL",
 			Files:        database(Changed("mysql:8.0.40", "mysql:9.1.0"), "/var/lib/mysql"),
-			WantFindings: []string{"warning DataFormatChanged"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataFormatChanged"},
 			WantOutput:   "upgrade to 8.4 first",
 		},
 		{
@@ -67,9 +71,10 @@ func TestADatabaseImageThatCannotReadItsFilesGetsAWarning(t *testing.T) {
 			Files: database(Changed("mariadb:10.6", "mariadb:11.4"), "/var/lib/mysql"),
 		},
 		{
-			Name:         "warns of a downgrade of MariaDB",
+			Name:         "refuses a downgrade of MariaDB",
 			Files:        database(Changed("mariadb:11.4", "mariadb:10.6"), "/var/lib/mysql"),
-			WantFindings: []string{"warning DataFormatChanged"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataFormatChanged"},
 			WantOutput:   "the files cannot be downgraded",
 		},
 		{
@@ -77,9 +82,10 @@ func TestADatabaseImageThatCannotReadItsFilesGetsAWarning(t *testing.T) {
 			Files: database(Changed("mongo:7", "mongo:8"), "/data/db"),
 		},
 		{
-			Name:         "warns of a skipped major version of MongoDB",
+			Name:         "refuses a skipped major version of MongoDB",
 			Files:        database(Changed("mongo:6", "mongo:8"), "/data/db"),
-			WantFindings: []string{"warning DataFormatChanged"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataFormatChanged"},
 			WantOutput:   "upgrade to 7.0 first",
 		},
 	})

@@ -9,7 +9,7 @@ import (
 )
 
 // The claim stays, but the container no longer finds its files where it left them.
-func TestAMountThatHidesExistingDataGetsAWarning(t *testing.T) {
+func TestAMountThatHidesExistingDataIsDataLoss(t *testing.T) {
 	appWithMounts := func(list string) Files {
 		return serverWithVolumes{Image: "app:1", Mounts: list}.Files()
 	}
@@ -19,15 +19,17 @@ func TestAMountThatHidesExistingDataGetsAWarning(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
-			Name:         "warns of a new subPath",
+			Name:         "refuses a new subPath",
 			Files:        appWithMounts("{name: data, mountPath: /data" + Added(", subPath: db") + "}"),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantMatch:    "db.yaml:14:.*folder /db of claim data",
 		},
 		{
-			Name:         "warns of a removed subPath",
+			Name:         "refuses a removed subPath",
 			Files:        appWithMounts("{name: data, mountPath: /data" + Removed(", subPath: db") + "}"),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "the data is in /db",
 		},
 		{
@@ -35,17 +37,19 @@ func TestAMountThatHidesExistingDataGetsAWarning(t *testing.T) {
 			Files: appWithMounts("{name: data, mountPath: /data" + Added("/db, subPath: db") + "}"),
 		},
 		{
-			Name:         "warns of an emptyDir in place of the claim",
+			Name:         "refuses an emptyDir in place of the claim",
 			Files:        appWithMounts("{name: " + Changed("data", "scratch") + ", mountPath: /data}"),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantMatch:    "db.yaml:14:.*emptyDir",
 		},
 		{
-			Name: "warns of an emptyDir over a folder of the claim",
+			Name: "refuses an emptyDir over a folder of the claim",
 			Files: appWithMounts(
 				"{name: data, mountPath: /data}" + Added(", {name: scratch, mountPath: /data/db}"),
 			),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "Deployment web/db mounts an emptyDir or ephemeral volume at /data/db",
 		},
 		{
@@ -67,19 +71,21 @@ func TestAMountThatHidesExistingDataGetsAWarning(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name:         "warns of a claim that leaves PostgreSQL's data directory",
+			Name:         "refuses a claim that leaves PostgreSQL's data directory",
 			Files:        database("postgres:16", Changed("/var/lib/postgresql/data", "/data")),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "empty database in /var/lib/postgresql/data",
 		},
 		{
-			Name: "warns of a new PGDATA",
+			Name: "refuses a new PGDATA",
 			Files: serverWithVolumes{
 				Image:  "postgres:16",
 				Env:    "{name: PGDATA, value: " + Changed("/data/a", "/data/b") + "}",
 				Mounts: "{name: data, mountPath: /data}",
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "its files are in folder /a of claim data",
 		},
 		{

@@ -50,28 +50,31 @@ func TestAWorkloadThatSwitchesToAnEmptyClaimIsDataLoss(t *testing.T) {
 			WantMatch:    "claim data.*PersistentVolumeClaim web/next is new and empty",
 		},
 		{
-			Name: "warns of a switch if another workload still writes the old claim",
+			Name: "refuses a switch if another workload still writes the old claim",
 			Files: FluxApps{
 				Spec: "prune: true",
 				Manifests: dataClaim + Added(nextClaim) + switchesToNextClaim +
 					deploymentWithClaim{Name: "b", Namespace: "web", Claim: "data", Mounts: dataMount}.YAML(),
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "PersistentVolumeClaim web/next is new and empty",
 		},
 		{
-			Name: "warns of two claims that swap their paths",
+			Name: "refuses two claims that swap their paths",
 			Files: FluxApps{
 				Spec:      "prune: true",
 				Manifests: dataClaim + nextClaim + swapsItsTwoClaims,
 			}.Files(),
-			WantFindings: []string{"warning DataLoss", "warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss", "error DataLoss"},
 			WantOutput:   "it mounts claim next there",
 		},
 		{
-			Name:         "warns of a switch to a claim that already exists",
+			Name:         "refuses a switch to a claim that already exists",
 			Files:        FluxApps{Spec: "prune: true", Manifests: dataClaim + nextClaim + switchesToNextClaim}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name: "accepts a corrected typo in the claim's name",
@@ -99,14 +102,15 @@ func TestAWorkloadThatSwitchesToAnEmptyClaimIsDataLoss(t *testing.T) {
 			}.Files(),
 		},
 		{
-			Name: "warns of a switch to a new claim that names its volume",
+			Name: "refuses a switch to a new claim that names its volume",
 			Files: FluxApps{
 				Spec: "prune: true",
 				Manifests: dataClaim +
 					Added(Claim{Name: "next", Namespace: "web", Spec: "volumeName: nfs"}.YAML()) +
 					switchesToNextClaim,
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name: "accepts a switch if an init container can copy the data",

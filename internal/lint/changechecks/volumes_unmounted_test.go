@@ -8,7 +8,7 @@ import (
 
 // If a workload goes on and no workload writes to a claim that it wrote to, a finding names that claim. Each Deployment
 // has its claim as the volume v. The existing data is in the claim web/data.
-func TestAClaimThatNoWorkloadWritesAnyMoreGetsAWarning(t *testing.T) {
+func TestAClaimThatNoWorkloadWritesAnyMoreIsDataLoss(t *testing.T) {
 	const (
 		dataMount     = "{name: v, mountPath: /data}"
 		templateMount = "{name: data, mountPath: /data}"
@@ -25,9 +25,10 @@ func TestAClaimThatNoWorkloadWritesAnyMoreGetsAWarning(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
-			Name:         "warns of a claim that is unmounted",
+			Name:         "refuses a claim that is unmounted",
 			Files:        FluxApps{Spec: "prune: true", Manifests: dataClaim + stopsMountingData}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "no longer mounts claim data",
 		},
 		{
@@ -39,7 +40,7 @@ func TestAClaimThatNoWorkloadWritesAnyMoreGetsAWarning(t *testing.T) {
 			}.Files(),
 		},
 		{
-			Name: "warns of an unmounted claim that another workload only reads",
+			Name: "refuses an unmounted claim that another workload only reads",
 			Files: FluxApps{
 				Spec: "prune: true",
 				Manifests: dataClaim + stopsMountingData +
@@ -50,16 +51,18 @@ func TestAClaimThatNoWorkloadWritesAnyMoreGetsAWarning(t *testing.T) {
 						Mounts:    "{name: v, mountPath: /data, readOnly: true}",
 					}.YAML(),
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name: "warns if only a claim of that name in another namespace is mounted",
+			Name: "refuses the change if only a claim of that name in another namespace is mounted",
 			Files: FluxApps{
 				Spec: "prune: true",
 				Manifests: dataClaim + stopsMountingData +
 					deploymentWithClaim{Name: "b", Namespace: "default", Claim: "data", Mounts: dataMount}.YAML(),
 			}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 		{
 			Name: "accepts a claim that is mounted at another path",
@@ -88,9 +91,10 @@ func TestAClaimThatNoWorkloadWritesAnyMoreGetsAWarning(t *testing.T) {
 			}.Files(),
 		},
 		{
-			Name:         "warns of a claim template that is unmounted",
+			Name:         "refuses a claim template that is unmounted",
 			Files:        FluxApps{Spec: "prune: true", Manifests: statefulSetMounting(Removed(templateMount))}.Files(),
-			WantFindings: []string{"warning DataLoss"},
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "it no longer mounts claim data-db-*",
 		},
 	})
