@@ -76,7 +76,8 @@ spec:
 		t.Run(name, func(t *testing.T) {
 			dir := layOut(t, web("lib/web"), files)
 			want := cli.ExitFaults
-			if files["apps/templates/web.yaml"]+files["a/templates/web.yaml"] != "" {
+			installsItself := files["apps/templates/self.yaml"] != ""
+			if !installsItself && files["apps/templates/web.yaml"]+files["a/templates/web.yaml"] != "" {
 				want = cli.ExitFailure // A root chart's bare defaults are a guess: the release is reported, and counts as not checked.
 			}
 			if got := runIn(t, dir, "", []string{"validate", "."}); got.code != want || !strings.Contains(got.stdout, "must be ") {
