@@ -26,6 +26,8 @@ type valueFile struct {
 	text []byte
 	// usesHelmSecrets is true if Argo CD reads the file through the helm-secrets plugin.
 	usesHelmSecrets bool
+	// isEncryptedInGit is true if a Git filter, such as git-crypt, encrypts the file.
+	isEncryptedInGit bool
 }
 
 // filePattern is an entry of helm.valueFiles, resolved to the repository or chart in which it is looked up.
@@ -86,7 +88,8 @@ func (v argoValues) addFile(stack *layers, field string, file valueFile) {
 		delete(tree, "sops")
 	}
 
-	stack.addText(values.ReferenceTree(field, file.name, file.usesHelmSecrets, tree), file.text, documentsReadBy(helm3))
+	isSecret := file.usesHelmSecrets || file.isEncryptedInGit
+	stack.addText(values.ReferenceTree(field, file.name, isSecret, tree), file.text, documentsReadBy(helm3))
 }
 
 // open returns the files that a path, a glob or a helm-secrets URL selects.
@@ -196,6 +199,7 @@ func (v argoValues) readMatches(stack *layers, field string, pattern filePattern
 		v.reportMissingFile(stack, field, pattern)
 	}
 
+	attributes := remote.NewAttributes(pattern.tree.Files)
 	matches := make([]valueFile, 0, len(names))
 	for _, name := range names {
 		text, err := pattern.files.read(name)
@@ -208,7 +212,11 @@ func (v argoValues) readMatches(stack *layers, field string, pattern filePattern
 			// The prefix tells a file in a packaged chart from a repository file of the same name.
 			name = v.chart.Ref.Name + ":" + name
 		}
-		matches = append(matches, valueFile{name: pattern.tree.Label(name), text: applicationset.Unmarked(text)})
+		matches = append(matches, valueFile{
+			name:             pattern.tree.Label(name),
+			text:             applicationset.Unmarked(text),
+			isEncryptedInGit: attributes.Encrypts(name),
+		})
 	}
 
 	return matches

@@ -26,6 +26,9 @@ func dataOf(resource fields, kind, key string) (string, state) {
 	if other := resource.text("kind"); other != "" && other != kind {
 		return "", concealed // A controller makes it from this resource.
 	}
+	if _, isLocked := values.DecodeLocked(resource.sub("binaryData").text(key)); isLocked {
+		return "", concealed // A configMapGenerator has read an encrypted file.
+	}
 	if kind != "Secret" {
 		return textOf(resource.sub("data"), key)
 	}
@@ -54,7 +57,7 @@ func textOf(data fields, key string) (string, state) {
 		return "", concealed
 	case !there:
 		return "", absent
-	case values.IsPlaceholder(text):
+	case values.IsPlaceholder(text), values.IsLocked([]byte(text)):
 		return "", concealed
 	}
 	return text, known

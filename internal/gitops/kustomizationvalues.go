@@ -22,6 +22,8 @@ type valuesFile struct {
 	tree        map[string]any
 	// documents are those of the text that are read.
 	documents values.Documents
+	// isEncryptedInGit is true if a Git filter, such as git-crypt, encrypts the file.
+	isEncryptedInGit bool
 }
 
 // layers are the values that Kustomize hands to Helm. It merges those of the entry itself with one file, that of valuesFile or else the
@@ -52,7 +54,7 @@ func (k kustomizedChart) layers(c *chart.Chart, cache *Cache) layers {
 
 func (l *layers) addFile(f valuesFile) {
 	if f.field != "" {
-		l.addText(values.ReferenceTree(f.field, f.name, false, f.tree), f.text, f.documents)
+		l.addText(values.ReferenceTree(f.field, f.name, f.isEncryptedInGit, f.tree), f.text, f.documents)
 	}
 }
 
@@ -86,7 +88,7 @@ func (k kustomizedChart) read(out *layers, field, name string, documents values.
 		return valuesFile{}
 	}
 	delete(tree, "sops") // What decrypts the file before the build removes it.
-	return valuesFile{field, k.tree.Label(full), text, tree, documents}
+	return valuesFile{field, k.tree.Label(full), text, tree, documents, remote.NewAttributes(k.tree.Files).Encrypts(full)}
 }
 
 // defaultsOf returns the default values of a chart.

@@ -64,6 +64,9 @@ func (e *Entry) Secrets() values.Redactor {
 	return e.snapshot.Secrets()
 }
 
+// IsSecretFile reports whether Git encrypts a file that a finding of the entry points into.
+func (e *Entry) IsSecretFile(file string) bool { return e.snapshot.IsSecretFile(file) }
+
 // addCredentialsTo collects the credentials in the values and the rendered objects of the release.
 func (r *Release) addCredentialsTo(credentials *values.Credentials) {
 	// The names are registered so that they are not mistaken for secrets.

@@ -9,13 +9,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// CauseGitCrypt is the reason why a locked file counts as not checked.
+const CauseGitCrypt finding.Cause = "file encrypted with git-crypt"
+
 // AsGitCryptFault turns an error that an encrypted file causes into a warning that the file was not checked.
 // Until "git-crypt unlock" is run, the file looks like invalid YAML here, but the cluster may have the key.
 func AsGitCryptFault(fault finding.Fault, file string) finding.Fault {
 	cause := finding.Because(file + " is encrypted with git-crypt")
 
 	fault.Code = finding.NotBuilt
-	fault.Unchecked = "file encrypted with git-crypt"
+	fault.Unchecked = CauseGitCrypt
 	fault.Lowered = cause.Reason
 	fault = fault.WithText("not checked: " + cause.Reason).Advise("run git-crypt unlock first")
 

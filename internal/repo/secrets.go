@@ -17,6 +17,8 @@ type secrets struct {
 	credentials func() *values.Credentials
 	// redactor masks those credentials.
 	redactor func() values.Redactor
+	// files returns the sorted files that Git encrypts.
+	files func() []string
 	// shared returns the part of the search that is shared with another snapshot. It is empty until ShareSecrets.
 	shared func() credentialSearch
 }
@@ -56,6 +58,7 @@ func (r *Snapshot) initSecrets(secretValues []string) {
 	r.secrets = &secrets{
 		credentials: credentials,
 		redactor:    sync.OnceValue(func() values.Redactor { return values.NewRedactor(credentials()) }),
+		files:       sync.OnceValue(r.findSecretFiles),
 		shared:      newCredentialSearch,
 	}
 }
@@ -70,6 +73,7 @@ func (r *Snapshot) findCredentials(secretValues []string) *values.Credentials {
 	for _, value := range secretValues {
 		search.found.AddFromSecret(value)
 	}
+	r.addDecryptedFiles(search.found)
 	search.found.WrittenIn(r.sourceTexts)
 
 	return search.found

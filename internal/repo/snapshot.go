@@ -37,6 +37,8 @@ type Options struct {
 	Exclude func(name string) bool
 	// Ignored are the files and folders of the work tree that Git ignores.
 	Ignored []string
+	// Attributes tells which files Git encrypts. If it is nil, the .gitattributes among the snapshot's files do.
+	Attributes *remote.Attributes
 	// Stdin is read for the path "-".
 	Stdin io.Reader
 	// Outside opens a directory on disk, to read files named on the command line and folders outside the
@@ -152,6 +154,7 @@ func newSnapshot(files fs.FS, options Options) *Snapshot {
 	snapshot := &Snapshot{Location: options.Location, options: options}
 	snapshot.setFiles(files)
 	snapshot.options.Repositories = snapshot.newResolver()
+	snapshot.options.Attributes = cmp.Or(options.Attributes, remote.NewAttributes(snapshot.Files))
 
 	snapshot.fluxSources = sync.OnceValue(func() []*Document { return snapshot.findGroup(flux.GroupSource) })
 	snapshot.fluxKustomizations = sync.OnceValue(func() []*Document { return snapshot.findGroup(flux.GroupKustomize) })

@@ -41,6 +41,8 @@ func Run(
 	}
 	noteNeverApplied(comparison, namespaceGaps)
 
+	lint.RunWithRecovery(comparison.Result.Entries, func() { addLockedEdits(comparison) })
+
 	// This comes last, because it adds nothing if another finding already blocks the change.
 	lint.RunWithRecovery(comparison.Result.Entries, func() { addHiddenObjectFindings(comparison) })
 

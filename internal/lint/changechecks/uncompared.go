@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
@@ -59,7 +60,10 @@ func gapFault(base *compare.Side, gap compare.Gap) finding.Fault {
 
 	switch {
 	case gap.MayBeWithdrawn() && !gap.PersistsInHead:
-		return fault.WithNote("the cluster may still run that version").WithFix(withdrawnVersionFix(base, gap))
+		return fault.WithNote("the cluster may still run that version").WithFix(ignoreGapFix(base, gap))
+	case problem.Unchecked == repo.CauseGitCrypt:
+		// Unlocking the checkout does not help, because the base is read as Git stores it.
+		return fault.Advise(adviceUnlockedBase).WithFix(ignoreGapFix(base, gap))
 	case build.NeedsEdit(string(problem.Unchecked)):
 		// The usual remedy is to edit the files, but the base cannot be edited.
 		return fault.Advise(adviceReviewByHand)
@@ -72,23 +76,25 @@ func gapFault(base *compare.Side, gap compare.Gap) finding.Fault {
 	}
 }
 
-// withdrawnVersionFix is the advice for a base whose chart version or Git revision is no longer on its server.
-// It uses an ignore, because --allow-unchecked in a pipeline would apply to every merge request.
-func withdrawnVersionFix(base *compare.Side, gap compare.Gap) finding.Fix {
-	var ignore finding.Step
+// ignoreGapFix is the advice for a base that cannot be provided, such as a chart version that is no longer served.
+func ignoreGapFix(base *compare.Side, gap compare.Gap) finding.Fix {
 	switch {
 	case gap.Release != nil:
-		ignore = addIgnoreStep(finding.NotCompared, "resource", gap.Release.Resource.String())
+		return reviewAndIgnoreFix("resource", gap.Release.Resource.String())
 	case gap.Application != nil:
-		ignore = addIgnoreStep(finding.NotCompared, "resource", gap.Application.String())
+		return reviewAndIgnoreFix("resource", gap.Application.String())
 	default:
 		file, _ := base.Snapshot.Inside(gap.Entry.Document.File)
-		ignore = addIgnoreStep(finding.NotCompared, "file", file)
+		return reviewAndIgnoreFix("file", file)
 	}
+}
 
+// reviewAndIgnoreFix lets one change pass that is not compared. The key and the value select its finding.
+// It uses an ignore, because --allow-unchecked in a pipeline would apply to every merge request.
+func reviewAndIgnoreFix(key, value string) finding.Fix {
 	return finding.Fix{Steps: []finding.Step{
 		{Do: "review the change by hand"},
-		ignore,
+		addIgnoreStep(finding.NotCompared, key, value),
 		{Do: "remove the ignore after the merge"},
 	}}
 }

@@ -130,7 +130,7 @@ func (c *Comparison) describeChange(ctx context.Context, change *Change, builder
 
 		edits := c.CausingEdits(ctx, change, &field)
 		// Mask the field by its cause, because a secret may be too short to search for, or be encoded by the chart.
-		field.Secret = slices.ContainsFunc(edits, Edit.setsSecret)
+		field.Secret = n.isInSecretFile() || slices.ContainsFunc(edits, c.revealsSecret)
 		builder.addField(section, subject, c.describeField(n, field, edits))
 
 		if image, found := findImageChange(change, field); found {
@@ -163,7 +163,8 @@ func (c *Comparison) describeWholeObject(ctx context.Context, change *Change) (c
 
 	if added := change.After; added != nil {
 		if added.Kind != deploy.KindCRD { // The schema of a CRD has thousands of lines.
-			field.Lines = c.FieldMasker().Lines(added.GetKind(), diff.Field{After: added.withoutRandomOutput()})
+			content := diff.Field{After: added.withoutRandomOutput(), Secret: added.isInSecretFile()}
+			field.Lines = c.FieldMasker().Lines(added.GetKind(), content)
 		}
 
 		return diff.Added, field

@@ -8,6 +8,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"sync"
 
 	"go.yaml.in/yaml/v3"
 
@@ -26,6 +27,8 @@ type fileChanges struct {
 	// isUnchanged is the optional shortcut Revision.Unchanged, which saves reading both files.
 	isUnchanged func(name string) bool
 
+	// lockedEdits returns the changed files that git-crypt locks in either revision.
+	lockedEdits func() []string
 	// fileCache has the results of isChanged.
 	fileCache memo.Map[string, bool]
 	// folderCache has the results of changesUnder.
@@ -45,7 +48,10 @@ type folderChange struct {
 }
 
 func newFileChanges(base, head Revision) *fileChanges {
-	return &fileChanges{base: base.Snapshot, head: head.Snapshot, isUnchanged: base.Unchanged}
+	changes := &fileChanges{base: base.Snapshot, head: head.Snapshot, isUnchanged: base.Unchanged}
+	changes.lockedEdits = sync.OnceValue(changes.findLockedEdits)
+
+	return changes
 }
 
 // isChanged reports whether the content of a file differs between the revisions.

@@ -84,6 +84,7 @@ func (c *Comparison) collectFileUses(scope PathScope) *fileUses {
 	}
 	uses.add(useHidden, scope.Uncloned...)
 	uses.add(useHidden, c.readByUnbuilt...)
+	uses.addLockedEdits()
 
 	return uses
 }

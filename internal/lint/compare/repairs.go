@@ -64,9 +64,13 @@ func (u *Upgrade) RepairsValues() bool {
 
 // releaseAsApplied returns the release of an entry as its controller sees it. A controller that cannot read a source of
 // values renders nothing, whereas the check goes on with the other values. In that case the result has no render.
-func releaseAsApplied(entry *lint.Entry) *lint.Release {
+// Nor has it if the change edits a locked values file.
+func (s *Side) releaseAsApplied(entry *lint.Entry) *lint.Release {
 	release := entry.Release
-	if release.GitOps == nil || release.Rendered == nil || !hasUnreadableValues(entry) {
+	if release.GitOps == nil || release.Rendered == nil {
+		return release
+	}
+	if !hasUnreadableValues(entry) && !s.lacksEditedValues(entry) {
 		return release
 	}
 

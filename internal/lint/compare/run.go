@@ -122,20 +122,17 @@ func newComparison(base, head Revision) *Comparison {
 	base.scopes = append(slices.Clip(base.scopes), baseScopes, headScopes)
 	head.scopes = append(slices.Clip(head.scopes), headScopes, baseScopes)
 
+	files := newFileChanges(base, head)
 	c := &Comparison{
 		Result: headResult,
-		Base:   newSide(base, baseResult.Entries),
-		Head:   newSide(head, headResult.Entries),
+		Base:   newSide(base, baseResult.Entries, files),
+		Head:   newSide(head, headResult.Entries, files),
 	}
 	c.existing = sync.OnceValue(c.findExisting)
 
 	c.Base.IsBase = true
 	c.Base.Other = c.Head
 	c.Head.Other = c.Base
-
-	files := newFileChanges(base, head)
-	c.Base.files = files
-	c.Head.files = files
 
 	return c
 }

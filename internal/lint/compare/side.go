@@ -60,11 +60,12 @@ type Side struct {
 }
 
 // newSide builds the tree of a revision from its check results.
-func newSide(revision Revision, entries []*lint.Entry) *Side {
+func newSide(revision Revision, entries []*lint.Entry, files *fileChanges) *Side {
 	s := &Side{
 		Revision:    revision,
 		Entries:     entries,
 		NodesByID:   map[object.ID][]*Node{},
+		files:       files,
 		owners:      lint.NewOwners(entries),
 		nodeOfOwner: map[*lint.Owner]*Node{},
 	}
@@ -160,7 +161,7 @@ func (s *Side) addRelease(entry *lint.Entry, resource *Node) *ReleaseNode {
 	}
 
 	release := &ReleaseNode{
-		Release:   releaseAsApplied(entry),
+		Release:   s.releaseAsApplied(entry),
 		Entry:     entry,
 		Resource:  resource,
 		Edited:    true, // The pairing corrects this if the other revision has the release.

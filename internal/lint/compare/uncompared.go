@@ -144,6 +144,8 @@ func (c *Comparison) releaseGaps() []Gap {
 		gap := Gap{Entry: release.Entry, Release: release}
 
 		switch {
+		case c.Base.lacksEditedValues(release.Entry):
+			continue // LockedEdits names the file.
 		case release.Rendered == nil && release.isAffectedGap():
 			gap.Problem = release.RenderFailure()
 			gap.PersistsInHead = release.InOtherRevision != nil && release.InOtherRevision.Rendered == nil

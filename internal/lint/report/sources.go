@@ -60,7 +60,7 @@ func newSourceIndex(entries []*lint.Entry) *sourceIndex {
 			if !seen {
 				site = findingSite{entry: entry, fault: f.Fault}
 			}
-			if f.Source.Kind == "Secret" || isDecryptedValuesFile(entry, f.Source.Name) {
+			if f.Source.Kind == "Secret" || isDecryptedValuesFile(entry, f.Source.Name) || entry.IsSecretFile(f.File) {
 				site.isSecret = true
 			}
 			sites[f.Position] = site

@@ -23,6 +23,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // The two revisions of a release get different generations. Helm upgrades even if nothing has changed, so the
@@ -83,6 +84,8 @@ type HelmRun struct {
 	HelmUpgrade
 	workspace *Workspace
 	location  repo.Location
+	// attributes tells which files of the repository Git encrypts.
+	attributes *remote.Attributes
 	// fileContents caches each file by its argument, because a pipe can be read only once.
 	fileContents map[string][]byte
 	// next is the release after the upgrade.
@@ -110,6 +113,7 @@ func (w *Workspace) OpenHelm(upgrade HelmUpgrade) (*HelmRun, error) {
 
 	root, firstPath := run.findRepository()
 	run.location = repo.Location{Root: root, WorkingDir: w.WorkingDir, IncludesOutside: true}
+	run.attributes = remote.NewAttributes(w.openRoot(root))
 	w.rootDir = root
 	if err := w.configure([]string{firstPath}); err != nil {
 		return nil, err
@@ -128,12 +132,12 @@ func (w *Workspace) OpenHelm(upgrade HelmUpgrade) (*HelmRun, error) {
 	return run, run.checkDependencies()
 }
 
-// readValues reads the files of --values. A file that a plugin decrypts is marked as secret.
+// readValues reads the files of --values. A file that a plugin or Git decrypts is marked as secret.
 func (r *HelmRun) readValues() (gitops.HelmCommand, error) {
 	command := gitops.HelmCommand{
 		Set:         r.Set,
 		ReadFile:    r.read,
-		IsSecret:    isReadByPlugin,
+		IsSecret:    r.isSecretFile,
 		SkipsSchema: r.SkipSchemaValidation,
 	}
 
@@ -145,7 +149,7 @@ func (r *HelmRun) readValues() (gitops.HelmCommand, error) {
 
 		name := r.snapshotName(argument)
 		command.Files = append(command.Files, chart.File{Name: name, Data: text})
-		if isReadByPlugin(argument) {
+		if r.isSecretFile(argument) {
 			command.SecretFiles = append(command.SecretFiles, name)
 		}
 	}
@@ -303,7 +307,8 @@ func (r *HelmRun) finishComparison(comparison *compare.Comparison, head *repo.Sn
 // a finding about a removed value can point to its old line.
 func (r *HelmRun) load(ctx context.Context, inputs helmInputs, formerFiles []chart.File) (compare.Revision, error) {
 	files := inMemory(slices.Concat(formerFiles, inputs.Reused, inputs.chart.folder, inputs.Files))
-	snapshot, err := repo.Load(ctx, files, nil, repo.Options{Location: r.location, Cache: r.workspace.builds})
+	repoOptions := repo.Options{Location: r.location, Attributes: r.attributes, Cache: r.workspace.builds}
+	snapshot, err := repo.Load(ctx, files, nil, repoOptions)
 	if err != nil {
 		return compare.Revision{}, err
 	}

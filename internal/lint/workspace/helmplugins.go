@@ -15,6 +15,12 @@ func isReadByPlugin(argument string) bool {
 	return isAddress && scheme != "http" && scheme != "https"
 }
 
+// isSecretFile reports whether a plugin or a Git filter, such as git-crypt, may have decrypted a file argument.
+func (r *HelmRun) isSecretFile(argument string) bool {
+	name, inside := r.inRepository(argument)
+	return isReadByPlugin(argument) || inside && r.attributes.Encrypts(name)
+}
+
 // encryptedFile captures the local path in an address of the plugin helm-secrets. A key or a backend may precede the
 // path, as in secrets+age-import://key.txt?values.yaml.
 var encryptedFile = regexp.MustCompile(`^secrets(?:\+\w+-import[\w-]*)?://(?:[^:]*[?!])?([^:?!]+)$`)

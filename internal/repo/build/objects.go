@@ -128,6 +128,13 @@ func (o *objects) variables(cluster string, k *fluxKustomization) variables {
 			v.open = true
 			continue
 		}
+		// A configMapGenerator puts a file that git-crypt has locked into binaryData.
+		binaryData, _ := source["binaryData"].(map[string]any)
+		for name := range binaryData {
+			if _, isLocked := values.DecodeLocked(values.StringAt(binaryData, name)); isLocked {
+				v.set(name, values.UnknownText, false)
+			}
+		}
 		for _, field := range []string{"data", "stringData"} {
 			data, _ := values.At(source, field).(map[string]any)
 			for name, value := range data {
@@ -166,7 +173,7 @@ func (v variables) set(name, value string, encoded bool) {
 		}
 		value = string(decoded)
 	}
-	if values.Unknown(value) {
+	if values.Unknown(value) || values.IsLocked([]byte(value)) {
 		v.unknown[name] = true
 		return
 	}
