@@ -11,7 +11,9 @@ inputs:
     description: Further flags for validate and diff, such as --pull
     default: ''
   base:
-    description: Revision to compare with; by default the target of the pull request. "none" checks everything
+    description: >-
+      Revision to compare with; by default the target of the pull request, or the default branch.
+      "none" checks everything
     default: ''
   comment:
     description: '"true" keeps the diff in one comment; needs the permission pull-requests: write'
@@ -67,6 +69,7 @@ runs:
         BASE: ${{ inputs.base }}
         COMMENT: ${{ inputs.comment }}
         PORTCULLIS_TOKEN: ${{ inputs.token }}
+        PORTCULLIS_DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
         PORTCULLIS_PULL_REQUEST: ${{ github.event.pull_request.number }}
         PORTCULLIS_PULL_REQUEST_HEAD: ${{ github.event.pull_request.head.sha }}
       run: PATH="$RUNNER_TEMP/portcullis-bin:$PATH" bash "$GITHUB_ACTION_PATH/ci/review.sh" github

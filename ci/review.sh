@@ -15,24 +15,71 @@ if [[ $platform == github ]]; then
   if [[ -z $target && ${GITHUB_REF_NAME:-} =~ ^gh-readonly-queue/(.+)/[^/]+$ ]]; then
     target=origin/${BASH_REMATCH[1]}
   fi
+  branch=${GITHUB_REF_NAME:-} default_branch=${PORTCULLIS_DEFAULT_BRANCH:-} protected=${GITHUB_REF_PROTECTED:-}
+  # A schedule always runs on the default branch.
+  if [[ ${GITHUB_REF_TYPE:-} == tag || ${GITHUB_EVENT_NAME:-} == schedule ]]; then
+    branch=
+  fi
 else
   # A merged results pipeline has the tip of the target branch in HEAD, and only it sets the first variable.
   target=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-${CI_MERGE_REQUEST_DIFF_BASE_SHA:-}} reports=. max_bytes=1000000
   request=${CI_MERGE_REQUEST_IID:-}
   request_head=${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-}
+  branch=${CI_COMMIT_BRANCH:-} default_branch=${CI_DEFAULT_BRANCH:-} protected=${CI_COMMIT_REF_PROTECTED:-}
 fi
 
 warn() {
   if [[ $platform == github ]]; then echo "::warning::$1"; else echo "warning: $1"; fi
 }
 
+has_commit() {
+  git rev-parse --verify --quiet "$1^{commit}" >/dev/null 2>&1
+}
+
+is_shallow() {
+  [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == true ]]
+}
+
+# Prints the default branch for a job whose platform does not name it.
+find_default_branch() {
+  local ref
+  if ref=$(git symbolic-ref --quiet refs/remotes/origin/HEAD 2>/dev/null); then
+    echo "${ref#refs/remotes/origin/}"
+  elif ! has_commit origin/main && { has_commit origin/master || has_commit master; }; then
+    echo master
+  else
+    echo main
+  fi
+}
+
+# Sets base for a branch without a merge request. It will be merged into the default branch, and is compared with that.
+choose_base_of_branch() {
+  default_branch=${default_branch:-$(find_default_branch)}
+  if [[ $branch == "$default_branch" || $protected == true ]]; then
+    return
+  fi
+
+  base=origin/$default_branch
+  if ! is_shallow && ! has_commit "$base" && has_commit "refs/heads/$default_branch"; then
+    base=$default_branch
+  fi
+
+  # A first commit has nothing before it. In a shallow clone, only the commit itself shows that.
+  if has_commit HEAD && [[ $(git cat-file commit HEAD | sed -n 2p) != "parent "* ]]; then
+    base=none
+  fi
+}
+
 # Fetches all branches and tags, as fetch-depth: 0 does, because the files may pin any of them.
 # HEAD is named too, because the merge commit of a pull request is on no branch.
 fetch_history() {
-  local fetch=(git -c http.lowSpeedLimit=1 -c http.lowSpeedTime=60 fetch --quiet --unshallow --tags
+  local fetch=(git -c http.lowSpeedLimit=1 -c http.lowSpeedTime=60 fetch --quiet --tags
     --no-recurse-submodules origin '+refs/heads/*:refs/remotes/origin/*')
+  if is_shallow; then
+    fetch+=(--unshallow)
+  fi
 
-  echo "The checkout is shallow, so its history is fetched."
+  echo "The checkout is incomplete, so its history is fetched."
   # The server refuses HEAD if an earlier step of the job made that commit.
   GIT_TERMINAL_PROMPT=0 "${fetch[@]}" "$(git rev-parse HEAD)" || GIT_TERMINAL_PROMPT=0 "${fetch[@]}"
 }
@@ -57,11 +104,15 @@ lacks_pull_request() {
 }
 
 base=${BASE:-${target:-none}}
+if [[ -z ${BASE:-} && -z $target && -n $branch ]]; then
+  choose_base_of_branch
+fi
 if [[ " ${FLAGS:-} " == *" --no-render "* ]]; then
   base=none
 fi
 
-if [[ $base != none && $(git rev-parse --is-shallow-repository 2>/dev/null) == true ]]; then
+# If there is still no merge base afterwards, validate says so and exits with 2.
+if [[ $base != none ]] && { is_shallow || { [[ -z ${BASE:-} ]] && ! has_commit "$base"; }; }; then
   fetch_history
 fi
 
@@ -70,11 +121,6 @@ if [[ $base != none && ! -d $base ]] && lacks_pull_request; then
   echo "::error::The checkout lacks the pull request, so nothing was checked." \
     "Use the trigger pull_request, and set no ref in actions/checkout."
   exit 2
-fi
-
-if [[ -z ${BASE:-} && $base != none ]] && ! git merge-base "$base" HEAD >/dev/null 2>&1; then
-  warn "The checkout has no merge base, so the change is not compared and everything is checked. Set fetch-depth: 0 or GIT_DEPTH: 0."
-  base=none
 fi
 
 # shellcheck disable=SC2206 # FLAGS and PATHS are lists of words and patterns

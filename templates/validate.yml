@@ -11,7 +11,9 @@ spec:
       description: Further flags for validate and diff, such as --pull
       default: ""
     base:
-      description: Revision to compare with; by default the target of the merge request. "none" checks everything
+      description: >-
+        Revision to compare with; by default the target of the merge request, or the default branch.
+        "none" checks everything
       default: ""
     comment:
       description: Keep the diff in one comment; needs a token with the api scope in the unprotected variable PORTCULLIS_TOKEN
