@@ -26,6 +26,8 @@ func (e *SyntaxError) Remedy() string {
 		"could not find expected ':'":                            "write a colon and a space after the key, or render the template first",
 		"did not find expected node content":                     "close every brace and bracket, or render the template first",
 		"block sequence entries are not allowed in this context": "start the list on a new line",
+		"did not find expected alphabetic or numeric character":  "quote a value that starts with * or &",
+		"found unknown escape character":                         "put a value with a backslash in single quotes",
 		problemNoBreakSpace:                                      "replace it with a space",
 	}[e.Problem]
 }

@@ -116,6 +116,7 @@ func yamlSyntax(source []byte, err error) error {
 		"found character that cannot start any token", "could not find expected ':'",
 		"block sequence entries are not allowed in this context", unfinished,
 		"found a tab character that violates indentation", "exceeded max depth of 10000",
+		"did not find expected alphabetic or numeric character", "found unknown escape character",
 	} {
 		if strings.Contains(text, known) {
 			out.Problem = known
@@ -130,6 +131,9 @@ func yamlSyntax(source []byte, err error) error {
 	out.moveToBadLine(source)
 	return out
 }
+
+// ExplainYAMLError turns an error of the decoder from YAMLNodes into the error that Decode gives for such a text.
+func ExplainYAMLError(text []byte, err error) error { return yamlSyntax(text, err) }
 
 // unfinished is what the parser says at the end of a document, wherever the fault began.
 const unfinished = "found unexpected end of stream"

@@ -12,6 +12,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/docs"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -55,7 +56,10 @@ func Read(source fs.FS, name, displayName string, repository fs.FS, dir string) 
 		return nil, fmt.Errorf("read the configuration %s: %w", displayName, err)
 	}
 
-	root, err := decodeSingleDocument(text)
+	root, err := decodeSingleDocument(build.UTF8(text))
+	if syntax, ok := errors.AsType[*values.SyntaxError](err); ok {
+		return nil, describeSyntaxError(displayName, syntax)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", displayName, err)
 	}
@@ -86,11 +90,19 @@ func (c *Config) At(revision fs.FS, location repo.Location) *Config {
 	return other
 }
 
+// describeSyntaxError names the line, the problem and the remedy, as the finding about a values file does.
+func describeSyntaxError(displayName string, syntax *values.SyntaxError) error {
+	if remedy := syntax.Remedy(); remedy != "" {
+		return fmt.Errorf("%s %w; %s", displayName, syntax, remedy)
+	}
+	return fmt.Errorf("%s %w", displayName, syntax)
+}
+
 // decodeSingleDocument returns the root of the only non-empty YAML document in text, or nil if there is none.
 func decodeSingleDocument(text []byte) (*nodes.Node, error) {
 	decoder, err := values.YAMLNodes(text)
 	if err != nil {
-		return nil, fmt.Errorf("invalid YAML: %w", err)
+		return nil, err
 	}
 
 	var root *nodes.Node
@@ -101,7 +113,7 @@ func decodeSingleDocument(text []byte) (*nodes.Node, error) {
 			return root, nil
 		}
 		if err != nil {
-			return nil, fmt.Errorf("invalid YAML: %w", err)
+			return nil, values.ExplainYAMLError(text, err)
 		}
 
 		if len(document.Content) == 0 || isNull(document.Content[0]) {
