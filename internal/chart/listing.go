@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"slices"
 	"sync"
 )
 
@@ -37,6 +38,22 @@ func (c *Catalogue) Usable() *Catalogue {
 		return c
 	}
 	return c.usable()
+}
+
+// Archives returns the catalogue without its unpacked charts.
+func (c *Catalogue) Archives() *Catalogue {
+	isUnpacked := func(listed shelved) bool { return path.Ext(listed.entry) != ".tgz" }
+
+	archives := &Catalogue{charts: map[string][]shelved{}}
+	for name, versions := range c.charts {
+		if packed := slices.DeleteFunc(slices.Clone(versions), isUnpacked); len(packed) > 0 {
+			archives.charts[name] = packed
+		}
+	}
+	if c.usable != nil {
+		archives.usable = sync.OnceValue(func() *Catalogue { return c.usable().Archives() })
+	}
+	return archives
 }
 
 func (c *Catalogue) withoutDamaged(warn func(Problem)) *Catalogue {

@@ -3,6 +3,8 @@ package repo
 import (
 	"path"
 	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
 // The methods in this file tell how a file of the repository was used. Callers need that to find changed files that
@@ -28,6 +30,11 @@ func (r *Snapshot) FilesOfOverlays(name string) map[string]bool {
 // OpaqueFiles returns the inputs of builds whose objects are unknown because SOPS has encrypted them.
 func (r *Snapshot) OpaqueFiles() []string {
 	return r.built.Opaque
+}
+
+// DisputedSources returns the sources of a Flux Kustomization's variables for which the build had to choose a file.
+func (r *Snapshot) DisputedSources(kustomization *build.Resource) []build.VariableSource {
+	return r.built.DisputedSources(kustomization)
 }
 
 // IsExcluded reports whether a path or any of its parent folders is excluded.

@@ -25,6 +25,7 @@ func allChecks() []check {
 		checkWebhookUpdates,
 		checkGitLabUpgrades,
 		checkUncomparedParts,
+		checkGuessedBuilds,
 		checkChartBumps,
 		checkHelmUpgrades,
 		checkUpdates,

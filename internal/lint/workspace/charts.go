@@ -108,12 +108,12 @@ func (w *Workspace) gitopsChecker(ctx context.Context) fleet.GitOps {
 	}
 
 	// The default directory may hold the repository's own charts, whose names can collide with published charts.
-	// So it is only the last resort.
+	// So it is only the last resort, and only its archives count.
 	if !w.Pull && !w.hasChartsSetting() {
-		sources.Nearby = func() *chart.Catalogue {
+		sources.Nearby = sync.OnceValue(func() *chart.Catalogue {
 			nearby, _ := w.Catalogue() // It fails only for a directory that the user has named.
-			return nearby
-		}
+			return nearby.Archives()
+		})
 	}
 
 	openSources := func() (gitops.Charts, error) {

@@ -94,8 +94,8 @@ type HelmRun struct {
 	checker *fleet.GitOps
 	// notes tell the user about the assumptions that were made.
 	notes []string
-	// guessedChart is true if the running release's chart is only assumed.
-	guessedChart bool
+	// missingChartFlag is the flag that would name the running release's chart, if that chart is only assumed.
+	missingChartFlag string
 	// guessedValues is true if any of the running release's values are only assumed.
 	guessedValues bool
 }
@@ -192,6 +192,7 @@ func (r *HelmRun) Validate(ctx context.Context) (*lint.Result, error) {
 	var result *lint.Result
 	err := r.withComparison(ctx, func(comparison *compare.Comparison) error {
 		result = comparison.Result
+		r.reportIfComparedWithItself(comparison)
 		return nil
 	})
 	return result, err
@@ -208,6 +209,9 @@ func (r *HelmRun) Review(ctx context.Context) (result *lint.Result, diff *compar
 
 		diff.InputsMayDiffer = r.guessedValues || !hasSameInputs(comparison)
 		discardDiffOfInvalidValues(diff)
+
+		// This comes after the diff, which rightly shows no change for the assumed chart.
+		r.reportIfComparedWithItself(comparison)
 		return nil
 	})
 	return result, diff, err

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -21,6 +22,8 @@ import (
 
 // The helm commands contact no cluster. This file reconstructs the running release from the flags --base,
 // --base-values, --base-chart and --base-version, and notes every assumption that it has to make.
+
+const causeRunningChartUnknown finding.Cause = "running chart not known"
 
 func (r *HelmRun) notef(format string, args ...any) {
 	r.notes = append(r.notes, fmt.Sprintf(format, args...))
@@ -44,7 +47,7 @@ func (r *HelmRun) countsAsExisting(reported lint.Finding) bool {
 	}
 
 	mayFailUpgrade := reported.IsBlocking() || reported.Lowered != ""
-	return !mayFailUpgrade && !r.guessedChart
+	return !mayFailUpgrade && r.missingChartFlag == ""
 }
 
 // hasSameInputs reports whether both revisions render the release from the same chart and values.
@@ -251,8 +254,28 @@ func (r *HelmRun) assumeChart(assumed helmChart, argument string) {
 		flag = "--base-chart"
 	}
 
-	r.guessedChart = true
+	r.missingChartFlag = flag
 	r.notef("the running release is assumed to have chart %s; name another with %s", assumed.opened.Ref, flag)
+}
+
+// reportIfComparedWithItself keeps an upgrade from passing if it has the running values, and the running chart is only
+// assumed. The chart is then all that the upgrade can change.
+func (r *HelmRun) reportIfComparedWithItself(c *compare.Comparison) {
+	if r.missingChartFlag == "" || !hasSameInputs(c) {
+		return
+	}
+
+	for _, release := range c.Head.Releases {
+		release.Entry.State = lint.Checked
+		release.Entry.Add(finding.Fault{
+			Severity:  finding.Warning,
+			Code:      finding.NotCompared,
+			Field:     release.GitOps.Fields.Chart,
+			Unchecked: causeRunningChartUnknown,
+			Message:   "the upgrade is not compared, because it keeps the values, and the running chart is not known",
+			Remedy:    "name the running chart with " + r.missingChartFlag,
+		})
+	}
 }
 
 // matchesBaseVersion compares a chart with --base-version. If that reads "gitlab-10.2.4", the name must match too.

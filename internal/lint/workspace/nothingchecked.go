@@ -7,12 +7,16 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// noteIfNothingChecked adds a note if a run has checked nothing. "0 failed" and exit code 0 would read as a pass.
-func (p namedPaths) noteIfNothingChecked(result *lint.Result) {
+const causeNothingChecked finding.Cause = "nothing found to check"
+
+// reportIfNothingChecked says so if a run has checked nothing, because "0 failed" would read as a pass.
+// A named folder then counts as not checked. Named files only get a note, since a hook passes every changed file.
+func (p namedPaths) reportIfNothingChecked(result *lint.Result) {
 	if result == nil {
 		return
 	}
@@ -23,10 +27,39 @@ func (p namedPaths) noteIfNothingChecked(result *lint.Result) {
 		return
 	}
 
-	if reason := p.explainNothingChecked(result); reason != "" {
-		result.Notes = append(result.Notes, "nothing was checked: "+reason)
+	reason := p.explainNothingChecked(result)
+	if reason == "" {
+		return
 	}
+	message := "nothing was checked: " + reason
+
+	folder := slices.IndexFunc(p.names, p.workspace.isDir)
+	if folder < 0 || p.hasComparedResources(result) {
+		result.Notes = append(result.Notes, message)
+		return
+	}
+
+	problem := repo.Located{
+		Position: repo.Position{File: p.names[folder], Line: 1, Column: 1},
+		Fault: finding.Fault{
+			Severity:  finding.Warning,
+			Code:      finding.NotBuilt,
+			Unchecked: causeNothingChecked,
+			Message:   message,
+			Remedy:    "name a folder with manifests, or with the release that installs the chart",
+		}.Advise("pass --allow-unchecked"),
+	}
+	entry := lint.NewEntry(nil, &repo.Document{File: problem.File, Problem: &problem}, nil)
+	entry.AddAt(problem)
+	result.Entries = append(result.Entries, entry)
 }
+
+// hasComparedResources reports whether a comparison has found resources, even if the change leaves or removes them all.
+func (p namedPaths) hasComparedResources(result *lint.Result) bool {
+	return p.HasBase() && (slices.ContainsFunc(result.Entries, isResource) || len(result.Paths.Compared) > 0)
+}
+
+func isResource(entry *lint.Entry) bool { return entry.Document.GetKind() != "" }
 
 // wasChecked is false for a skipped document, and for a document that was only surveyed, as context for other checks.
 func wasChecked(entry *lint.Entry) bool {
@@ -38,7 +71,6 @@ func wasChecked(entry *lint.Entry) bool {
 
 // explainNothingChecked returns the likely cause and its fix, or "" if something was compared after all.
 func (p namedPaths) explainNothingChecked(result *lint.Result) string {
-	isResource := func(entry *lint.Entry) bool { return entry.Document.GetKind() != "" }
 	isChanged := func(entry *lint.Entry) bool { return !entry.Surveyed }
 
 	if p.HasBase() && slices.ContainsFunc(result.Entries, isResource) {

@@ -32,13 +32,13 @@ func (p namedPaths) HasBase() bool { return p.workspace.Base != "" }
 
 func (p namedPaths) Validate(ctx context.Context) (*lint.Result, error) {
 	result, err := p.workspace.Validate(ctx, p.names)
-	p.noteIfNothingChecked(result)
+	p.reportIfNothingChecked(result)
 	return result, err
 }
 
 func (p namedPaths) Review(ctx context.Context) (*lint.Result, *compare.Diff, error) {
 	result, diff, err := p.workspace.Review(ctx, p.names)
-	p.noteIfNothingChecked(result)
+	p.reportIfNothingChecked(result)
 	return result, diff, err
 }
 

@@ -84,7 +84,12 @@ func (r *run) addFluxResources(
 	vars variables,
 	provenance Resource,
 ) {
-	r.result.substitutions = append(r.result.substitutions, substitution{variables: vars, inputs: build.inputs})
+	r.result.substitutions = append(r.result.substitutions, substitution{
+		variables: vars,
+		inputs:    build.inputs,
+		owner:     kustomization.resource,
+		disputed:  r.objects.disputedSources(provenance.Cluster, kustomization),
+	})
 
 	decrypted := make([]shared, len(build.resources))
 	for i, output := range build.resources {

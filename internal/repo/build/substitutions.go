@@ -121,6 +121,48 @@ func (v variables) keyParts(selected func(name string) bool) []any {
 type substitution struct {
 	variables variables
 	inputs    []string
+	// owner is the Kustomization.
+	owner *Resource
+	// disputed are the sources of the variables that were taken from the last of several files.
+	disputed []VariableSource
+}
+
+// VariableSource names a ConfigMap or Secret in spec.postBuild.substituteFrom.
+type VariableSource struct {
+	Kind      string
+	Namespace string
+	Name      string
+}
+
+// DisputedSources returns the sources of a Flux Kustomization's variables that its cluster does not apply, and that
+// several files define differently. The build has used the last of those files.
+func (r *Result) DisputedSources(kustomization *Resource) []VariableSource {
+	for _, build := range r.substitutions {
+		if build.owner == kustomization {
+			return build.disputed
+		}
+	}
+	return nil
+}
+
+func (o *objects) disputedSources(cluster string, kustomization *fluxKustomization) []VariableSource {
+	if kustomization.Spec.PostBuild == nil {
+		return nil
+	}
+
+	namespace := kustomization.Metadata.Namespace
+
+	var sources []VariableSource
+	for _, ref := range kustomization.Spec.PostBuild.SubstituteFrom {
+		key := func(cluster, namespace string) objectKey { return objectKey{cluster, ref.Kind, namespace, ref.Name} }
+		isInCluster := o.known[key(cluster, namespace)] != nil || o.known[key(cluster, "")] != nil
+		isDisputed := o.disputed[key("", namespace)] || o.disputed[key("", "")]
+
+		if isDisputed && !isInCluster {
+			sources = append(sources, VariableSource{Kind: ref.Kind, Namespace: namespace, Name: ref.Name})
+		}
+	}
+	return sources
 }
 
 // SetsVariable reports whether any Flux Kustomization that builds a file sets a variable. maySet is also true if
