@@ -68,9 +68,10 @@ func TestReviewScriptOnAShallowCheckout(t *testing.T) {
 			wantExit:   1,
 		},
 		{
-			name:       "warns if the server is gone",
+			name:       "fails if the server is gone",
 			setup:      []string{"checkout refs/pull/7/merge", `mv "$server" ../gone`},
-			wantOutput: "::warning::The checkout has no merge base",
+			wantOutput: "fetch-depth: 0",
+			wantExit:   2,
 		},
 		{
 			name:       "finds the loss on GitLab",

@@ -77,12 +77,14 @@ func TestPipelinesKeepOneCommentUpToDate(t *testing.T) {
 					wantWrites:  2,
 				},
 				{
-					name:        "the comment stays if there is no merge base",
-					edit:        "git checkout -q --orphan alone",
+					name: "the job fails without a merge base, and the comment says so",
+					edit: "git checkout -q --orphan alone && " +
+						"git -c user.name=test -c user.email=test@example.com commit -qm alone",
 					token:       "write",
-					wantLog:     "fetch-depth: 0",
-					wantComment: "No changes",
-					wantWrites:  2,
+					wantFailed:  true,
+					wantLog:     "no common history",
+					wantComment: "could not compare",
+					wantWrites:  3,
 				},
 			}
 			for i, step := range steps {

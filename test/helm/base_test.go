@@ -100,7 +100,7 @@ func TestValidateChecksAnUpgradeFromTheRunningValues(t *testing.T) {
 		},
 		{
 			name:       "keeps the running values if the upgrade gives none",
-			script:     `echo 'tier: a' | portcullis helm validate shop ./shop --base-values -`,
+			script:     `echo 'tier: a' | portcullis helm validate shop ./shop --base-values - --base-chart ./shop`,
 			wantOutput: `Helm keeps the values`,
 		},
 		{
@@ -112,9 +112,35 @@ func TestValidateChecksAnUpgradeFromTheRunningValues(t *testing.T) {
 			wantOutput: `ObjectInvalid`,
 		},
 		{
-			name:       "points to helm history if the values are equal, as in a retry",
-			script:     `echo 'replicas: 2' | portcullis helm validate shop ./shop --set replicas=2 --base-values -`,
+			name: "points to helm history if the chart and the values are equal, as in a retry",
+			script: `
+				echo 'replicas: 2' |
+					portcullis helm validate shop ./shop --set replicas=2 --base-values - --base-chart ./shop`,
 			wantOutput: `no change was checked.*helm history`,
+		},
+		{
+			name:       "stops if the values are equal, and the running chart is not named",
+			script:     `echo 'replicas: 2' | portcullis helm validate shop ./shop --set replicas=2 --base-values -`,
+			wantExit:   2,
+			wantOutput: `name the running chart with --base-chart \[NotCompared\]`,
+		},
+		{
+			name: "stops there too if it also writes a diff",
+			script: `
+				echo 'replicas: 2' |
+					portcullis helm validate shop ./shop --set replicas=2 --base-values - --report diff-text=diff.txt`,
+			wantExit:   2,
+			wantOutput: `NotCompared`,
+		},
+		{
+			name: "masks the old and the new value of a file that git-crypt encrypts",
+			script: `
+				git_commit
+				echo 'v.yaml filter=git-crypt' >.gitattributes
+				echo 'tier: hunter2-new' >v.yaml
+				echo 'tier: hunter2-old' | portcullis helm validate shop ./shop -f v.yaml --base-values -`,
+			wantExit:   1,
+			wantOutput: `UpdateRefused`,
 		},
 		{
 			name:       "stops on empty input",

@@ -2,12 +2,14 @@ package compare
 
 import (
 	"maps"
+	"path"
 	"reflect"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -143,11 +145,15 @@ func (s *Side) findVariableEdit(variable string, before, after definitions, inpu
 type definitions map[string]map[string]any
 
 // definitionsOf returns the definitions that nothing applies. Any other definition belongs to another cluster.
+// As in the build, a sample only counts if there is nothing else.
 func (s *Side) definitionsOf(source build.VariableSource) definitions {
 	kind := deploy.Kind(source.Kind)
 
+	nodes := slices.Concat(s.Find(kind, source.Namespace, source.Name), s.Find(kind, "", source.Name))
+	isReal := func(n *Node) bool { return !convention.Samples.In(path.Dir(n.ownFile())) }
+
 	byFile := definitions{}
-	for _, n := range slices.Concat(s.Find(kind, source.Namespace, source.Name), s.Find(kind, "", source.Name)) {
+	for _, n := range FilterOrAll(nodes, isReal) {
 		if n.Owner != nil {
 			continue
 		}

@@ -111,6 +111,11 @@ func (f *fileChanges) affectsEntry(entry *lint.Entry) bool {
 		return true
 	}
 
+	// A locked values file is a missing source, which only the check of the release names.
+	if entry.Release != nil && len(entry.Release.Missing) > 0 && len(f.lockedEdits()) > 0 {
+		return true
+	}
+
 	return f.affectsUnbuilt(entry) ||
 		f.isUnrenderedAppOfApps(entry) ||
 		slices.ContainsFunc(entry.Document.Suspects, f.isChanged) ||
