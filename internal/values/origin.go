@@ -87,8 +87,7 @@ type Source struct {
 	// Path is the field in the source, such as image.tag.
 	Path string
 	// Line is the line in the source's text. It is set only for a place that has no Path.
-	// Stored digests of faults predate it, so JSON omits the zero value.
-	Line int `json:",omitempty"`
+	Line int
 }
 
 // InFile returns the origin of a field of a file, which the field reference of a resource leads to.

@@ -109,7 +109,7 @@ func (o *observation) expectBuildToMatch(t *testing.T, revision string, files fl
 	}
 }
 
-// runValidate runs "portcullis validate --base", with further lines of .portcullis.yaml.
+// runValidate runs "portcullis validate --base" with the default settings.
 func (o *observation) runValidate(t *testing.T) judge.Report {
 	t.Helper()
 

@@ -96,10 +96,10 @@ func (v *Verdict) addUnconfirmedError(s Scenario, f Finding, o *Outcome) {
 
 // isConditionalLoss says whether a loss depends on something that the scenario does not do, or on a later commit.
 func (f Finding) isConditionalLoss() bool {
-	fault := finding.Fault{Code: finding.Code(f.Code)}
+	predictsLoss := f.Code == string(finding.DataLoss) || f.Code == string(finding.DataDetached)
 	waitsForVersion := strings.Contains(f.Message, "once the chart is deployed")
 
-	return fault.IsLoss() && (waitsForVersion || strings.Contains(f.Message, ", unless "))
+	return predictsLoss && (waitsForVersion || strings.Contains(f.Message, ", unless "))
 }
 
 // AboutEverySync says whether a finding predicts the loss in the next sync, and leaves open which commit starts it.
