@@ -17,6 +17,7 @@ func pairSides(base, head *Side) {
 	// A repository can define an object more than once, so try the most specific key first.
 	keys := nodeKeys{}
 	matchByKeys(baseNodes, head.Nodes, pairNodes, keys.withFile, keys.withOwners, (*Node).identityKey)
+	matchByKeys(base.unpairedRootCharts(), head.unpairedRootCharts(), pairNodes, (*Node).RootCluster)
 
 	for _, n := range head.Nodes {
 		if n.InOtherRevision != nil && len(n.Releases) > 0 {
@@ -26,6 +27,20 @@ func pairSides(base, head *Side) {
 
 	base.markUnknown()
 	head.markUnknown()
+}
+
+// unpairedRootCharts returns the root charts with known values that have no partner yet. The ID of such a chart is its
+// folder, but a chart that moves to another folder still applies the same objects.
+func (s *Side) unpairedRootCharts() []*Node {
+	var charts []*Node
+	for _, n := range s.Nodes {
+		isRootChart := n.Owner == nil && n.Entry.Document.ChartFolder != "" && !n.Entry.UsesGuessedValues()
+		if isRootChart && n.InOtherRevision == nil {
+			charts = append(charts, n)
+		}
+	}
+
+	return charts
 }
 
 func pairNodes(a, b *Node) {
