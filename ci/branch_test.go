@@ -99,6 +99,11 @@ git remote add upstream https://git.example.com/fleet.git`
 			wantExit:   1,
 		},
 		{
+			name:    "leaves the base to a flag",
+			setup:   topic(),
+			command: "CI_COMMIT_BRANCH=topic FLAGS='--base HEAD' " + gitlab,
+		},
+		{
 			name:       "checks everything for a tag",
 			setup:      topic("set_source 'path: shop, targetRevision: HEAD'"),
 			command:    "GITHUB_REF_NAME=v1 GITHUB_REF_TYPE=tag " + github,
@@ -149,6 +154,22 @@ ln -s "$(command -v portcullis)" ../hook/bin; go() { :; }; export -f go`
 			command:    hook + "--config .portcullis.yaml shop/data.yaml",
 			wantOutput: "DataLoss",
 			wantExit:   1,
+		},
+		{
+			name:       "compares although its arguments name an unchanged folder",
+			setup:      committed("mkdir notes", "echo text >notes/todo", "commit", renameClaim, "git add -A"),
+			command:    hook + "notes shop/data.yaml",
+			wantOutput: "DataLoss",
+			wantExit:   1,
+		},
+		{
+			name: "passes the merge of a reviewed loss",
+			setup: []string{
+				installHook, "start_topic", "echo text >README.md", "commit",
+				"git switch -q main", "git rm -q shop/data.yaml", "commit",
+				"git switch -q topic", "git -c user.name=test -c user.email=test@example.com merge -q --no-commit main",
+			},
+			command: hook + "shop/settings.yaml",
 		},
 		{
 			name:       "finds the loss in a range of commits",

@@ -3,25 +3,32 @@
 # It compares a commit with HEAD, and a push or "pre-commit run --from-ref" with the first revision of that range.
 set -eu
 
+has_commit() {
+  git rev-parse --verify --quiet "$1" >/dev/null 2>&1
+}
+
 base=${PRE_COMMIT_FROM_REF:-HEAD}
-# A first commit has no base, and a checkout is no change.
-if ! git rev-parse --verify --quiet HEAD >/dev/null 2>&1 || [ -n "${PRE_COMMIT_CHECKOUT_TYPE:-}" ]; then
+
+# A first commit has no base, a checkout is no change, and a merge brings in changes that have been reviewed.
+if ! has_commit HEAD || [ -n "${PRE_COMMIT_CHECKOUT_TYPE:-}" ] || has_commit MERGE_HEAD; then
   base=
 fi
 
-# pre-commit does not tell a hook about --all-files. An unchanged file among the paths shows it.
-has_paths=false previous=
 for argument; do
   case $argument in --base | --base=* | --no-render) base= ;; esac
+done
 
+has_paths=false previous=
+for argument; do
   case $previous in
   "" | --base | --charts | --config | --crds | --policies) ;; # The subcommand, or the value of a flag.
   *)
     if [ -e "$argument" ]; then
       has_paths=true
-      if [ -n "$base" ] && git diff --quiet --merge-base "$base" -- "$argument"; then
-        base=
-      fi
+    fi
+    # pre-commit does not tell a hook about --all-files. An unchanged file among the paths shows it.
+    if [ -n "$base" ] && [ -f "$argument" ] && git diff --quiet --merge-base "$base" -- "$argument"; then
+      base=
     fi
     ;;
   esac

@@ -104,7 +104,7 @@ lacks_pull_request() {
 }
 
 base=${BASE:-${target:-none}}
-if [[ -z ${BASE:-} && -z $target && -n $branch ]]; then
+if [[ -z ${BASE:-} && -z $target && -n $branch && " ${FLAGS:-}" != *" --base"[=\ ]* ]]; then
   choose_base_of_branch
 fi
 if [[ " ${FLAGS:-} " == *" --no-render "* ]]; then
