@@ -42,7 +42,8 @@ func (i Installer) lowerForDoubt(fault finding.Fault, doubt finding.Doubt) findi
 	return fault.LowerUnlessLoss(doubt)
 }
 
-// lowerIfUnknownIn calls lowerForDoubt for an error if an unknown source of a revision can set any of the paths.
+// lowerIfUnknownIn adds a doubt to an error if an unknown source of a revision can set any of the paths. The error
+// becomes a warning, except for a loss in the CLI.
 func (i Installer) lowerIfUnknownIn(revision Revision, fault finding.Fault, paths ...values.Path) finding.Fault {
 	source, found := revision.Unknown.FirstThatCanSet(paths...)
 	if !found || fault.Severity != finding.Error {

@@ -124,7 +124,7 @@ func (c *comparison) checkExisting(resource *unstructured.Unstructured) {
 	if moved, moveFindings := c.checkMove(resource); moved != nil {
 		c.findings[moved] = append(c.findings[moved], moveFindings...)
 	} else if renamed := c.findRenamed(resource); renamed != nil {
-		c.findings[renamed] = append(c.findings[renamed], warnDeletedByRename(resource, renamed)...)
+		c.findings[renamed] = append(c.findings[renamed], reportDeletedByRename(resource, renamed)...)
 	}
 }
 

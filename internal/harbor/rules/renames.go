@@ -129,9 +129,9 @@ func (r revision) projectContents() map[resourceKey][]string {
 	return contents
 }
 
-// warnDeletedByRename reports that a rename deletes an object in Harbor, and says how to keep the object.
+// reportDeletedByRename reports that a rename deletes an object in Harbor, and says how to keep the object.
 // That is an error, except for a Project, which Harbor keeps as long as it has images.
-func warnDeletedByRename(before, after *unstructured.Unstructured) []finding.Fault {
+func reportDeletedByRename(before, after *unstructured.Unstructured) []finding.Fault {
 	oldName := harborName(before)
 	fault := finding.Fault{
 		Code:    finding.DeletedByRename,

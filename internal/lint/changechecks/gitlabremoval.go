@@ -78,6 +78,7 @@ func uninstallOf(release *compare.ReleaseNode) *compare.Deletion {
 
 // isReplacedByGitLab reports whether the change adds a GitLab of the same kind and with the same hostnames, as a
 // rename does. checkRenamedGitLabs then decides whether the new GitLab finds the data.
+// A resource with the same release name is no replacement, because the removal of the old one uninstalls that release.
 func isReplacedByGitLab(comparison *compare.Comparison, removed *compare.ReleaseNode) bool {
 	hostsOf := func(release *compare.ReleaseNode) any {
 		return values.At(release.Effective.Values(), "global", "hosts")
@@ -85,7 +86,7 @@ func isReplacedByGitLab(comparison *compare.Comparison, removed *compare.Release
 
 	return slices.ContainsFunc(comparison.Head.Releases, func(added *compare.ReleaseNode) bool {
 		isSameKind := added.Resource.Kind == removed.Resource.Kind
-		if added.InOtherRevision != nil || !isSameKind || !rendersGitLab(added) {
+		if added.InOtherRevision != nil || !isSameKind || added.Key == removed.Key || !rendersGitLab(added) {
 			return false
 		}
 

@@ -38,6 +38,14 @@ func TestUninstallingGitLabIsAnError(t *testing.T) {
 			WantOutput: "1 ignored",
 		},
 		{
+			Name: "refuses a new name for the HelmRelease that keeps the name of the release",
+			Files: underFlux(
+				Removed(release("forge", "releaseName: gitlab")) + Added(release("code", "releaseName: gitlab")),
+			),
+			WantExitCode: 1,
+			WantFindings: []string{"error GitLabRemoved"},
+		},
+		{
 			Name:  "accepts a suspended HelmRelease, as in the move to the operator",
 			Files: underFlux(Removed(release("forge", "suspend: true"))),
 		},

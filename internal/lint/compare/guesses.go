@@ -25,7 +25,7 @@ func (n *Node) ArtifactEdit() (Edit, bool) {
 
 	oldSource := before.Source()
 	newSource := n.Source()
-	if !isArtifactSource(oldSource) || !isArtifactSource(newSource) {
+	if oldSource == nil || !isArtifactSource(newSource) {
 		return Edit{}, false
 	}
 

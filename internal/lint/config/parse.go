@@ -49,6 +49,7 @@ func (p *parser) parse(root *nodes.Node) (*Config, error) {
 	}
 
 	p.checkNode(root, reflect.TypeFor[Config](), "")
+	p.checkDuplicates(root)
 	if len(p.errs) > 0 {
 		return p.config, errors.Join(p.errs...)
 	}
@@ -89,6 +90,15 @@ func (p *parser) checkFormatVersion(root *nodes.Node) {
 		if value.Value != strconv.Itoa(Version) {
 			p.addError(key.Value, "format %q is not supported; this build reads version %d", value.Value, Version)
 		}
+	}
+}
+
+// checkDuplicates rejects a key that a map has more than once.
+func (p *parser) checkDuplicates(root *nodes.Node) {
+	for _, duplicate := range values.DuplicatesBelow(root) {
+		field := duplicate.Path.String()
+		p.config.fieldLines[field] = duplicate.Line
+		p.addError(field, "duplicate key, first set on line %d; merge the two, or remove one", duplicate.FirstLine)
 	}
 }
 

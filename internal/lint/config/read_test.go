@@ -44,3 +44,16 @@ func TestReadExplainsBadYAMLAsForAValuesFile(t *testing.T) {
 		})
 	}
 }
+
+func TestReadNamesBothLinesOfADuplicateKey(t *testing.T) {
+	const want = ".portcullis.yaml:4: severity.DataLoss: duplicate key, first set on line 3"
+
+	text := "version: 1\nseverity:\n  DataLoss: error\n  DataLoss: warning\n"
+	files := fstest.MapFS{config.FileName: {Data: []byte(text)}}
+
+	_, err := config.Read(files, config.FileName, config.FileName, files, ".")
+
+	if err == nil || !strings.HasPrefix(err.Error(), want) {
+		t.Errorf("Read() error = %v, want it to start with %q", err, want)
+	}
+}

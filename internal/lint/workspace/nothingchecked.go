@@ -61,10 +61,13 @@ func (p namedPaths) hasComparedResources(result *lint.Result) bool {
 
 func isResource(entry *lint.Entry) bool { return entry.Document.GetKind() != "" }
 
-// wasChecked is false for a skipped document, and for a document that was only surveyed, as context for other checks.
+// wasChecked is false for a skipped document, for a document that was only surveyed, as context for other checks, and
+// for the warning about an ignore.
 func wasChecked(entry *lint.Entry) bool {
 	if len(entry.Findings) > 0 {
-		return true
+		return slices.ContainsFunc(entry.Findings, func(f lint.Finding) bool {
+			return f.Code != finding.IgnoreUnused && f.Code != finding.IgnoreInvalid
+		})
 	}
 	return entry.State != lint.Skipped && !entry.Surveyed
 }
