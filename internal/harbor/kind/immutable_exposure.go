@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -117,7 +118,7 @@ func losesProtection(live, want tagRuleBody) bool {
 }
 
 // explainExposure says why the live rule must not become the desired rule, or returns "".
-// outage is set too if the reason is that Harbor is unavailable.
+// outage is set too if the reason passes by itself, as when Harbor is unavailable.
 func explainExposure(ctx context.Context, scope *tagRuleScope, want tagRuleBody) (message string, outage error) {
 	if !losesProtection(scope.Live, want) {
 		return "", nil
@@ -164,16 +165,20 @@ func projectPolicies(ctx context.Context, scope *tagRuleScope) ([]*v1alpha1.Rete
 		ctx, scope.References, scope.Object, "RetentionPolicy", &v1alpha1.RetentionPolicyList{})
 }
 
-// activePolicies returns the RetentionPolicies of the rule's project, except those that only preview, and
-// those that are being deleted with their policy.
+// activePolicies returns the RetentionPolicies of the rule's project, except those that only preview.
+// A plan takes a deletion for done. The operator cannot, because the policy runs until Harbor has deleted it.
 func activePolicies(ctx context.Context, scope *tagRuleScope) ([]*v1alpha1.RetentionPolicy, error) {
 	policies, err := projectPolicies(ctx, scope)
 
 	policies = slices.DeleteFunc(policies, func(policy *v1alpha1.RetentionPolicy) bool {
-		return onlyPreviews(policy) || policy.DeletionTimestamp != nil && lifecycle.DeletesObject(policy)
+		return onlyPreviews(policy) || (scope.Planning && isBeingDeletedWithPolicy(policy))
 	})
 	slices.SortFunc(policies, func(a, b *v1alpha1.RetentionPolicy) int { return cmp.Compare(a.UID, b.UID) })
 	return policies, err
+}
+
+func isBeingDeletedWithPolicy(resource *v1alpha1.RetentionPolicy) bool {
+	return resource.DeletionTimestamp != nil && lifecycle.DeletesObject(resource)
 }
 
 // onlyPreviews reports whether a resource has made nothing but dry runs.
@@ -195,12 +200,18 @@ func explainExposureTo(
 			"set its spec.acceptRules to %q", name, err, digest), outageOf(err)
 	case forecast == nil:
 		return "", nil
+	case isBeingDeletedWithPolicy(policy):
+		pending := errors.New(name + " is being deleted, but until then it would delete the tags of this rule")
+		return pending.Error(), pending
 	}
 
 	forecast.Digest = digest
 	ways := waysToAllow(forecast)
-	if enforcesLimit(policy) {
+	switch {
+	case enforcesLimit(policy):
 		ways = fmt.Sprintf("raise spec.maxDeletions to at least %d", forecast.MostDeleted())
+	case policy.Spec.Suspend:
+		ways = fmt.Sprintf("set spec.acceptRules to %q", digest) // Nothing would enforce a limit.
 	}
 
 	return fmt.Sprintf("without this rule's protection, %s would delete %d more artifacts, %s; "+
@@ -256,7 +267,10 @@ func scheduledVersions(
 ) ([]retentionBody, error) {
 	desired := retentionBody{project: rule.project, projectName: rule.projectName}
 	_, live, err := retentions{harbor: scope.Harbor.Client}.Find(ctx, "", desired)
-	if err != nil && !harborclient.Is(err, harborclient.NotFound) {
+
+	// Blocked means that the project still has the id of a deleted policy.
+	hasNoPolicy := harborclient.Is(err, harborclient.NotFound) || harborclient.Is(err, harborclient.Blocked)
+	if err != nil && !hasNoPolicy {
 		return nil, err
 	}
 
@@ -277,7 +291,7 @@ func scheduledVersions(
 
 	var versions []retentionBody
 	switch {
-	case isApplied, policy.Spec.DryRun, policy.Spec.Suspend:
+	case isApplied, policy.Spec.DryRun, policy.Spec.Suspend, policy.DeletionTimestamp != nil:
 		versions = []retentionBody{stored}
 	case scope.Planning:
 		versions = []retentionBody{desired}

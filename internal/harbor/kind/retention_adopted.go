@@ -20,6 +20,16 @@ func (b retentionBody) adoptedCron() string {
 	return cmp.Or(b.Trigger.cron(), b.Trigger.Settings.Paused)
 }
 
+// asSeenBy returns a stored policy without the rules of a dry run, and without a paused schedule that is not the
+// resource's to resume. A new resource without a limit would run that schedule unchecked.
+func (b retentionBody) asSeenBy(want retentionBody) retentionBody {
+	seen := b.withoutTrial()
+	if !want.resumesPaused {
+		seen.Trigger.Settings.Paused = ""
+	}
+	return seen
+}
+
 // keepsHarborSchedule reports whether the resource has adopted its policy without ever setting spec.trigger.
 func keepsHarborSchedule(policy *v1alpha1.RetentionPolicy) bool {
 	record := valueOrZero(policy.Status.Ownership)

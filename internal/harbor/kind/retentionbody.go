@@ -31,6 +31,8 @@ type retentionBody struct {
 	dryRun bool
 	// previewOnly says that the resource has made nothing but dry runs on a policy that existed before it.
 	previewOnly bool
+	// resumesPaused says that the resource may bring back a schedule that a deletion limit has removed.
+	resumesPaused bool
 	// proxyCache says that the project mirrors another registry.
 	proxyCache bool
 	// exposure, if set, makes a forecast assume a change of an immutable tag rule.

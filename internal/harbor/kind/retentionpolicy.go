@@ -71,6 +71,8 @@ func (retentions) Desired(ctx context.Context, refs *lifecycle.References, o *v1
 		previewOnly: o.Spec.DryRun && o.Status.PreviewOnly,
 		recorded:    recordedPolicies(o),
 		proxyCache:  project.Resource != nil && project.Resource.Spec.RegistryRef != nil,
+
+		resumesPaused: o.Spec.MaxDeletions != nil || valueOrZero(o.Status.AdoptedSchedule).Removed,
 	}, wait
 }
 
@@ -88,7 +90,7 @@ func (r retentions) Find(ctx context.Context, id string, want retentionBody) (st
 			if failed == nil && live.Scope.Ref != want.Scope.Ref {
 				return "", live, harborclient.Missing("/retentions/" + own)
 			}
-			return want.project + "/" + own, live.withoutTrial(), failed
+			return want.project + "/" + own, live.asSeenBy(want), failed
 		}
 	}
 	current, err := r.current(ctx, want.project)
@@ -108,7 +110,7 @@ func (r retentions) Find(ctx context.Context, id string, want retentionBody) (st
 	if r.isStale(ctx, current, err) {
 		return "", live, staleIDError(current, want)
 	}
-	return want.project + "/" + current, live.withoutTrial(), err
+	return want.project + "/" + current, live.asSeenBy(want), err
 }
 
 // Marked reports whether the resource created the policy.

@@ -65,6 +65,12 @@ func schedule[P lifecycle.Managed](name, path string, empty func() P, list func(
 			}
 			return keepHiddenDryRun(path, s, want)
 		},
+		Publish: func(
+			_ context.Context, s *lifecycle.Scope[P, scheduleBody], _ string, _ scheduleBody,
+		) (lifecycle.Again, outcome.Outcome) {
+			claimMissingSchedule(path, s) // An adoption with the type None writes nothing.
+			return 0, outcome.Continue{}
+		},
 		HasSecrets: func(live, _ scheduleBody) bool { return live.Parameters["dry_run"] == true },
 		Secrets: func(want scheduleBody) []string {
 			if dry, _ := want.Parameters["dry_run"].(bool); dry {
@@ -75,21 +81,26 @@ func schedule[P lifecycle.Managed](name, path string, empty func() P, list func(
 	}
 }
 
+const dryRunField = "parameters.dry_run"
+
+// claimMissingSchedule records that dry_run is the resource's own, if Harbor has no garbage collection at the adoption.
+// A schedule that is missing only later may have been a dry run.
+func claimMissingSchedule[P lifecycle.Managed](job string, scope *lifecycle.Scope[P, scheduleBody]) {
+	record := scope.Object.GetHarborStatus().Ownership
+	if job == "gc" && scope.Adopted && !scope.Live.isSet() && !slices.Contains(record.Fields, dryRunField) {
+		record.Fields = append(record.Fields, dryRunField)
+	}
+}
+
 // keepHiddenDryRun refuses to replace an adopted garbage collection until the spec says whether it is a dry run.
 // Harbor does not show dry_run, and an update without it would make a dry run delete for real.
 func keepHiddenDryRun[P lifecycle.Managed](job string, scope *lifecycle.Scope[P, scheduleBody], want scheduleBody) outcome.Outcome {
-	const field = "parameters.dry_run"
+	claimMissingSchedule(job, scope)
 
 	record := scope.Object.GetHarborStatus().Ownership
 	_, isShown := scope.Live.Parameters["dry_run"]
-	isKnown := isShown || record.Origin != v1alpha1.OriginAdopted || slices.Contains(record.Fields, field)
+	isKnown := isShown || record.Origin != v1alpha1.OriginAdopted || slices.Contains(record.Fields, dryRunField)
 	if job != "gc" || isKnown || !want.isSet() {
-		return outcome.Continue{}
-	}
-
-	// A schedule that is missing only later may have been a dry run.
-	if scope.Adopted && !scope.Live.isSet() {
-		record.Fields = append(record.Fields, field) // The new schedule is the resource's own.
 		return outcome.Continue{}
 	}
 

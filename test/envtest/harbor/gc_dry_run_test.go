@@ -68,12 +68,15 @@ var _ = Describe("An adopted GCSchedule", func() {
 		Entry("by a restored resource", true),
 	)
 
-	It("is updated if Harbor had no schedule", func(ctx context.Context) {
-		schedule := adopted(atFour)
+	DescribeTable("is updated if Harbor had no schedule", func(ctx context.Context, first string) {
+		schedule := adopted(first)
 		env.createReady(ctx, schedule)
 
 		patchSpec(ctx, schedule, atFive)
 
 		env.reconcileToReady(ctx, schedule)
-	})
+	},
+		Entry("and the resource set one", atFour),
+		Entry("and the resource set none", `"schedule":{"type":"None"}`),
+	)
 })

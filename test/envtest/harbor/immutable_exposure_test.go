@@ -3,6 +3,7 @@ package harbor_test
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"time"
@@ -100,6 +101,47 @@ var _ = Describe("On any Harbor, an ImmutableTagRule beside a retention policy",
 		env.deleteAndExpectGone(ctx, rule)
 
 		Expect(env.harbor.Objects("tagrules")).To(HaveLen(2))
+	})
+
+	Context("that is being deleted", func() {
+		BeforeEach(func(ctx context.Context) { requestDeletion(ctx, policy) })
+
+		It("is held until the policy is gone", Label("guard"), func(ctx context.Context) {
+			patchSpec(ctx, rule, narrowed)
+			env.expectNoWrites(func() { env.reconcileExpecting(ctx, rule, v1alpha1.ReasonRetentionHeld) })
+			Expect(env.runRetention(ctx)).To(BeEmpty())
+
+			env.deleteAndExpectGone(ctx, policy)
+			env.reconcileToReady(ctx, rule)
+		})
+
+		It("is deleted after the policy", func(ctx context.Context) {
+			requestDeletion(ctx, rule)
+			env.expectNoWrites(func() { env.reconcileExpecting(ctx, rule, v1alpha1.ReasonDeletionBlocked) })
+
+			env.deleteAndExpectGone(ctx, policy, rule)
+			Expect(env.harbor.Objects("tagrules")).To(BeEmpty())
+		})
+
+		It("stays in Harbor if the policy does not go", func(ctx context.Context) {
+			requestDeletion(ctx, rule)
+			env.reconcileExpecting(ctx, rule, v1alpha1.ReasonDeletionBlocked)
+
+			env.later(6 * time.Minute)
+			env.deleteAndExpectGone(ctx, rule)
+
+			Expect(env.runRetention(ctx)).To(BeEmpty())
+		})
+	})
+
+	It("offers no limit while the policy is suspended", func(ctx context.Context) {
+		patchSpec(ctx, policy, `"suspend":true`)
+		patchSpec(ctx, rule, disabled)
+		env.reconcileExpecting(ctx, rule, v1alpha1.ReasonRetentionHeld)
+		Expect(readyMessage(rule)).NotTo(ContainSubstring("maxDeletions"))
+
+		patchSpec(ctx, policy, adviceToAccept(readyMessage(rule)))
+		env.reconcileToReady(ctx, rule)
 	})
 
 	It("does not rely on retention rules that are about to be replaced", func(ctx context.Context) {
@@ -267,7 +309,7 @@ func (s *stage) copyTagRuleToHarbor(ctx context.Context, resource lifecycle.Mana
 	GinkgoHelper()
 
 	rule := resource.(*v1alpha1.ImmutableTagRule)
-	stored := s.harbor.Objects("tagrules")[0]
+	stored := maps.Clone(s.harbor.Objects("tagrules")[0])
 	delete(stored, "project") // Only the simulator stores that field.
 	stored["disabled"] = rule.Spec.Disabled
 	stored["tag_selectors"].([]any)[0].(fakeharbor.Object)["pattern"] = rule.Spec.TagSelectors[0].Pattern

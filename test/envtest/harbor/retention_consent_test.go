@@ -167,13 +167,27 @@ var _ = Describe("On any Harbor, a retention change that deletes releases", func
 			})),
 		)
 
-		It("does not bring a removed schedule back after the resource was deleted", func(ctx context.Context) {
+		DescribeTable("does not bring a removed schedule back without a limit", func(ctx context.Context, more string) {
+			env.createPolicyByHand(ctx, project, "pr-*")
+			old := env.retentionPolicy(adopting + more + `,"maxDeletions":4,` + ruleKeeping("pr-*"))
+			env.createExpectingReason(ctx, old, v1alpha1.ReasonRetentionHeld)
+			env.deleteAndExpectGone(ctx, old)
+
+			env.expectNoWrites(func() { env.createReady(ctx, env.retentionPolicy(adopting+","+ruleKeeping("pr-*"))) })
+		},
+			Entry("after the resource was deleted", ""),
+			Entry("after the policy was orphaned", `,"deletionPolicy":"Orphan"`),
+		)
+
+		It("forgets a removed schedule when the resource is deleted and created again", func(ctx context.Context) {
 			env.createPolicyByHand(ctx, project, "pr-*")
 			old := env.retentionPolicy(adopting + `,"maxDeletions":4,` + ruleKeeping("pr-*"))
 			env.createExpectingReason(ctx, old, v1alpha1.ReasonRetentionHeld)
 			env.deleteAndExpectGone(ctx, old)
 
-			env.expectNoWrites(func() { env.createReady(ctx, env.retentionPolicy(adopting+","+ruleKeeping("pr-*"))) })
+			env.createReady(ctx, env.retentionPolicy(adopting+`,"maxDeletions":5,`+ruleKeeping("pr-*")))
+
+			Expect(env.scheduleInHarbor()).To(BeEmpty())
 		})
 
 		It("is limited from its next edit on, if an earlier release armed it", func(ctx context.Context) {

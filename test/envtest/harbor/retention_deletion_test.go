@@ -158,6 +158,18 @@ var _ = Describe("On any Harbor, deleting a retention policy", func() {
 		Expect(env.harbor.Objects("retentions")).To(HaveLen(1))
 	})
 
+	It("does not keep an immutable tag rule from changing", func(ctx context.Context) {
+		rule := env.sampleResource("ImmutableTagRule")
+		env.createReady(ctx, rule)
+		patchSpec(ctx, policy, `"deletionPolicy":"Orphan"`)
+		env.deleteAndExpectGone(ctx, policy)
+		deleteByHandLeavingID(ctx)
+
+		patchSpec(ctx, rule, `"disabled":true`)
+
+		env.reconcileToReady(ctx, rule)
+	})
+
 	It("does not disturb an import", func(ctx context.Context) {
 		deleteByHandLeavingID(ctx)
 
