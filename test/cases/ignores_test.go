@@ -14,6 +14,17 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
+// newFingerprints lists the cases with a finding whose fingerprint afe9943c took from another code or key than it
+// printed. The upgrade steps announce that change.
+var newFingerprints = []string{
+	"flux/rendered-duplicate-key",
+	"gitlab/binding-not-compared",
+	"gitlab/downgrade-under-flux",
+	"gitlab/move-blames-the-password",
+	"helm/schema-that-an-earlier-helm-may-read",
+	"helm/schema-that-flux-cannot-read",
+}
+
 // An ignore that a released commit accepted still matches: with one for each finding, as that commit named it, the
 // exit code is 0.
 func TestReleasedIgnoresStillMatch(t *testing.T) {
@@ -41,7 +52,10 @@ func TestReleasedIgnoresStillMatch(t *testing.T) {
 			c := checkout(t, name, work)
 			current, _ := c.findings(t, inProcess, work)
 			for commit, old := range released[name] {
-				named := asReleased(t, current, old)
+				named := asReleased(current, old)
+				if !slices.Contains(newFingerprints, name) {
+					checkFingerprints(t, current, named)
+				}
 				if slices.Equal(named, current) {
 					continue // An ignore is written today as it was then.
 				}
@@ -55,11 +69,8 @@ func TestReleasedIgnoresStillMatch(t *testing.T) {
 	}
 }
 
-// asReleased returns today's findings, each in the form that a release gave it, if any. A finding that is named alike
-// must have kept its fingerprint.
-func asReleased(t *testing.T, current, old []releasedFinding) []releasedFinding {
-	t.Helper()
-
+// asReleased returns today's findings, each in the form that a release gave it, if any.
+func asReleased(current, old []releasedFinding) []releasedFinding {
 	out, taken := slices.Clone(current), map[int]bool{}
 	old = slices.Clone(old)
 
@@ -82,14 +93,19 @@ func asReleased(t *testing.T, current, old []releasedFinding) []releasedFinding 
 		})
 	}
 
-	for i, f := range out {
+	return out
+}
+
+// checkFingerprints requires that a finding which is named as in the release has kept its fingerprint.
+func checkFingerprints(t *testing.T, current, released []releasedFinding) {
+	t.Helper()
+
+	for i, f := range released {
 		f.Fingerprint = current[i].Fingerprint
-		if f == current[i] && out[i] != f {
-			t.Errorf("the fingerprint of %+v was %s", f, out[i].Fingerprint)
+		if f == current[i] && released[i] != f {
+			t.Errorf("the fingerprint of %+v was %s", f, released[i].Fingerprint)
 		}
 	}
-
-	return out
 }
 
 // checkIgnores configures an ignore for each finding, and requires that the case then passes without findings.
