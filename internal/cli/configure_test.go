@@ -61,7 +61,7 @@ func TestInvalidConfigurationIsRefusedWithItsCause(t *testing.T) {
 		{
 			name:      "a repeated key",
 			config:    "version: 1\nexclude: []\nexclude: []",
-			wantError: `line 3: .*already defined`,
+			wantError: `:3: exclude: duplicate key, first set on line 2`,
 		},
 		{
 			name:      "an invalid Kubernetes version",

@@ -79,11 +79,6 @@ func TestConfiguredIgnoresAndSeverities(t *testing.T) {
 			config:     "ignores: [{code: ExternalGitalyNotUpgraded, reason: r}]",
 			wantOutput: doesNotMatch("IgnoreUnused"),
 		},
-		{
-			name:       "an excluded folder is not checked",
-			config:     "exclude: [apps/**]",
-			wantOutput: matches("^0 passed, 0 failed, 0 warnings"),
-		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -91,6 +86,11 @@ func TestConfiguredIgnoresAndSeverities(t *testing.T) {
 			configured.expectRun(t, "validate .", cli.ExitOK, tt.wantOutput)
 		})
 	}
+
+	t.Run("an excluded folder is not checked", func(t *testing.T) {
+		configured := files.with(repoFiles{".portcullis.yaml": "version: 1\nexclude: [apps/**]"})
+		configured.expectRun(t, "validate --allow-unchecked .", cli.ExitOK, matches("0 passed, 0 failed"))
+	})
 
 	t.Run("the file of --config raises a severity", func(t *testing.T) {
 		strict := files.with(repoFiles{"ci/strict.txt": "version: 1\nseverity: {UnknownValue: error}"})

@@ -116,5 +116,5 @@ func TestShardsReportEveryReleaseOnce(t *testing.T) {
 }
 
 func TestAChartThatNoReleaseInstallsIsNamed(t *testing.T) {
-	webChart().expectRun(t, "validate .", cli.ExitOK, matches(`charts that no known release installs: 1 \(web\)`))
+	webChart().expectRun(t, "validate .", cli.ExitFailure, matches(`charts that no known release installs: 1 \(web\)`))
 }
