@@ -169,7 +169,8 @@ ln -s "$(command -v portcullis)" ../hook/bin; go() { :; }; export -f go`
 				"git switch -q main", "git rm -q shop/data.yaml", "commit",
 				"git switch -q topic", "git -c user.name=test -c user.email=test@example.com merge -q --no-commit main",
 			},
-			command: hook + "shop/settings.yaml",
+			command:    hook,
+			wantOutput: "^$",
 		},
 		{
 			name:       "finds the loss in a range of commits",

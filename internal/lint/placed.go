@@ -87,6 +87,11 @@ func (o Object) DefaultNamespace() string {
 	return o.Entry.Release.Key.Namespace
 }
 
+// Server returns the Placed.Server of the entry's own resource.
+func (e *Entry) Server() string {
+	return Object{Entry: e}.serverAsWritten()
+}
+
 // ReleaseServer returns the Placed.Server of the objects that the entry's release renders.
 func (e *Entry) ReleaseServer() string {
 	return Object{Entry: e, Rendered: true}.serverAsWritten()

@@ -19,8 +19,10 @@ func checkGuessedBuilds(_ context.Context, comparison *compare.Comparison) []Fin
 	var findings []Finding
 	for _, node := range comparison.Head.Nodes {
 		if edit, found := node.ArtifactEdit(); found {
-			const format = "the change is not compared, because %s selects another artifact, which is not read"
-			fault := finding.Fault{Unchecked: causeArtifactNotRead, Message: fmt.Sprintf(format, node.Source())}
+			fault := finding.Fault{
+				Unchecked: causeArtifactNotRead,
+				Message:   "the change is not compared, because it replaces an artifact, and artifacts are not read",
+			}
 			findings = append(findings, reportGuessedBuild(node, edit, fault))
 		}
 

@@ -15,8 +15,8 @@ import (
 
 // This file finds the changes for which the build of a Flux Kustomization rests on a guess.
 
-// ArtifactEdit returns the edit that gives a Kustomization of the head another OCI artifact or bucket. The work tree
-// stands in for those in both revisions, so the comparison does not show how their contents differ.
+// ArtifactEdit returns the edit that moves a Kustomization of the head to or from an OCI artifact or a bucket. The work
+// tree stands in for those in both revisions, so the comparison does not show how their contents differ.
 func (n *Node) ArtifactEdit() (Edit, bool) {
 	before := n.InOtherRevision
 	if n.Kind != flux.KindKustomization || before == nil || n.builtResource() == nil {
@@ -25,8 +25,13 @@ func (n *Node) ArtifactEdit() (Edit, bool) {
 
 	oldSource := before.Source()
 	newSource := n.Source()
-	if oldSource == nil || !isArtifactSource(newSource) {
+	if !isArtifactSource(oldSource) && !isArtifactSource(newSource) {
 		return Edit{}, false
+	}
+
+	referenceEdit := editInHead(n.Entry.Document.Position("spec.sourceRef"))
+	if oldSource == nil || newSource == nil {
+		return referenceEdit, !haveSameSpecField(before, n, "sourceRef")
 	}
 
 	for _, field := range []string{"ref", "url", "layerSelector", "endpoint", "bucketName", "prefix"} {
@@ -34,7 +39,7 @@ func (n *Node) ArtifactEdit() (Edit, bool) {
 			continue
 		}
 		if newSource.InOtherRevision != oldSource {
-			return editInHead(n.Entry.Document.Position("spec.sourceRef")), true
+			return referenceEdit, true
 		}
 
 		return editInHead(newSource.Entry.Document.Position("spec." + field)), true

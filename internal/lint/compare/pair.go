@@ -17,7 +17,7 @@ func pairSides(base, head *Side) {
 	// A repository can define an object more than once, so try the most specific key first.
 	keys := nodeKeys{}
 	matchByKeys(baseNodes, head.Nodes, pairNodes, keys.withFile, keys.withOwners, (*Node).identityKey)
-	matchByKeys(base.unpairedRootCharts(), head.unpairedRootCharts(), pairNodes, (*Node).RootCluster)
+	pairMovedRootCharts(head)
 
 	for _, n := range head.Nodes {
 		if n.InOtherRevision != nil && len(n.Releases) > 0 {
@@ -29,18 +29,23 @@ func pairSides(base, head *Side) {
 	head.markUnknown()
 }
 
-// unpairedRootCharts returns the root charts with known values that have no partner yet. The ID of such a chart is its
-// folder, but a chart that moves to another folder still applies the same objects.
-func (s *Side) unpairedRootCharts() []*Node {
-	var charts []*Node
-	for _, n := range s.Nodes {
-		isRootChart := n.Owner == nil && n.Entry.Document.ChartFolder != "" && !n.Entry.UsesGuessedValues()
-		if isRootChart && n.InOtherRevision == nil {
-			charts = append(charts, n)
+// pairMovedRootCharts links the root charts that apply the same object in both revisions. The ID of such a chart is its
+// folder, so a chart that moves to another folder has no partner yet.
+func pairMovedRootCharts(head *Side) {
+	for _, n := range head.Nodes {
+		if n.InOtherRevision != nil && n.Owner.isUnpairedRootChart() && n.InOtherRevision.Owner.isUnpairedRootChart() {
+			pairNodes(n.InOtherRevision.Owner, n.Owner)
 		}
 	}
+}
 
-	return charts
+// isUnpairedRootChart reports whether the node is a root chart with known values and no partner. It is false for nil.
+func (n *Node) isUnpairedRootChart() bool {
+	if n == nil || n.Owner != nil || n.InOtherRevision != nil {
+		return false
+	}
+
+	return n.Entry.Document.ChartFolder != "" && !n.Entry.UsesGuessedValues()
 }
 
 func pairNodes(a, b *Node) {

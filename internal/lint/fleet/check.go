@@ -26,10 +26,11 @@ var errTimedOut = errors.New("check timed out")
 // nesting lists the resources at each level of an app of apps, from the written resource down to the current level.
 type nesting [][]*lint.Entry
 
-// contains reports whether the resource of an entry appears at any level.
+// contains reports whether the resource of an entry appears at any level. A namesake in another cluster is another
+// resource, and may have other values.
 func (n nesting) contains(entry *lint.Entry) bool {
 	return slices.ContainsFunc(slices.Concat(n...), func(other *lint.Entry) bool {
-		return *other.Resource == *entry.Resource
+		return *other.Resource == *entry.Resource && other.Server() == entry.Server()
 	})
 }
 

@@ -53,10 +53,12 @@ func (f *Fleet) checkChartFolder(ctx context.Context, doc *repo.Document) ([]*li
 }
 
 // findSelfInstall returns the one release with which a chart installs itself in its own cluster. It returns nil if
-// there is none, if there is another in any cluster, or if a part of the values is not available.
+// there is none, if there are several, or if a part of the values is not available.
 func findSelfInstall(entries []*lint.Entry) *lint.Entry {
-	installs := slices.DeleteFunc(slices.Clone(entries), func(entry *lint.Entry) bool { return !entry.IsSelfInstall() })
-	if len(installs) != 1 || installs[0].ReleaseServer() != "" || len(installs[0].Release.Missing) > 0 {
+	installs := slices.DeleteFunc(slices.Clone(entries), func(entry *lint.Entry) bool {
+		return !entry.IsSelfInstall() || entry.ReleaseServer() != ""
+	})
+	if len(installs) != 1 || len(installs[0].Release.Missing) > 0 {
 		return nil
 	}
 
