@@ -2,6 +2,7 @@ package repo
 
 import (
 	"testing"
+	"testing/fstest"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -24,7 +25,7 @@ func allocationsToMaskSharedSecret(t *testing.T, clusters int) float64 {
 
 	const password = "tr0ub4dor-3x"
 	secret := map[string]any{"kind": "Secret", "stringData": map[string]any{"password": password}}
-	snapshot := &Snapshot{}
+	snapshot := &Snapshot{Files: fstest.MapFS{}}
 	for range clusters {
 		document := &Document{Unstructured: unstructured.Unstructured{Object: secret}}
 		snapshot.Documents = append(snapshot.Documents, document)

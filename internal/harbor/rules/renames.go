@@ -132,14 +132,17 @@ func (r revision) projectContents() map[resourceKey][]string {
 // reportDeletedByRename reports that a rename deletes an object in Harbor, and says how to keep the object.
 // That is an error, except for a Project, which Harbor keeps as long as it has images.
 func reportDeletedByRename(before, after *unstructured.Unstructured) []finding.Fault {
+	severity := finding.Error
+	if before.GetKind() == "Project" {
+		severity = finding.Warning
+	}
+
 	oldName := harborName(before)
 	fault := finding.Fault{
-		Code:    finding.DeletedByRename,
-		Field:   "metadata.name",
-		Message: describeRenameLoss(before.GetKind(), oldName, harborName(after)),
-	}
-	if before.GetKind() == "Project" {
-		fault.Severity = finding.Warning
+		Severity: severity,
+		Code:     finding.DeletedByRename,
+		Field:    "metadata.name",
+		Message:  describeRenameLoss(before.GetKind(), oldName, harborName(after)),
 	}
 
 	if keyOf(before) == keyOf(after) {

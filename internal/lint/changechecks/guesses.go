@@ -20,6 +20,7 @@ func checkGuessedBuilds(_ context.Context, comparison *compare.Comparison) []Fin
 	for _, node := range comparison.Head.Nodes {
 		if edit, found := node.ArtifactEdit(); found {
 			fault := finding.Fault{
+				Severity:  finding.Warning,
 				Unchecked: causeArtifactNotRead,
 				Message:   "the change is not compared, because it replaces an artifact, and artifacts are not read",
 			}
@@ -29,6 +30,7 @@ func checkGuessedBuilds(_ context.Context, comparison *compare.Comparison) []Fin
 		if guess, found := node.FindVariableGuess(); found {
 			const format = "the change is not compared, because nothing shows which file gives the cluster ${%s}: %s"
 			fault := finding.Fault{
+				Severity:  finding.Warning,
 				Unchecked: causeVariablesDisputed,
 				Message:   fmt.Sprintf(format, guess.Variable, joinNames(guess.Files)),
 				Remedy:    `first merge a .portcullis.yaml that lists the right file in the "paths" of the cluster`,
@@ -42,7 +44,6 @@ func checkGuessedBuilds(_ context.Context, comparison *compare.Comparison) []Fin
 
 // reportGuessedBuild completes the fault for a Kustomization.
 func reportGuessedBuild(kustomization *compare.Node, edit compare.Edit, fault finding.Fault) Finding {
-	fault.Severity = finding.Warning
 	fault.Code = finding.NotCompared
 	fault = fault.WithFix(reviewAndIgnoreFix("resource", kustomization.String()))
 

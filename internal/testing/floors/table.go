@@ -35,6 +35,7 @@ func table() []room {
 	return []room{
 		{path: "internal/object", floor: 0, nature: pure},
 		{path: "internal/values", floor: 0, nature: pure},
+		{path: "internal/memo", floor: 0, nature: pure},
 		{path: "internal/parallel", floor: 0, nature: pure},
 		{path: "internal/repo/convention", floor: 0, nature: pure},
 		{path: "internal/finding", floor: 1, nature: pure},
@@ -66,7 +67,6 @@ func table() []room {
 		},
 		{path: "internal/kube/builtin", floor: 5, nature: pure},
 		{path: "internal/lint/diskcache", floor: 5, nature: effect},
-		{path: "internal/memo", floor: 5, nature: pure},
 		{path: "internal/repo/remote", floor: 5, nature: pure},
 		{path: "internal/repo/uncloned", floor: 0, nature: pure},
 		{path: "internal/runtime/certs", floor: 5, nature: effect},
