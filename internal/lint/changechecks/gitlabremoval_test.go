@@ -5,6 +5,7 @@ package changechecks_test
 import (
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/testing/manual"
 	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
 )
 
@@ -69,6 +70,40 @@ func TestUninstallingGitLabIsAnError(t *testing.T) {
 		{
 			Name:  "accepts an Application without the finalizer and automated sync, as in the move to the operator",
 			Files: underArgoCD("", ""),
+		},
+	})
+}
+
+func TestTheIgnoreOfTheMoveBackToHelmAcceptsTheRemoval(t *testing.T) {
+	const instance = `
+apiVersion: apps.gitlab.com/v2alpha1
+kind: GitLabCore
+metadata: {name: gitlab, namespace: gitlab}
+spec:
+  version: {type: Static, version: 10.3.0}
+  hostname: code.example.com
+  postgresql: {host: db.example.com, passwordSecretRef: {name: db, key: password}}
+  redis: {host: cache.example.com, passwordSecretRef: {name: cache, key: password}}
+  objectStorage: {connectionSecretRef: {name: store, key: connection}}
+`
+
+	config := manual.Blocks(t, "../../../docs/gitlab/back-to-helm.md", "yaml")["Before you begin"][0]
+	removed := gitLabChart().With(FluxApps{Spec: "prune: true", Manifests: Removed("---" + instance + "---\n")}.Files())
+	flags := []string{"--charts", "new/charts"}
+
+	RunCases(t, []Case{
+		{
+			Name:         "without the ignore",
+			Files:        removed,
+			Flags:        flags,
+			WantExitCode: 1,
+			WantFindings: []string{"error GitLabRemoved"},
+		},
+		{
+			Name:       "with the ignore",
+			Files:      removed.With(Files{".portcullis.yaml": config}),
+			Flags:      flags,
+			WantOutput: "1 ignored",
 		},
 	})
 }

@@ -52,11 +52,13 @@ func recipeRows() []recipe {
 	return slices.Concat(configureRecipes(), networkingRecipes(), openBaoRecipes(), addOnRecipes(), operatingRecipes())
 }
 
-// valuesOfOtherCharts lists the sections whose one YAML block is for another chart, which the operator never sees.
-func valuesOfOtherCharts() map[string][]string {
+// blocksForOtherPrograms lists the sections whose one YAML block the operator never sees, such as the values of
+// another chart.
+func blocksForOtherPrograms() map[string][]string {
 	return map[string][]string{
-		"configure.md": {"Add a Runner"},                                     // test/manual renders it.
-		"from-helm.md": {"Runner", "NGINX", "Envoy Gateway", "cert-manager"}, // test/install renders them.
+		"back-to-helm.md": {"Before you begin"},                                 // The tests of changechecks use it.
+		"configure.md":    {"Add a Runner"},                                     // test/manual renders it.
+		"from-helm.md":    {"Runner", "NGINX", "Envoy Gateway", "cert-manager"}, // test/install renders them.
 	}
 }
 
@@ -74,7 +76,7 @@ var _ = Describe("The table of recipes", Label("manual", "recipes"), func() {
 		for _, path := range pages {
 			page := filepath.Base(path)
 			withoutRow := manual.Blocks(GinkgoTB(), path, "yaml")
-			for _, section := range valuesOfOtherCharts()[page] {
+			for _, section := range blocksForOtherPrograms()[page] {
 				Expect(withoutRow[section]).To(HaveLen(1), "the blocks of %q in %s", section, page)
 				delete(withoutRow, section)
 			}
