@@ -115,8 +115,10 @@ func TestAnEditOfALockedFileIsNotCompared(t *testing.T) {
 	}
 	withFlux := func(kind, generator string) func(string) Files {
 		return func(content string) Files {
+			release := HelmRelease{Name: "web", Spec: "valuesFrom: [{kind: " + kind + ", name: site}]"}
+
 			return FluxCluster(chart).With(Files{
-				"apps/web.yaml": HelmRelease{Name: "web", Spec: "valuesFrom: [{kind: " + kind + ", name: site}]"}.YAML(),
+				"apps/web.yaml": release.YAML(),
 				"apps/kustomization.yaml": "namespace: web\nresources: [web.yaml]\n" +
 					"generatorOptions: {disableNameSuffixHash: true}\n" +
 					generator + ": [{name: site, files: [values.yaml=private.yaml]}]\n",

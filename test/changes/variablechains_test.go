@@ -3,6 +3,7 @@ package changes_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -17,7 +18,7 @@ func TestAVariableReachesTheEndOfAChainInAnyOrder(t *testing.T) {
 		"spec: {type: '${TYPE}', ports: [{port: 80}]}}"
 
 	for seed := range 6 {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()
 			length := 3 + seed
 
