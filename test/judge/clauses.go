@@ -24,6 +24,7 @@ func phrase(form string, add func(*draft, []string) bool) clause {
 
 const (
 	ownCommit   = `(?: in a commit of its own)?`
+	proviso     = ownCommit + `(?: if its provisioner supports that)?`
 	deployEarly = `first deploy|before this change, also deploy`
 )
 
@@ -53,7 +54,7 @@ var (
 		phrase(`annotate the Job with (\S+): (\S+) to run it in every sync`, func(d *draft, m []string) bool {
 			return d.set(false, d.finding.subject(), m[2], "metadata", "annotations", m[1])
 		}),
-		phrase(`(`+deployEarly+`|set) ([\w.]+): (\w+)(?: on OBJECT)?`+ownCommit, func(d *draft, m []string) bool {
+		phrase(`(`+deployEarly+`|set) ([\w.]+): (\w+)(?: on OBJECT)?`+proviso, func(d *draft, m []string) bool {
 			value := cmp.Or(map[string]any{"true": true, "false": false}[m[3]], any(m[3]))
 			early := m[1] != "set"
 			target := cmp.Or(subjectOf(m[4], m[5]), d.holderOf(m[2]))
