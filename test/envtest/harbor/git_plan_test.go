@@ -3,6 +3,7 @@ package harbor_test
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -51,6 +52,7 @@ func (r *repository) planWith(ctx context.Context, options plan.Options) map[str
 	r.expectNoWrites(func() {
 		made, err := plan.Make(ctx, options)
 		Expect(err).NotTo(HaveOccurred())
+		r.plansTagRuleChange = slices.ContainsFunc(made.Entries, changesTagRule)
 		for _, entry := range made.Entries {
 			if entry.Forecast != nil {
 				r.plannedDeletions = entry.Forecast.WouldDelete
@@ -86,4 +88,9 @@ func (s *stage) export(ctx context.Context) []*unstructured.Unstructured {
 		}
 	}
 	return objects
+}
+
+func changesTagRule(entry plan.Entry) bool {
+	writes := []lifecycle.Action{lifecycle.Create, lifecycle.Adopt, lifecycle.Update, lifecycle.Delete}
+	return entry.Kind == "ImmutableTagRule" && slices.Contains(writes, entry.Action)
 }

@@ -26,6 +26,8 @@ type repository struct {
 	actions map[string]string
 	// plannedDeletions is how many artifacts the retention policy deletes, by the last plan.
 	plannedDeletions int64
+	// plansTagRuleChange is true if the last plan changes what the immutable tag rule protects.
+	plansTagRuleChange bool
 	// renames and robots make names unique.
 	renames, robots int
 }

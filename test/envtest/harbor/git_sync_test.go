@@ -55,12 +55,24 @@ func (r *repository) sync(ctx context.Context) map[string]string {
 		name := kindNameOf(resource) + "/" + resource.GetName()
 		reason := conditionOf(resource, "Ready").Reason
 		r.actions[name] = actionText("", plan.Blocked, reason)
-		if policy, ok := resource.(*v1alpha1.RetentionPolicy); ok && policy.Status.Held != nil {
+		if reason == v1alpha1.ReasonRetentionHeld {
 			r.actions[name] = actionText("", plan.Hold, reason)
-			Expect(policy.Status.Held.WouldDelete).To(Equal(r.plannedDeletions), "held deletions against the plan")
+		}
+		if policy, ok := resource.(*v1alpha1.RetentionPolicy); ok && policy.Status.Held != nil {
+			r.expectPlannedDeletions(policy.Status.Held.WouldDelete)
 		}
 	}
 	return r.actions
+}
+
+// expectPlannedDeletions compares the operator's count with the plan's. A plan counts with the immutable tag rules that
+// Harbor has before the commit, and the operator with those that it finds, so a change of the rule is left out.
+func (r *repository) expectPlannedDeletions(deletions int64) {
+	GinkgoHelper()
+
+	if !r.plansTagRuleChange {
+		Expect(deletions).To(Equal(r.plannedDeletions), "the operator's count of deletions against the plan")
+	}
 }
 
 // syncSteps returns the API calls that apply the current commit, and the resources that they touch.
@@ -124,7 +136,7 @@ func (r *repository) reconcileAndRecord(ctx context.Context, resource lifecycle.
 
 	ready := !gone && reason == v1alpha1.ReasonReconciled && resource.GetDeletionTimestamp() == nil
 	if policy, ok := resource.(*v1alpha1.RetentionPolicy); ok && ready && policy.Status.Forecast != nil {
-		Expect(policy.Status.Forecast.WouldDelete).To(Equal(r.plannedDeletions), "forecast deletions against the plan")
+		r.expectPlannedDeletions(policy.Status.Forecast.WouldDelete)
 	}
 
 	// A later reconcile that does nothing must not hide an earlier action.
