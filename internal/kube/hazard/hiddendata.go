@@ -109,10 +109,10 @@ func checkDirectory(dir string, pair containerPair, sameNamespace bool) (HiddenD
 
 	case keepsClaim && oldFolder != newFolder:
 		hidden.Message = fmt.Sprintf(
-			"starts without its data at %s: the subPath now selects folder %s of claim %s, and the data is in %s",
+			"starts without its data at %s: the mount now selects folder %s of claim %s, and the data is in %s",
 			dir, newFolder, oldMount.claim, oldFolder,
 		)
-		hidden.Remedy = "keep the old subPath"
+		hidden.Remedy = "keep the old mountPath and subPath"
 		subPathField := slices.Concat(newMount.path, values.Path{"subPath"})
 		hidden.Paths = slices.Insert(hidden.Paths, 0, subPathField)
 
