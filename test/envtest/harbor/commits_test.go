@@ -62,15 +62,23 @@ func (r *repository) syncAsPlanned(ctx context.Context) map[string]string {
 	actions := r.sync(ctx)
 
 	// A new immutable tag rule that reaches Harbor first may spare a policy the hold that the plan has predicted.
-	for name, action := range planned {
-		isHeldPolicy := strings.HasPrefix(name, "RetentionPolicy/") && strings.HasPrefix(action, "hold")
-		if isHeldPolicy && r.plansTagRuleChange {
-			planned[name] = actions[name]
-		}
+	heldPolicy := findPlanned(planned, "RetentionPolicy", "hold")
+	if heldPolicy != "" && findPlanned(planned, "ImmutableTagRule", "create") != "" {
+		planned[heldPolicy] = actions[heldPolicy]
 	}
 
 	Expect(actions).To(Equal(planned), "the operator's actions against the plan")
 	return actions
+}
+
+// findPlanned returns the KIND/NAME of a resource with such an action, or "".
+func findPlanned(planned map[string]string, kind, action string) string {
+	for name, text := range planned {
+		if strings.HasPrefix(name, kind+"/") && strings.HasPrefix(text, action) {
+			return name
+		}
+	}
+	return ""
 }
 
 // countBlocked counts the resources that are blocked or held.
