@@ -22,7 +22,7 @@ func checkGuessedBuilds(_ context.Context, comparison *compare.Comparison) []Fin
 			fault := finding.Fault{
 				Severity:  finding.Warning,
 				Unchecked: causeArtifactNotRead,
-				Message:   "the change is not compared, because it replaces an artifact, and artifacts are not read",
+				Message:   "the change is not compared, because the source changes, and no artifact or bucket is read",
 			}
 			findings = append(findings, reportGuessedBuild(node, edit, fault))
 		}

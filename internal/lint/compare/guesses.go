@@ -23,15 +23,17 @@ func (n *Node) ArtifactEdit() (Edit, bool) {
 		return Edit{}, false
 	}
 
-	oldSource := before.Source()
-	newSource := n.Source()
-	if !isArtifactSource(oldSource) && !isArtifactSource(newSource) {
+	oldReference := before.sourceReferenceAt("sourceRef")
+	newReference := n.sourceReferenceAt("sourceRef")
+	if !oldReference.isArtifact() && !newReference.isArtifact() {
 		return Edit{}, false
 	}
 
+	oldSource := before.Source()
+	newSource := n.Source()
 	referenceEdit := editInHead(n.Entry.Document.Position("spec.sourceRef"))
 	if oldSource == nil || newSource == nil {
-		return referenceEdit, !haveSameSpecField(before, n, "sourceRef")
+		return referenceEdit, oldReference != newReference
 	}
 
 	for _, field := range []string{"ref", "url", "layerSelector", "endpoint", "bucketName", "prefix"} {
@@ -46,10 +48,6 @@ func (n *Node) ArtifactEdit() (Edit, bool) {
 	}
 
 	return Edit{}, false
-}
-
-func isArtifactSource(source *Node) bool {
-	return source != nil && (source.GetKind() == "OCIRepository" || source.GetKind() == "Bucket")
 }
 
 // builtResource returns an object that the build of a Kustomization gives, or nil if there is none.

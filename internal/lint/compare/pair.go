@@ -32,7 +32,15 @@ func pairSides(base, head *Side) {
 // pairMovedRootCharts links the root charts that apply the same object in both revisions. The ID of such a chart is its
 // folder, so a chart that moves to another folder has no partner yet.
 func pairMovedRootCharts(head *Side) {
+	// If a root is split or merged, the Application that installs it shows which chart takes over its objects.
+	var ownApplications []*Node
 	for _, n := range head.Nodes {
+		if n.Owner.isUnpairedRootChart() && n.Owner.selfManagingApplication() == n {
+			ownApplications = append(ownApplications, n)
+		}
+	}
+
+	for _, n := range slices.Concat(ownApplications, head.Nodes) {
 		if n.InOtherRevision != nil && n.Owner.isUnpairedRootChart() && n.InOtherRevision.Owner.isUnpairedRootChart() {
 			pairNodes(n.InOtherRevision.Owner, n.Owner)
 		}

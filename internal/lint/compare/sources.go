@@ -24,12 +24,30 @@ func (n *Node) Source() *Node { return n.findSource("sourceRef") }
 // ChartSource returns the OCIRepository or HelmChart that spec.chartRef of a HelmRelease names, or nil.
 func (n *Node) ChartSource() *Node { return n.findSource("chartRef") }
 
-func (n *Node) findSource(refField string) *Node {
-	ref := n.ValueAt("spec", refField)
-	kind := deploy.Kind(values.StringAt(ref, "kind") + "." + flux.GroupSource)
-	namespace := cmp.Or(values.StringAt(ref, "namespace"), n.ID.Namespace)
+// sourceReference names a Flux source, with the default for its namespace filled in.
+type sourceReference struct {
+	kind      string
+	namespace string
+	name      string
+}
 
-	for _, source := range n.Side.Find(kind, namespace, values.StringAt(ref, "name")) {
+func (r sourceReference) isArtifact() bool { return r.kind == "OCIRepository" || r.kind == "Bucket" }
+
+func (n *Node) sourceReferenceAt(refField string) sourceReference {
+	ref := n.ValueAt("spec", refField)
+
+	return sourceReference{
+		kind:      values.StringAt(ref, "kind"),
+		namespace: cmp.Or(values.StringAt(ref, "namespace"), n.ID.Namespace),
+		name:      values.StringAt(ref, "name"),
+	}
+}
+
+func (n *Node) findSource(refField string) *Node {
+	ref := n.sourceReferenceAt(refField)
+	kind := deploy.Kind(ref.kind + "." + flux.GroupSource)
+
+	for _, source := range n.Side.Find(kind, ref.namespace, ref.name) {
 		if n.SharesAPIServer(source) {
 			return source
 		}

@@ -27,11 +27,18 @@ var errTimedOut = errors.New("check timed out")
 type nesting [][]*lint.Entry
 
 // contains reports whether the resource of an entry appears at any level. A namesake in another cluster is another
-// resource, and may have other values.
+// resource, and may have other values. Clusters may install each other without end, so that counts only for the first
+// namesake, and only if it deploys to its own cluster.
 func (n nesting) contains(entry *lint.Entry) bool {
-	return slices.ContainsFunc(slices.Concat(n...), func(other *lint.Entry) bool {
-		return *other.Resource == *entry.Resource && other.Server() == entry.Server()
+	namesakes := slices.DeleteFunc(slices.Concat(n...), func(other *lint.Entry) bool {
+		return *other.Resource != *entry.Resource
 	})
+	if len(namesakes) != 1 {
+		return len(namesakes) > 1
+	}
+
+	server := entry.Server()
+	return namesakes[0].Server() == server || entry.ReleaseServer() != server
 }
 
 // checkResource runs the Checker of a resource, and returns a copy of its entry for each Helm release.
