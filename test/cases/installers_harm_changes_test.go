@@ -18,8 +18,13 @@ global:
 
 	withoutVolumes = `
 global: {gitaly: {enabled: false, external: [{name: default, hostname: git.example.com}], authToken: {secret: servers}}}
-gitlab: {gitaly: {enabled: false}, toolbox: {persistence: {enabled: false}}}
+gitlab: {gitaly: {persistence: {enabled: false}}, toolbox: {persistence: {enabled: false}}}
 prometheus: {install: false}`
+
+	// With a claim, leaving the server would be a loss of its own, because Argo CD prunes that claim.
+	withMinIOWithoutClaim = `
+global: {minio: {enabled: true}, appConfig: {object_store: null}}
+minio: {persistence: {enabled: false}}`
 
 	withCertManager = `
 global: {ingress: {configureCertmanager: true, tls: null}}
@@ -76,7 +81,7 @@ global: {psql: {host: db.example.com, database: other, password: {secret: server
 		publishedOnly: true,
 		from:          "9.11.4",
 		to:            "9.11.4",
-		before:        `global: {minio: {enabled: true}, appConfig: {object_store: null}}`,
+		before:        withMinIOWithoutClaim,
 		edit:          `global: {appConfig: {lfs: {bucket: acme-lfs}}}`,
 		wantCode:      finding.DataDetached,
 		waysPast:      acceptDataChange,
@@ -298,8 +303,9 @@ global:
 		},
 	},
 	{
-		name:          "an edit leaves the host to a Gateway without certificates",
-		ways:          operatorWays, // Without the operator, chart 10 issues them by default.
+		name: "an edit leaves the host to a Gateway without certificates",
+		// Without the operator, chart 10 issues them by default. The files have the operator's defaults written.
+		ways:          []string{byWebhook, byReconciler},
 		publishedOnly: true,
 		from:          "10.3.0",
 		to:            "10.3.0",

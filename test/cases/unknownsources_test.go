@@ -97,8 +97,7 @@ func TestUnknownSourcesOfGitLab(t *testing.T) {
 		edits["stop is skipped in writing"] = harmfulEdit{
 			code: "UpgradePathBroken", from: "10.1.2", to: "10.3.0",
 			before: fmt.Sprintf(check, "19.1.2"), after: fmt.Sprintf(check, "19.3.0"),
-			wantErrorWith:   []string{wholeFile},
-			wantWarningWith: []string{"upgradeCheck.enabled"},
+			wantErrorWith: []string{wholeFile, "upgradeCheck.enabled"},
 		}
 	}
 
