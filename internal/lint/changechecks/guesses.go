@@ -11,9 +11,10 @@ import (
 const (
 	causeArtifactNotRead   finding.Cause = "artifact not read"
 	causeVariablesDisputed finding.Cause = "variables defined in several files"
+	causeMoveUnclear       finding.Cause = "unclear move of a root chart"
 )
 
-// checkGuessedBuilds reports the Flux Kustomizations whose change is compared only on a guessed input.
+// checkGuessedBuilds reports the Flux Kustomizations and root charts whose change can be compared only on a guess.
 // The guess may be wrong, and then hides a deletion.
 func checkGuessedBuilds(_ context.Context, comparison *compare.Comparison) []Finding {
 	var findings []Finding
@@ -39,13 +40,31 @@ func checkGuessedBuilds(_ context.Context, comparison *compare.Comparison) []Fin
 		}
 	}
 
+	for _, node := range comparison.Base.Nodes {
+		if node.HasUnclearMove {
+			findings = append(findings, reportUnclearMove(node))
+		}
+	}
+
 	return findings
 }
 
-// reportGuessedBuild completes the fault for a Kustomization.
-func reportGuessedBuild(kustomization *compare.Node, edit compare.Edit, fault finding.Fault) Finding {
-	fault.Code = finding.NotCompared
-	fault = fault.WithFix(reviewAndIgnoreFix("resource", kustomization.String()))
+// reportUnclearMove reports a root chart of the base that several new folders may replace.
+func reportUnclearMove(root *compare.Node) Finding {
+	fault := finding.Fault{
+		Severity:  finding.Warning,
+		Unchecked: causeMoveUnclear,
+		Message:   "the change is not compared, because nothing shows which new folder takes the place of this root chart",
+		Remedy:    "move one root chart at a time, and add or remove others in a later change",
+	}
 
-	return findingAtEdit(kustomization.OwnEntry(), edit, fault)
+	return reportGuessedBuild(root, compare.EditAt(root.Entry.Document.Position(""), true), fault)
+}
+
+// reportGuessedBuild completes the fault for a Kustomization or a root chart.
+func reportGuessedBuild(resource *compare.Node, edit compare.Edit, fault finding.Fault) Finding {
+	fault.Code = finding.NotCompared
+	fault = fault.WithFix(reviewAndIgnoreFix("resource", resource.String()))
+
+	return findingAtEdit(resource.OwnEntry(), edit, fault)
 }

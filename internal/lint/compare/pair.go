@@ -17,7 +17,7 @@ func pairSides(base, head *Side) {
 	// A repository can define an object more than once, so try the most specific key first.
 	keys := nodeKeys{}
 	matchByKeys(baseNodes, head.Nodes, pairNodes, keys.withFile, keys.withOwners, (*Node).identityKey)
-	pairMovedRootCharts(head)
+	pairMovedRootCharts(base, head)
 
 	for _, n := range head.Nodes {
 		if n.InOtherRevision != nil && len(n.Releases) > 0 {
@@ -27,33 +27,6 @@ func pairSides(base, head *Side) {
 
 	base.markUnknown()
 	head.markUnknown()
-}
-
-// pairMovedRootCharts links the root charts that apply the same object in both revisions. The ID of such a chart is its
-// folder, so a chart that moves to another folder has no partner yet.
-func pairMovedRootCharts(head *Side) {
-	// If a root is split or merged, the Application that installs it shows which chart takes over its objects.
-	var ownApplications []*Node
-	for _, n := range head.Nodes {
-		if n.Owner.isUnpairedRootChart() && n.Owner.selfManagingApplication() == n {
-			ownApplications = append(ownApplications, n)
-		}
-	}
-
-	for _, n := range slices.Concat(ownApplications, head.Nodes) {
-		if n.InOtherRevision != nil && n.Owner.isUnpairedRootChart() && n.InOtherRevision.Owner.isUnpairedRootChart() {
-			pairNodes(n.InOtherRevision.Owner, n.Owner)
-		}
-	}
-}
-
-// isUnpairedRootChart reports whether the node is a root chart with known values and no partner. It is false for nil.
-func (n *Node) isUnpairedRootChart() bool {
-	if n == nil || n.Owner != nil || n.InOtherRevision != nil {
-		return false
-	}
-
-	return n.Entry.Document.ChartFolder != "" && !n.Entry.UsesGuessedValues()
 }
 
 func pairNodes(a, b *Node) {

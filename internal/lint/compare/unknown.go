@@ -22,7 +22,7 @@ func (s *Side) markUnknown() {
 
 	for _, n := range s.Nodes {
 		state := other.stateOf(n)
-		n.unknown = state != stateKnown
+		n.unknown = state != stateKnown || n.HasUnclearMove
 		if state == stateHiddenByGap {
 			s.hiddenByGaps = append(s.hiddenByGaps, n)
 		}

@@ -23,24 +23,6 @@ const (
 
 var errTimedOut = errors.New("check timed out")
 
-// nesting lists the resources at each level of an app of apps, from the written resource down to the current level.
-type nesting [][]*lint.Entry
-
-// contains reports whether the resource of an entry appears at any level. A namesake in another cluster is another
-// resource, and may have other values. Clusters may install each other without end, so that counts only for the first
-// namesake, and only if it deploys to its own cluster.
-func (n nesting) contains(entry *lint.Entry) bool {
-	namesakes := slices.DeleteFunc(slices.Concat(n...), func(other *lint.Entry) bool {
-		return *other.Resource != *entry.Resource
-	})
-	if len(namesakes) != 1 {
-		return len(namesakes) > 1
-	}
-
-	server := entry.Server()
-	return namesakes[0].Server() == server || entry.ReleaseServer() != server
-}
-
 // checkResource runs the Checker of a resource, and returns a copy of its entry for each Helm release.
 // If a release renders Applications or HelmReleases, they are checked recursively and follow its entry.
 // An error ends the run.
@@ -140,7 +122,9 @@ func (f *Fleet) checkChildren(ctx context.Context, parent *lint.Entry, levels ne
 	}
 
 	// An app of apps often renders itself too.
-	children := slices.DeleteFunc(parent.Children(f.options.Checkers), levels.contains)
+	children := slices.DeleteFunc(parent.Children(f.options.Checkers), func(child *lint.Entry) bool {
+		return levels.contains(child) || isRepeatedSet(child)
+	})
 	if len(children) > 0 && len(levels) > maxDepth {
 		parent.Add(nestedTooDeeplyFault())
 		return nil, nil

@@ -1,0 +1,144 @@
+package changes_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
+)
+
+const ignoreUncomparedRoot = `version: 1
+ignores: [{code: NotCompared, resource: "Chart root", reason: reviewed}]
+`
+
+// applicationFor returns an Application that prunes, and deploys a folder to a cluster.
+func applicationFor(cluster, name, folder string) string {
+	application := Application{Name: name, Path: folder, Metadata: ResourcesFinalizer, Spec: AutomatedPrune}
+
+	return strings.Replace(application.YAML(), "in-cluster", cluster, 1)
+}
+
+// chartWith returns a chart that renders the manifests. The function revision is Added, Removed, or nil for both.
+func chartWith(revision func(string) string, folder string, manifests ...string) Files {
+	files := Files{
+		folder + "/Chart.yaml":         "{apiVersion: v2, name: apps, version: 1.0.0}",
+		folder + "/templates/all.yaml": strings.Join(manifests, ""),
+	}
+	if revision != nil {
+		for name, text := range files {
+			files[name] = revision(text)
+		}
+	}
+
+	return files
+}
+
+func TestAnApplicationIsCheckedBelowItsNamesakes(t *testing.T) {
+	localWiki := applicationFor("in-cluster", "wiki", "charts/wiki")
+	hub := undeclaredRootChart().With(wikiChart()).With(Files{
+		ownApplicationKey:            ownApplication(""),
+		"root/templates/wiki.yaml":   localWiki,
+		"root/templates/region.yaml": applicationFor("eu", "region", "charts/region"),
+	})
+	settings := ConfigMap{Name: "settings"}.YAML()
+
+	RunCases(t, []Case{
+		{
+			Name: "finds the loss of a namesake that deploys to a third cluster",
+			Files: hub.With(
+				chartWith(nil, "charts/region", settings, Removed(applicationFor("eu-prod", "wiki", "charts/wiki"))),
+			),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name: "finds the loss of the third namesake",
+			Files: hub.
+				With(chartWith(nil, "charts/region", localWiki, applicationFor("edge", "edge", "charts/edge"))).
+				With(chartWith(nil, "charts/edge", settings, Removed(localWiki))),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+	})
+}
+
+// Followed in every order, these clusters would be nested too deeply.
+func TestAnApplicationSetThatInstallsItselfEverywhereIsChecked(t *testing.T) {
+	const cluster = `'{{ "{{cluster}}" }}'`
+	spec := strings.Replace(Application{Path: "root", Spec: AutomatedPrune}.SpecYAML(), "in-cluster", cluster, 1)
+	set := Object{
+		APIVersion: "argoproj.io/v1alpha1",
+		Kind:       "ApplicationSet",
+		Name:       "spokes",
+		Namespace:  "argocd",
+		Body: fmt.Sprintf(
+			"spec: {generators: [{list: {elements: [%s]}}], template: {metadata: {name: %s}, spec: %s}}",
+			"{cluster: a}, {cluster: b}, {cluster: c}, {cluster: d}, {cluster: e}, {cluster: f}",
+			cluster,
+			spec,
+		),
+	}
+
+	Case{
+		Files: undeclaredRootChart().With(Files{
+			ownApplicationKey:              ownApplication(""),
+			"root/templates/spokes.yaml":   set.YAML(),
+			"root/templates/settings.yaml": ConfigMap{Name: "settings", Data: "color: " + Changed("red", "blue")}.YAML(),
+		}),
+		WantNoMatch: "too deeply",
+	}.Check(t)
+}
+
+// The root chart of each cluster calls its own Application "root", so that name does not show where a chart moves.
+func TestAnUnclearMoveOfRootChartsIsNotCompared(t *testing.T) {
+	wiki := applicationFor("in-cluster", "wiki", "charts/wiki")
+	root := func(revision func(string) string, folder string, manifests ...string) Files {
+		return chartWith(revision, folder, append(manifests, applicationFor("in-cluster", "root", folder))...)
+	}
+	repository := wikiChart().With(Files{".git/config": undeclaredRootChart()[".git/config"]})
+	moved := repository.With(root(Removed, "root", wiki)).With(root(Added, "clusters/prod", wiki))
+	notCompared := []string{"warning NotCompared"}
+
+	RunCases(t, []Case{
+		{
+			Name: "stops if another new folder has the Application that the moved chart drops",
+			Files: repository.
+				With(root(Removed, "root", wiki)).
+				With(root(Added, "clusters/prod")).
+				With(root(Added, "clusters/dev", wiki)),
+			WantExitCode: 2,
+			WantFindings: notCompared,
+			WantOutput:   `{code: NotCompared, resource: "Chart root"`,
+		},
+		{
+			Name:         "claims no loss if the new folder lacks an Application",
+			Files:        moved.With(root(Added, "clusters/dev")),
+			WantExitCode: 2,
+			WantFindings: notCompared,
+		},
+		{
+			Name:       "passes with the advised ignore",
+			Files:      moved.With(root(Added, "clusters/dev")).With(Files{".portcullis.yaml": Added(ignoreUncomparedRoot)}),
+			WantOutput: "1 ignored",
+		},
+		{
+			Name:  "passes the move alone, as advised",
+			Files: moved,
+		},
+		{
+			Name: "passes the other root in a later change, as advised",
+			Files: repository.
+				With(root(nil, "clusters/prod", wiki)).
+				With(root(Added, "clusters/dev")),
+		},
+		{
+			Name: "passes folders that keep their names",
+			Files: repository.
+				With(root(Removed, "clusters/prod", wiki)).
+				With(root(Removed, "clusters/dev")).
+				With(root(Added, "envs/prod", wiki)).
+				With(root(Added, "envs/dev")),
+		},
+	})
+}
