@@ -36,6 +36,8 @@ func chartWith(revision func(string) string, folder string, manifests ...string)
 
 func TestAnApplicationIsCheckedBelowItsNamesakes(t *testing.T) {
 	localWiki := applicationFor("in-cluster", "wiki", "charts/wiki")
+	remoteWiki := applicationFor("eu-prod", "wiki", "charts/wiki")
+	remoteDocs := strings.Replace(remoteWiki, "namespace: web", "namespace: docs", 1)
 	hub := undeclaredRootChart().With(wikiChart()).With(Files{
 		ownApplicationKey:            ownApplication(""),
 		"root/templates/wiki.yaml":   localWiki,
@@ -45,10 +47,16 @@ func TestAnApplicationIsCheckedBelowItsNamesakes(t *testing.T) {
 
 	RunCases(t, []Case{
 		{
-			Name: "finds the loss of a namesake that deploys to a third cluster",
-			Files: hub.With(
-				chartWith(nil, "charts/region", settings, Removed(applicationFor("eu-prod", "wiki", "charts/wiki"))),
-			),
+			Name:         "finds the loss of a namesake that deploys to a third cluster",
+			Files:        hub.With(chartWith(nil, "charts/region", settings, Removed(remoteWiki))),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name: "finds the loss of a namesake that deploys to another namespace of the same cluster",
+			Files: hub.
+				With(Files{"root/templates/wiki.yaml": remoteDocs}).
+				With(chartWith(nil, "charts/region", settings, Removed(remoteWiki))),
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
 		},
@@ -79,12 +87,13 @@ func TestAnApplicationSetThatInstallsItselfEverywhereIsChecked(t *testing.T) {
 			spec,
 		),
 	}
+	settings := ConfigMap{Name: "settings", Data: "color: " + Changed("red", "blue")}
 
 	Case{
 		Files: undeclaredRootChart().With(Files{
 			ownApplicationKey:              ownApplication(""),
 			"root/templates/spokes.yaml":   set.YAML(),
-			"root/templates/settings.yaml": ConfigMap{Name: "settings", Data: "color: " + Changed("red", "blue")}.YAML(),
+			"root/templates/settings.yaml": settings.YAML(),
 		}),
 		WantNoMatch: "too deeply",
 	}.Check(t)
@@ -118,8 +127,10 @@ func TestAnUnclearMoveOfRootChartsIsNotCompared(t *testing.T) {
 			WantFindings: notCompared,
 		},
 		{
-			Name:       "passes with the advised ignore",
-			Files:      moved.With(root(Added, "clusters/dev")).With(Files{".portcullis.yaml": Added(ignoreUncomparedRoot)}),
+			Name: "passes with the advised ignore",
+			Files: moved.
+				With(root(Added, "clusters/dev")).
+				With(Files{".portcullis.yaml": Added(ignoreUncomparedRoot)}),
 			WantOutput: "1 ignored",
 		},
 		{
@@ -133,12 +144,40 @@ func TestAnUnclearMoveOfRootChartsIsNotCompared(t *testing.T) {
 				With(root(Added, "clusters/dev")),
 		},
 		{
-			Name: "passes folders that keep their names",
+			Name: "stops if the folders only share a name that all of them have",
+			Files: repository.
+				With(root(Removed, "apps", wiki)).
+				With(root(Added, "clusters/prod/apps")).
+				With(root(Added, "clusters/dev/apps", wiki)),
+			WantExitCode: 2,
+			WantFindings: notCompared,
+		},
+		{
+			Name: "passes folders that keep their names in another order",
+			Files: repository.
+				With(root(Removed, "clusters/prod/apps", wiki)).
+				With(root(Removed, "clusters/dev/apps")).
+				With(root(Added, "eu/prod/apps", wiki)).
+				With(root(Added, "us/dev/apps")),
+		},
+		{
+			Name: "passes a moved root that gains an Application of another one",
 			Files: repository.
 				With(root(Removed, "clusters/prod", wiki)).
 				With(root(Removed, "clusters/dev")).
 				With(root(Added, "envs/prod", wiki)).
-				With(root(Added, "envs/dev")),
+				With(root(Added, "envs/dev", wiki)),
+		},
+		{
+			Name: "finds the loss in a folder that keeps its name",
+			Files: repository.
+				With(root(Removed, "clusters/prod", wiki)).
+				With(root(Removed, "clusters/dev", wiki)).
+				With(root(Added, "envs/prod")).
+				With(root(Added, "envs/dev", wiki)),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "error: Chart clusters/prod",
 		},
 	})
 }

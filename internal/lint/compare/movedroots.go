@@ -1,18 +1,95 @@
 package compare
 
 import (
-	"path"
 	"slices"
+	"strings"
 )
 
-// pairMovedRootCharts links the root charts that apply the same object in both revisions. The ID of such a chart is its
-// folder, so a chart that moves to another folder has no partner yet.
-func pairMovedRootCharts(base, head *Side) {
-	// If a root is split or merged, the Application that installs it shows which chart takes over its objects.
-	newApplications := head.applicationsOfUnpairedRoots()
-	markUnclearMoves(base.applicationsOfUnpairedRoots(), newApplications)
+// The ID of a root chart is its folder, so a chart that moves to another folder needs other evidence to be paired.
 
-	for _, n := range slices.Concat(newApplications, head.Nodes) {
+// pairMovedRootCharts links the moved root charts that install themselves with the same Application. If a root is split
+// or merged, that Application shows which chart takes over its objects.
+func pairMovedRootCharts(base, head *Side) {
+	newRoots := head.movedRootsByApplication()
+
+	for application, oldRoots := range base.movedRootsByApplication() {
+		pairNamesakeRoots(oldRoots, newRoots[application])
+	}
+}
+
+// movedRootsByApplication returns the root charts that the other revision lacks, by the key of their own Application.
+func (s *Side) movedRootsByApplication() map[string][]*Node {
+	roots := map[string][]*Node{}
+	for _, n := range s.Nodes {
+		if !n.isUnpairedRootChart() {
+			continue
+		}
+
+		isSameRoot := func(other *Node) bool { return other.identityKey() == n.identityKey() }
+		application := n.selfManagingApplication()
+		if application != nil && !slices.ContainsFunc(s.Other.NodesByID[n.ID], isSameRoot) {
+			key := application.identityKey()
+			roots[key] = append(roots[key], n)
+		}
+	}
+
+	return roots
+}
+
+// pairNamesakeRoots links root charts whose own Applications have one name, as those of different clusters often do.
+// If a choice remains after the names of their folders, it sets HasUnclearMove.
+func pairNamesakeRoots(oldRoots, newRoots []*Node) {
+	for _, oldRoot := range oldRoots {
+		newRoot := findByFolderName(oldRoot, oldRoots, newRoots)
+		if newRoot != nil && findByFolderName(newRoot, newRoots, oldRoots) == oldRoot {
+			pairNodes(oldRoot, newRoot)
+		}
+	}
+
+	isPaired := func(root *Node) bool { return root.InOtherRevision != nil }
+	oldRoots = slices.DeleteFunc(oldRoots, isPaired)
+	newRoots = slices.DeleteFunc(newRoots, isPaired)
+
+	if len(oldRoots) == 1 && len(newRoots) == 1 {
+		pairNodes(oldRoots[0], newRoots[0])
+		return
+	}
+	for _, oldRoot := range oldRoots {
+		oldRoot.HasUnclearMove = len(newRoots) > 0
+	}
+}
+
+// findByFolderName returns the one candidate that shares a part of its path with the root alone, or nil. For example,
+// "prod" leads from clusters/prod/apps to envs/prod/apps. The peers are the roots of the root's revision, with itself.
+func findByFolderName(root *Node, peers, candidates []*Node) *Node {
+	var found *Node
+	for _, name := range root.folderNames() {
+		matches := withFolderName(candidates, name)
+		if len(matches) != 1 || len(withFolderName(peers, name)) != 1 {
+			continue
+		}
+
+		if found != nil && found != matches[0] {
+			return nil
+		}
+		found = matches[0]
+	}
+
+	return found
+}
+
+func withFolderName(roots []*Node, name string) []*Node {
+	lacksName := func(root *Node) bool { return !slices.Contains(root.folderNames(), name) }
+
+	return slices.DeleteFunc(slices.Clone(roots), lacksName)
+}
+
+// folderNames returns the parts of the path of a root chart.
+func (n *Node) folderNames() []string { return strings.Split(n.Entry.Document.ChartFolder, "/") }
+
+// pairRootChartsByObjects links the remaining root charts that apply the same object in both revisions.
+func pairRootChartsByObjects(head *Side) {
+	for _, n := range head.Nodes {
 		if n.InOtherRevision == nil || !n.Owner.isUnpairedRootChart() {
 			continue
 		}
@@ -21,39 +98,6 @@ func pairMovedRootCharts(base, head *Side) {
 			pairNodes(oldRoot, n.Owner)
 		}
 	}
-}
-
-// applicationsOfUnpairedRoots returns the Applications with which root charts without a partner install themselves.
-func (s *Side) applicationsOfUnpairedRoots() []*Node {
-	var applications []*Node
-	for _, n := range s.Nodes {
-		if n.Owner.isUnpairedRootChart() && n.Owner.selfManagingApplication() == n {
-			applications = append(applications, n)
-		}
-	}
-
-	return applications
-}
-
-// markUnclearMoves sets HasUnclearMove. The roots of different clusters often give their own Applications one name, and
-// those are paired only by their order. That order is trusted if each folder keeps its name, as in a move from
-// clusters/prod to envs/prod.
-func markUnclearMoves(oldApplications, newApplications []*Node) {
-	for _, application := range oldApplications {
-		isOther := func(other *Node) bool { return other.identityKey() != application.identityKey() }
-		oldNamesakes := slices.DeleteFunc(slices.Clone(oldApplications), isOther)
-		newNamesakes := slices.DeleteFunc(slices.Clone(newApplications), isOther)
-
-		possiblePairs := len(oldNamesakes) * len(newNamesakes)
-		application.Owner.HasUnclearMove = possiblePairs > 1 && slices.ContainsFunc(oldNamesakes, changesFolderName)
-	}
-}
-
-// changesFolderName reports whether an object comes from a chart folder of another name in the other revision.
-func changesFolderName(n *Node) bool {
-	other := n.InOtherRevision
-
-	return other != nil && path.Base(n.Entry.Document.ChartFolder) != path.Base(other.Entry.Document.ChartFolder)
 }
 
 // isUnpairedRootChart reports whether the node is a root chart with known values and no partner. It is false for nil.

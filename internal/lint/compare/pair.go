@@ -14,10 +14,18 @@ func pairSides(base, head *Side) {
 	base.markDroppedCopies()
 	baseNodes := slices.DeleteFunc(slices.Clone(base.Nodes), func(n *Node) bool { return n.ofDroppedCopy })
 
-	// A repository can define an object more than once, so try the most specific key first.
+	// A moved root keeps its old key as an owner, so that its objects are not mistaken for those of another root.
 	keys := nodeKeys{}
-	matchByKeys(baseNodes, head.Nodes, pairNodes, keys.withFile, keys.withOwners, (*Node).identityKey)
 	pairMovedRootCharts(base, head)
+	for _, n := range head.Nodes {
+		if n.InOtherRevision != nil {
+			keys[n] = n.InOtherRevision.identityKey()
+		}
+	}
+
+	// A repository can define an object more than once, so try the most specific key first.
+	matchByKeys(baseNodes, head.Nodes, pairNodes, keys.withFile, keys.withOwners, (*Node).identityKey)
+	pairRootChartsByObjects(head)
 
 	for _, n := range head.Nodes {
 		if n.InOtherRevision != nil && len(n.Releases) > 0 {

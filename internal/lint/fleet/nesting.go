@@ -17,7 +17,7 @@ import (
 type nesting [][]*lint.Entry
 
 // contains reports whether any level has the resource of an entry. A namesake in another cluster is another resource,
-// unless both deploy to the same third cluster.
+// unless both deploy to the same namespace of a third cluster.
 func (n nesting) contains(entry *lint.Entry) bool {
 	return slices.ContainsFunc(slices.Concat(n...), func(other *lint.Entry) bool {
 		if *other.Resource != *entry.Resource {
@@ -25,25 +25,34 @@ func (n nesting) contains(entry *lint.Entry) bool {
 		}
 
 		deploysElsewhere := entry.ReleaseServer() != entry.Server()
-		return other.Server() == entry.Server() || (deploysElsewhere && other.ReleaseServer() == entry.ReleaseServer())
+		hasSameTarget := other.ReleaseServer() == entry.ReleaseServer() && agreeAt(other, entry, "spec", "destination")
+		return other.Server() == entry.Server() || (deploysElsewhere && hasSameTarget)
 	})
 }
 
-// isRepeatedSet reports whether an ApplicationSet is below two namesakes with the same generators. A set has no single
-// destination to compare. One such namesake is no proof, since a hub and its region may each list their own clusters.
+// isRepeatedSet reports whether an ApplicationSet is below a copy of itself, or below two namesakes with its generators.
+// A set has no single destination to compare. One namesake is no proof, since a region may list its own clusters.
 func isRepeatedSet(entry *lint.Entry) bool {
 	if deploy.KindOf(entry.Object) != argocd.KindApplicationSet {
 		return false
 	}
 
-	generatorsOf := func(set *lint.Entry) any { return values.At(set.Object.Object, "spec", "generators") }
-
 	namesakes := 0
 	for parent := entry.Parent; parent != nil; parent = parent.Parent {
-		if *parent.Resource == *entry.Resource && reflect.DeepEqual(generatorsOf(parent), generatorsOf(entry)) {
-			namesakes++
+		if *parent.Resource != *entry.Resource || !agreeAt(parent, entry, "spec", "generators") {
+			continue
+		}
+
+		namesakes++
+		if namesakes > 1 || agreeAt(parent, entry, "spec") {
+			return true
 		}
 	}
 
-	return namesakes > 1
+	return false
+}
+
+// agreeAt reports whether two resources have the same value at a path.
+func agreeAt(a, b *lint.Entry, path ...string) bool {
+	return reflect.DeepEqual(values.At(a.Object.Object, path...), values.At(b.Object.Object, path...))
 }
