@@ -19,6 +19,10 @@ func applicationFor(cluster, name, folder string) string {
 	return strings.Replace(application.YAML(), "in-cluster", cluster, 1)
 }
 
+func repositoryWithWikiChart() Files {
+	return wikiChart().With(Files{".git/config": undeclaredRootChart()[".git/config"]})
+}
+
 // chartWith returns a chart that renders the manifests. The function revision is Added, Removed, or nil for both.
 func chartWith(revision func(string) string, folder string, manifests ...string) Files {
 	files := Files{
@@ -105,7 +109,7 @@ func TestAnUnclearMoveOfRootChartsIsNotCompared(t *testing.T) {
 	root := func(revision func(string) string, folder string, manifests ...string) Files {
 		return chartWith(revision, folder, append(manifests, applicationFor("in-cluster", "root", folder))...)
 	}
-	repository := wikiChart().With(Files{".git/config": undeclaredRootChart()[".git/config"]})
+	repository := repositoryWithWikiChart()
 	moved := repository.With(root(Removed, "root", wiki)).With(root(Added, "clusters/prod", wiki))
 	notCompared := []string{"warning NotCompared"}
 
@@ -161,6 +165,16 @@ func TestAnUnclearMoveOfRootChartsIsNotCompared(t *testing.T) {
 				With(root(Added, "us/dev/apps")),
 		},
 		{
+			Name: "passes folders that only the ends of their paths tell apart",
+			Files: repository.
+				With(root(Removed, "clusters/eu/prod", wiki)).
+				With(root(Removed, "clusters/eu/dev")).
+				With(root(Removed, "clusters/us/prod")).
+				With(root(Added, "envs/eu/prod", wiki)).
+				With(root(Added, "envs/eu/dev")).
+				With(root(Added, "envs/us/prod")),
+		},
+		{
 			Name: "passes a moved root that gains an Application of another one",
 			Files: repository.
 				With(root(Removed, "clusters/prod", wiki)).
@@ -178,6 +192,81 @@ func TestAnUnclearMoveOfRootChartsIsNotCompared(t *testing.T) {
 			WantExitCode: 1,
 			WantFindings: []string{"error DataLoss"},
 			WantOutput:   "error: Chart clusters/prod",
+		},
+	})
+}
+
+func TestARootChartWithGuessedValuesIsFollowedToItsNewFolder(t *testing.T) {
+	wiki := applicationFor("in-cluster", "wiki", "charts/wiki")
+	repository := repositoryWithWikiChart()
+	conditional := func(folder string) string {
+		return "{{ if not .Values.unmanaged }}\n" + applicationFor("in-cluster", "root", folder) + "{{ end }}"
+	}
+	blog := applicationFor("edge", "blog", "charts/wiki")
+
+	RunCases(t, []Case{
+		{
+			Name: "passes a chart that installs itself under a condition",
+			Files: repository.
+				With(chartWith(Removed, "root", wiki, conditional("root"))).
+				With(chartWith(Added, "boot", wiki, conditional("boot"))),
+		},
+		{
+			Name:  "passes a chart that does not install itself",
+			Files: repository.With(chartWith(Removed, "root", wiki)).With(chartWith(Added, "boot", wiki)),
+		},
+		{
+			Name: "finds the loss of an Application that the move drops",
+			Files: repository.
+				With(chartWith(Removed, "root", wiki, blog)).
+				With(chartWith(Added, "boot", blog)),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+	})
+}
+
+// The old folder stays until Argo CD has read from it that its Application has another path.
+func TestASwitchOfTheRootChartIsComparedOnlyForAnExactCopy(t *testing.T) {
+	wiki := applicationFor("in-cluster", "wiki", "charts/wiki")
+	switched := applicationFor("in-cluster", "root", "boot")
+	repository := repositoryWithWikiChart()
+	switching := repository.With(
+		chartWith(nil, "root", wiki, applicationFor("in-cluster", "root", Changed("root", "boot"))),
+	)
+
+	RunCases(t, []Case{
+		{
+			Name:         "stops at a copy that lacks an Application",
+			Files:        switching.With(chartWith(Added, "boot", switched)),
+			WantExitCode: 2,
+			WantFindings: []string{"warning NotCompared"},
+			WantOutput:   `{code: NotCompared, resource: "Chart root"`,
+		},
+		{
+			Name: "passes with the advised ignore",
+			Files: switching.
+				With(chartWith(Added, "boot", switched)).
+				With(Files{".portcullis.yaml": Added(ignoreUncomparedRoot)}),
+			WantOutput: "1 ignored",
+		},
+		{
+			Name:  "passes an exact copy, as advised",
+			Files: switching.With(chartWith(Added, "boot", wiki, switched)),
+		},
+		{
+			Name: "passes the deletion of the old folder",
+			Files: repository.
+				With(chartWith(Removed, "root", wiki, switched)).
+				With(chartWith(nil, "boot", wiki, switched)),
+		},
+		{
+			Name: "finds a loss in the change that deletes the old folder, as advised",
+			Files: repository.
+				With(chartWith(Removed, "root", wiki, switched)).
+				With(chartWith(nil, "boot", Removed(wiki), switched)),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
 		},
 	})
 }

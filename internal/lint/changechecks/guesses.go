@@ -44,6 +44,9 @@ func checkGuessedBuilds(_ context.Context, comparison *compare.Comparison) []Fin
 		if node.HasUnclearMove {
 			findings = append(findings, reportUnclearMove(node))
 		}
+		if application := node.SwitchedApplication(); application != nil {
+			findings = append(findings, reportSwitchedRoot(node.InOtherRevision, application))
+		}
 	}
 
 	return findings
@@ -59,6 +62,19 @@ func reportUnclearMove(root *compare.Node) Finding {
 	}
 
 	return reportGuessedBuild(root, compare.EditAt(root.Entry.Document.Position(""), true), fault)
+}
+
+// reportSwitchedRoot reports a root chart of the head whose own Application now installs a different chart.
+func reportSwitchedRoot(root, application *compare.Node) Finding {
+	const format = "the change is not compared, because %s now installs another folder, which renders other objects"
+	fault := finding.Fault{
+		Severity:  finding.Warning,
+		Unchecked: causeMoveUnclear,
+		Message:   fmt.Sprintf(format, application),
+		Remedy:    "switch to an exact copy, and edit it only in the change that deletes the old folder",
+	}
+
+	return reportGuessedBuild(root, compare.EditAt(root.Entry.Document.Position(""), false), fault)
 }
 
 // reportGuessedBuild completes the fault for a Kustomization or a root chart.

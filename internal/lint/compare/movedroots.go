@@ -1,8 +1,11 @@
 package compare
 
 import (
+	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 )
 
 // The ID of a root chart is its folder, so a chart that moves to another folder needs other evidence to be paired.
@@ -84,8 +87,17 @@ func withFolderName(roots []*Node, name string) []*Node {
 	return slices.DeleteFunc(slices.Clone(roots), lacksName)
 }
 
-// folderNames returns the parts of the path of a root chart.
-func (n *Node) folderNames() []string { return strings.Split(n.Entry.Document.ChartFolder, "/") }
+// folderNames returns the parts of the path of a root chart, and its endings, such as "eu/prod".
+func (n *Node) folderNames() []string {
+	parts := strings.Split(n.Entry.Document.ChartFolder, "/")
+
+	names := slices.Clone(parts)
+	for i := range len(parts) - 1 {
+		names = append(names, strings.Join(parts[i:], "/"))
+	}
+
+	return names
+}
 
 // pairRootChartsByObjects links the remaining root charts that apply the same object in both revisions.
 func pairRootChartsByObjects(head *Side) {
@@ -100,11 +112,38 @@ func pairRootChartsByObjects(head *Side) {
 	}
 }
 
-// isUnpairedRootChart reports whether the node is a root chart with known values and no partner. It is false for nil.
+// isUnpairedRootChart reports whether the node is a declared root chart or an app of apps, and has no partner.
+// It is false for nil.
 func (n *Node) isUnpairedRootChart() bool {
-	if n == nil || n.Owner != nil || n.InOtherRevision != nil {
+	if n == nil || n.Owner != nil || n.InOtherRevision != nil || n.Entry.Document.ChartFolder == "" {
 		return false
 	}
 
-	return n.Entry.Document.ChartFolder != "" && !n.Entry.UsesGuessedValues()
+	appliesOthers := func(child *Node) bool { return tools.IsOwner(child.Kind) }
+
+	return !n.Entry.UsesGuessedValues() || slices.ContainsFunc(n.Children(), appliesOthers)
+}
+
+// SwitchedApplication returns the head's own Application of a base root chart, if it now installs another folder that
+// renders other objects. The comparison follows the old folder, so it holds only for a true copy. Otherwise it is nil.
+func (n *Node) SwitchedApplication() *Node {
+	oldApplication := n.selfManagingApplication()
+	if oldApplication == nil || oldApplication.InOtherRevision == nil || n.InOtherRevision == nil {
+		return nil
+	}
+
+	application := oldApplication.InOtherRevision
+	followedFolders := []string{oldApplication.sourcePath(), n.InOtherRevision.Entry.Document.ChartFolder}
+	if slices.Contains(followedFolders, application.sourcePath()) {
+		return nil
+	}
+
+	for _, child := range n.InOtherRevision.Children() {
+		isCopy := func(other *Node) bool { return reflect.DeepEqual(other.Object, child.Object) }
+		if !slices.ContainsFunc(application.Children(), isCopy) {
+			return application
+		}
+	}
+
+	return nil
 }
