@@ -231,9 +231,9 @@ func TestASwitchOfTheRootChartIsComparedOnlyForAnExactCopy(t *testing.T) {
 	wiki := applicationFor("in-cluster", "wiki", "charts/wiki")
 	switched := applicationFor("in-cluster", "root", "boot")
 	repository := repositoryWithWikiChart()
-	switching := repository.With(
-		chartWith(nil, "root", wiki, applicationFor("in-cluster", "root", Changed("root", "boot"))),
-	)
+	repointed := applicationFor("in-cluster", "root", Changed("root", "boot"))
+	switching := repository.With(chartWith(nil, "root", wiki, repointed))
+	oldBootstrapFile := Files{"bootstrap/root.yaml": applicationFor("in-cluster", "root", "root")}
 
 	RunCases(t, []Case{
 		{
@@ -253,6 +253,22 @@ func TestASwitchOfTheRootChartIsComparedOnlyForAnExactCopy(t *testing.T) {
 		{
 			Name:  "passes an exact copy, as advised",
 			Files: switching.With(chartWith(Added, "boot", wiki, switched)),
+		},
+		{
+			Name: "passes a move that the bootstrap file follows",
+			Files: repository.
+				With(chartWith(nil, Changed("root", "boot"), wiki, repointed)).
+				With(Files{"bootstrap/root.yaml": repointed}),
+		},
+		{
+			Name:  "passes an exact copy beside a bootstrap file that stays",
+			Files: switching.With(oldBootstrapFile).With(chartWith(Added, "boot", wiki, switched)),
+		},
+		{
+			Name:         "stops at another copy beside a bootstrap file that stays",
+			Files:        switching.With(oldBootstrapFile).With(chartWith(Added, "boot", switched)),
+			WantExitCode: 2,
+			WantFindings: []string{"warning NotCompared"},
 		},
 		{
 			Name: "passes the deletion of the old folder",

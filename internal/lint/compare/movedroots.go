@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strings"
@@ -124,23 +125,27 @@ func (n *Node) isUnpairedRootChart() bool {
 	return !n.Entry.UsesGuessedValues() || slices.ContainsFunc(n.Children(), appliesOthers)
 }
 
-// SwitchedApplication returns the head's own Application of a base root chart, if it now installs another folder that
-// renders other objects. The comparison follows the old folder, so it holds only for a true copy. Otherwise it is nil.
+// SwitchedApplication returns the head's own Application of a base root, if it now installs another folder than the
+// root does, with other objects. Otherwise it is nil. The comparison follows the root, so it holds only for a true copy.
 func (n *Node) SwitchedApplication() *Node {
 	oldApplication := n.selfManagingApplication()
 	if oldApplication == nil || oldApplication.InOtherRevision == nil || n.InOtherRevision == nil {
 		return nil
 	}
 
+	root := n.InOtherRevision
 	application := oldApplication.InOtherRevision
-	followedFolders := []string{oldApplication.sourcePath(), n.InOtherRevision.Entry.Document.ChartFolder}
-	if slices.Contains(followedFolders, application.sourcePath()) {
+	folder := application.sourcePath()
+	if folder == oldApplication.sourcePath() || folder == cmp.Or(root.Entry.Document.ChartFolder, root.sourcePath()) {
 		return nil
 	}
 
-	for _, child := range n.InOtherRevision.Children() {
-		isCopy := func(other *Node) bool { return reflect.DeepEqual(other.Object, child.Object) }
-		if !slices.ContainsFunc(application.Children(), isCopy) {
+	for _, child := range root.Children() {
+		isCopy := func(other *Node) bool {
+			isFromFolder := other.Owner == application || other.Entry.Document.ChartFolder == folder
+			return isFromFolder && reflect.DeepEqual(other.Object, child.Object)
+		}
+		if !slices.ContainsFunc(root.Side.NodesByID[child.ID], isCopy) {
 			return application
 		}
 	}
