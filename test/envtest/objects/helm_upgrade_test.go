@@ -10,14 +10,17 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/test/changes/fixture"
@@ -379,12 +382,20 @@ func (s helmCluster) upgrade(t *testing.T, dir string, tt upgradeCase) (code, ou
 		cmd.Env = []string{"HOME=" + s.home, "PATH=" + os.Getenv("PATH")}
 		return cmd.CombinedOutput()
 	}
-	if out, err := helm("install", "old"); err != nil {
+
+	// Helm waits until a CRD is established, but a busy API server lists its kind a little later.
+	var out []byte
+	mayAwaitCRD := func(error) bool { return tt.crdsFolder != "" }
+	err := retry.OnError(wait.Backoff{Steps: 10, Duration: time.Second}, mayAwaitCRD, func() (err error) {
+		out, err = helm("install", "old")
+		return err
+	})
+	if err != nil {
 		t.Fatalf("helm install: %v\n%s", err, out)
 	}
 
 	before := s.dataHolders(t, namespace)
-	out, err := helm("upgrade", "new")
+	out, err = helm("upgrade", "new")
 	after := s.dataHolders(t, namespace)
 
 	switch {
