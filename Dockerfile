@@ -1,6 +1,6 @@
 # The operator. Without arguments the GitLab kinds are not compiled in. Dockerfile.bridge is this file with TAGS=bridge:
 # `task generate` writes it from here.
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -51,10 +51,8 @@ export PATH=$PATH:$programs/debian/usr/bin
 if command -v apt-get >/dev/null; then
   from_debian
 fi
-# conda-forge's build of the pinned linter saves minutes. Without it, scripts/lint.sh builds the same version.
-linter=$(awk '$1 == "github.com/golangci/golangci-lint/v2" { print substr($2, 2) }' tools/lint/go.mod)
-if from_conda_forge "$programs/tools" "golangci-lint=$linter" kubernetes-helm=4.2; then
-  export GOLANGCI_LINT=$programs/tools/bin/golangci-lint PATH=$programs/tools/bin:$PATH
+if from_conda_forge "$programs/tools" kubernetes-helm=4.2; then
+  export PATH=$programs/tools/bin:$PATH
 fi
 # Each Kustomize gets the Helm that Argo CD ships with it; 5.7 refuses Helm 4.
 if from_conda_forge "$programs/kustomize-5.7" kustomize=5.7 kubernetes-helm=3; then

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Regenerates internal/kube/gitopscrds/schemas.zip. Run it after raising a version in tools/flux-apis or below.
-# The modules of the newest Flux and of Argo CD need Go 1.27. If Go does not switch to it by itself, set GOTOOLCHAIN=go1.27.3.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 work=$(mktemp -d)

@@ -30,7 +30,7 @@ spec:
       default: latest
     image:
       description: Image of the job; it needs Go, Git and Bash
-      default: golang:1.26
+      default: golang:1.27
 ---
 portcullis-validate:
   stage: $[[ inputs.stage ]]

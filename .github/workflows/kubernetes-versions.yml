@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # its newest patch; go.mod has the oldest
+          go-version: "1.27" # its newest patch; go.mod has the oldest
       - name: Install the API server
         env:
           VERSION: ${{ matrix.version }}

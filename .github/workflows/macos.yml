@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # its newest patch; go.mod has the oldest
+          go-version: "1.27" # its newest patch; go.mod has the oldest
           check-latest: true
           cache-dependency-path: "**/go.sum"
       # With CI set, a test would fail for want of a program that only .ci/run installs.

@@ -21,7 +21,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # its newest patch; go.mod has the oldest
+          go-version: "1.27" # its newest patch; go.mod has the oldest
       - name: Check that the maintained minors are supported
         run: bash scripts/check_support.sh
   # The example follows patches, so it depends on GitLab's repository and on the key that the image bundles.
@@ -34,7 +34,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # its newest patch; go.mod has the oldest
+          go-version: "1.27" # its newest patch; go.mod has the oldest
       - name: Retrieve GitLab's signing key, as the build of the image does
         run: go run ./scripts/retrieve-charts -key-only -to "$RUNNER_TEMP/key"
       - name: Let the manager pull and verify the chart of the example
@@ -55,7 +55,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # its newest patch; go.mod has the oldest
+          go-version: "1.27" # its newest patch; go.mod has the oldest
       - name: Retrieve the fixed charts
         if: matrix.charts == 'fixed'
         run: |
@@ -79,7 +79,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # its newest patch; go.mod has the oldest
+          go-version: "1.27" # its newest patch; go.mod has the oldest
       - name: Retrieve the charts
         run: |
           printf '%s\n' 9.11.4 10.0.2 10.1.2 10.2.1 10.2.4 10.3.0 >"$RUNNER_TEMP/versions"
@@ -135,7 +135,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # its newest patch; go.mod has the oldest
+          go-version: "1.27" # its newest patch; go.mod has the oldest
       - name: Retrieve the charts
         run: |
           go install -modfile=tools/task/go.mod github.com/go-task/task/v3/cmd/task

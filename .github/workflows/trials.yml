@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # its newest patch, which a release is built with
+          go-version: "1.27" # its newest patch, which a release is built with
           check-latest: true
           cache-dependency-path: "**/go.sum"
       - uses: ./.github/actions/micromamba

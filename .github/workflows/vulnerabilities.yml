@@ -21,7 +21,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # its newest patch, which a release is built with
+          go-version: "1.27" # its newest patch, which a release is built with
           check-latest: true
       - run: go install golang.org/x/vuln/cmd/govulncheck@v1.10.0
       - run: bash scripts/vulnerabilities.sh .github/accepted-vulnerabilities.txt -tags bridge ./cmd/... ./api/... ./webhooks ./webhooktest

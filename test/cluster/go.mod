@@ -2,4 +2,4 @@
 // "go run ." works before anything else has been downloaded.
 module github.com/portcullis-operator/portcullis/test/cluster
 
-go 1.26.0
+go 1.27.0

@@ -1,6 +1,6 @@
 module github.com/portcullis-operator/portcullis/tools/actionlint
 
-go 1.26.4
+go 1.27.0
 
 tool github.com/rhysd/actionlint/cmd/actionlint
 

@@ -1,7 +1,7 @@
 // The Flux APIs that scripts/gitops_schemas.sh generates schemas from.
 module github.com/portcullis-operator/portcullis/tools/flux-apis
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/fluxcd/helm-controller/api v1.6.5

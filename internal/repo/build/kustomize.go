@@ -34,6 +34,9 @@ func (p *planner) kustomize(root *folder) ([]built, []*folder, error) {
 	if plain, ok := p.untransformed(folders); ok {
 		return plain, folders, nil
 	}
+	if err := p.checkPatchedNumberKeys(folders); err != nil {
+		return nil, folders, err
+	}
 	unfolded, _ := p.byNamespace(folders)
 	if charts := p.chartsOf(unfolded); len(charts) > 0 {
 		folders = withCharts(unfolded, charts)
@@ -146,7 +149,8 @@ func read(found resmap.ResMap) ([]resource, error) {
 	for _, r := range found.Resources() {
 		next := resource{kind: r.GetKind(), name: r.OrgId().Name, shared: shared{object: directObject(r.YNode())}}
 		if next.object == nil {
-			if data, err := r.MarshalJSON(); err != nil || jsonnumbers.Unmarshal(data, &next.object) != nil {
+			data, err := r.MarshalJSON()
+			if err != nil || hasNumberKey(r.YNode()) || jsonnumbers.Unmarshal(data, &next.object) != nil {
 				return nil, fmt.Errorf("%w: read %s %s", errBuild, r.GetKind(), r.GetName())
 			}
 		}

@@ -185,7 +185,7 @@ func (f *file) readByKustomize(documents []*nodes.Node) (manifests []map[string]
 		}
 
 		data, err := parsed.MarshalJSON()
-		if err != nil {
+		if err != nil || hasNumberKey(parsed.YNode()) {
 			return nil, false
 		}
 

@@ -3,7 +3,7 @@
 // kube-controller-manager, kube-scheduler and kubectl at exactly these versions.
 module github.com/portcullis-operator/portcullis/test/cluster/controlplane
 
-go 1.26.0
+go 1.27.0
 
 godebug default=go1.26
 

@@ -3,7 +3,7 @@
 // controllers need modules that the proxy lacks.
 module github.com/portcullis-operator/portcullis/test/cluster/flux
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/fluxcd/helm-controller

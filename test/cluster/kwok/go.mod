@@ -2,7 +2,7 @@
 // dependencies need not agree with those of the control plane.
 module github.com/portcullis-operator/portcullis/test/cluster/kwok
 
-go 1.26.0
+go 1.27.0
 
 tool sigs.k8s.io/kwok/cmd/kwok
 

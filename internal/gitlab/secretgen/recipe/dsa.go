@@ -2,14 +2,14 @@ package recipe
 
 import (
 	"encoding/asn1"
+	"encoding/base64"
 	"encoding/pem"
 	"math/big"
 
 	"golang.org/x/crypto/ssh"
 )
 
-// keyTypeDSA is what SSH calls a DSA key. The library's constant is marked as deprecated, which the keys of old machines
-// do not heed.
+// keyTypeDSA is what SSH calls a DSA key. The library does not read such keys, but old machines still have them.
 const keyTypeDSA = "ssh-dss"
 
 // dsaKey is the old format of a DSA key.
@@ -19,17 +19,28 @@ type dsaKey struct {
 }
 
 // dsaHalf is the public half of a DSA key in PKCS#8 or its old format. No such key is made, but one that is there may lack
-// its public half. SSH knows one size of DSA; the library's parser refuses any other.
-func dsaHalf(block *pem.Block) (ssh.PublicKey, bool) {
+// its public half. SSH knows one size of DSA.
+func dsaHalf(block *pem.Block) ([]byte, bool) {
 	key, ok := parseDSA(block)
 	if !ok {
 		return nil, false
 	}
-	half, err := ssh.ParsePublicKey(ssh.Marshal(struct {
-		Name       string
-		P, Q, G, Y *big.Int
-	}{keyTypeDSA, key.P, key.Q, key.G, key.Y}))
-	return half, err == nil
+	return authorizedDSAKey(ssh.Marshal(dsaPublicKey{keyTypeDSA, key.P, key.Q, key.G, key.Y}))
+}
+
+// dsaPublicKey is the public half of a DSA key as SSH encodes it.
+type dsaPublicKey struct {
+	Name       string
+	P, Q, G, Y *big.Int
+}
+
+// authorizedDSAKey returns the line of a .pub file for an encoded public half. It is false unless that is a DSA key.
+func authorizedDSAKey(encoded []byte) ([]byte, bool) {
+	var key dsaPublicKey
+	if ssh.Unmarshal(encoded, &key) != nil || key.Name != keyTypeDSA || key.P.BitLen() != 1024 {
+		return nil, false
+	}
+	return []byte(keyTypeDSA + " " + base64.StdEncoding.EncodeToString(encoded) + "\n"), true
 }
 
 // parseDSA reads the numbers of a DSA key whose sizes are those of SSH, so that computing with them is quick.

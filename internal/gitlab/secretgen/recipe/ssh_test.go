@@ -11,6 +11,7 @@ import (
 	"crypto/rsa"
 	"crypto/x509"
 	"encoding/asn1"
+	"encoding/base64"
 	"encoding/pem"
 	"errors"
 	"math/big"
@@ -130,6 +131,22 @@ func oldDSA(tb testing.TB) (old, pkcs8 []byte, half *dsa.PublicKey) {
 	return old, pkcs8, &key.PublicKey
 }
 
+// authorizedKey returns the line of a .pub file. The library cannot write that of a DSA key.
+func authorizedKey(t *testing.T, public any) []byte {
+	t.Helper()
+
+	key, isDSA := public.(*dsa.PublicKey)
+	if !isDSA {
+		return ssh.MarshalAuthorizedKey(must(ssh.NewPublicKey(public))(t))
+	}
+
+	encoded := ssh.Marshal(struct {
+		Name       string
+		P, Q, G, Y *big.Int
+	}{"ssh-dss", key.P, key.Q, key.G, key.Y})
+	return []byte("ssh-dss " + base64.StdEncoding.EncodeToString(encoded) + "\n")
+}
+
 func TestThePublicHalfOfEveryFormatIsDerived(t *testing.T) {
 	r := must(rsa.GenerateKey(rand.Reader, 2048))(t)
 	e := must(ecdsa.GenerateKey(elliptic.P384(), rand.Reader))(t)
@@ -158,7 +175,7 @@ func TestThePublicHalfOfEveryFormatIsDerived(t *testing.T) {
 		"without a newline at its end":     {bytes.TrimSpace(openSSH(ed)), ed.Public()},
 	} {
 		t.Run(name, func(t *testing.T) {
-			want := ssh.MarshalAuthorizedKey(must(ssh.NewPublicKey(tc.public))(t))
+			want := authorizedKey(t, tc.public)
 			if got := must(recipe.SSHPublic(tc.private))(t); !bytes.Equal(got, want) {
 				t.Error("the public half is another one, or carries a comment")
 			}

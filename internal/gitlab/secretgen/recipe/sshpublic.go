@@ -26,7 +26,7 @@ func SSHPublic(private []byte) ([]byte, error) {
 		return nil, badKey(ErrUnsupported)
 	}
 	if half, ok := dsaHalf(block); ok {
-		return ssh.MarshalAuthorizedKey(half), nil
+		return half, nil
 	}
 	key, err := ssh.ParseRawPrivateKey(pem.EncodeToMemory(&pem.Block{Type: block.Type, Bytes: block.Bytes}))
 	if err == nil {
@@ -36,9 +36,9 @@ func SSHPublic(private []byte) ([]byte, error) {
 		return nil, badKey(ErrEncrypted)
 	}
 	if half, ok := openSSHHalf(block); ok {
-		return ssh.MarshalAuthorizedKey(half), nil
+		return half, nil
 	}
-	if block.Type == pemPKCS8 && foreign(block.Bytes, oidRSA, oidEC, oidEd25519, oidDSA) {
+	if block.Type == pemDSA || (block.Type == pemPKCS8 && foreign(block.Bytes, oidRSA, oidEC, oidEd25519, oidDSA)) {
 		return nil, badKey(ErrUnsupported)
 	}
 	return nil, badKey(ErrUnparsable) // the parser's own words may quote the key
@@ -68,7 +68,7 @@ func publicHalf(key any) ([]byte, error) {
 
 // openSSHHalf takes the public half out of an OpenSSH key of a type the library does not parse: DSA, and keys whose
 // private part is a handle of a security token. The file holds that half twice; both have to be the same.
-func openSSHHalf(block *pem.Block) (ssh.PublicKey, bool) {
+func openSSHHalf(block *pem.Block) ([]byte, bool) {
 	const magic = "openssh-key-v1\x00"
 	var file struct {
 		Cipher, KDF, KDFOptions string
@@ -86,9 +86,12 @@ func openSSHHalf(block *pem.Block) (ssh.PublicKey, bool) {
 	if ssh.Unmarshal(file.Private, &private) != nil || private.Check != private.Again {
 		return nil, false
 	}
-	half, err := ssh.ParsePublicKey(file.Public)
-	if err != nil || !bytes.HasPrefix(private.Key, file.Public) {
+	if !bytes.HasPrefix(private.Key, file.Public) {
 		return nil, false
 	}
-	return half, true
+	half, err := ssh.ParsePublicKey(file.Public)
+	if err != nil {
+		return authorizedDSAKey(file.Public)
+	}
+	return ssh.MarshalAuthorizedKey(half), true
 }

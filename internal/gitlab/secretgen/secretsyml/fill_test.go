@@ -44,7 +44,7 @@ func fills() map[string]filled {
 		"four blanks become two":                                {"production:\n    a:\n        b: c\n", "production:\n  a:\n    b: c\n  key: abc\n"},
 		"a folded scalar is joined":                             {"production:\n  a: >-\n    x\n    y\n", "production:\n  a: >-\n    x y\n  key: abc\n"},
 		"a plain text over lines is joined":                     {"production:\n  a: x\n    y\n", "production:\n  a: x y\n  key: abc\n"},
-		"a merge key is tagged":                                 {"x: &x {b: c}\nproduction:\n  <<: *x\n", "x: &x {b: c}\nproduction:\n  !!merge <<: *x\n  key: abc\n"},
+		"a merge key stays":                                     {"x: &x {b: c}\nproduction:\n  <<: *x\n", "x: &x {b: c}\nproduction:\n  <<: *x\n  key: abc\n"},
 		"a missing newline at the end is added":                 {"production:\n  a: b", "production:\n  a: b\n  key: abc\n"},
 		"Windows line ends are line ends":                       {"production:\r\n  a: |\r\n    x\r\n    y\r\n", "production:\n  a: |\n    x\n    y\n  key: abc\n"},
 		"old line ends are line ends":                           {"# one\r# two\r", "# one\n# two\n\nproduction:\n  key: abc\n"},

@@ -1,0 +1,57 @@
+package changes_test
+
+import (
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes/fixture"
+)
+
+// Kustomize 5.8 fails on the same overlays.
+func TestAnOverlayFailsOnANumberAsAKey(t *testing.T) {
+	ports := func(key string) string {
+		return ConfigMap{Name: "ports", Namespace: "web", Data: key + ": git"}.YAML()
+	}
+	overlay := func(resource, settings string) Files {
+		return Files{"apps/kustomization.yaml": "resources: [ports.yaml]\n" + settings, "apps/ports.yaml": resource}
+	}
+	const (
+		jsonPatch  = `patches: [{target: {kind: ConfigMap}, patch: '- {op: add, path: /data/mode, value: ssh}'}]`
+		mergePatch = `patches: [{path: patch.yaml}]`
+		advice     = `write "22" in quotes`
+	)
+	buildFailed := []string{"error ManifestInvalid"}
+
+	runCasesWithoutBase(t, []Case{
+		{
+			Name:         "fails without a transformer",
+			Files:        overlay(ports("22"), ""),
+			WantExitCode: 1,
+			WantFindings: buildFailed,
+			WantOutput:   advice,
+		},
+		{
+			Name:         "fails below a JSON patch",
+			Files:        overlay(ports("22"), jsonPatch),
+			WantExitCode: 1,
+			WantFindings: buildFailed,
+			WantOutput:   advice,
+		},
+		{
+			Name:         "fails if a patch adds the key",
+			Files:        overlay(ports("a"), mergePatch).With(Files{"apps/patch.yaml": ports("22")}),
+			WantExitCode: 1,
+			WantFindings: buildFailed,
+			WantOutput:   advice,
+		},
+		{
+			Name:  "passes the key in quotes",
+			Files: overlay(ports(`"22"`), jsonPatch),
+		},
+		{
+			Name:         "fails on the key of a generator",
+			Files:        overlay(ports("a"), "configMapGenerator: [{name: tcp, literals: [22=git]}]"),
+			WantExitCode: 1,
+			WantFindings: buildFailed,
+		},
+	})
+}
