@@ -50,7 +50,7 @@ func hideVarsNotice() (restore func()) {
 // copyWithoutVarsNotice copies everything except the notice from src to dst, until src ends.
 func copyWithoutVarsNotice(dst, src *os.File) {
 	// Ask Kustomize for the text, so that the filter keeps working if the wording changes.
-	withVars := types.Kustomization{Vars: []types.Var{{}}}
+	withVars := types.Kustomization{Vars: []types.Var{{}}} //nolint:staticcheck // The notice is about this field.
 	notices := *withVars.CheckDeprecatedFields()
 
 	buffer := make([]byte, pipeCapacity)

@@ -14,7 +14,7 @@ import (
 func TestHideVarsNoticePassesAllOtherOutputToStderr(t *testing.T) {
 	stderrFile := redirectStderr(t)
 	// Take the notice from Kustomize itself, so that a new wording fails the test.
-	withVars := types.Kustomization{Vars: []types.Var{{}}}
+	withVars := types.Kustomization{Vars: []types.Var{{}}} //nolint:staticcheck // The notice is about this field.
 	notice := (*withVars.CheckDeprecatedFields())[0]
 
 	restore := hideVarsNotice()

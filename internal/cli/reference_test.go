@@ -13,7 +13,7 @@ import (
 // Reference returns the text of docs/reference/cli.md, and the commands that have no example.
 // TestGoldenReference compares the page with it.
 func Reference() (text string, withoutExample []string) {
-	root := (&command{Env: Env{Name: "portcullis"}, options: defaultOptions()}).root()
+	root := (&command{Name: "portcullis", options: defaultOptions()}).root()
 
 	var page strings.Builder
 	page.WriteString("<!-- Generated from the help texts by task test:golden. Do not edit. -->\n\n# CLI reference\n")

@@ -8,7 +8,7 @@ import (
 
 // Commands returns every command that has no subcommands.
 func Commands() []*cobra.Command {
-	return commandsBelow((&command{Env: Env{Name: "portcullis"}, options: defaultOptions()}).root())
+	return commandsBelow((&command{Name: "portcullis", options: defaultOptions()}).root())
 }
 
 func commandsBelow(parent *cobra.Command) []*cobra.Command {
@@ -26,7 +26,7 @@ func commandsBelow(parent *cobra.Command) []*cobra.Command {
 // NotesOnFlags parses a command line without running its command, and returns standard error followed by any error.
 func NotesOnFlags(args []string) string {
 	var stderr strings.Builder
-	root := (&command{Env: Env{Name: "portcullis", Stderr: &stderr}, options: defaultOptions()}).root()
+	root := (&command{Name: "portcullis", Stderr: &stderr, options: defaultOptions()}).root()
 	for _, cmd := range commandsBelow(root) {
 		cmd.RunE = func(*cobra.Command, []string) error { return nil }
 	}

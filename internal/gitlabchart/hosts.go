@@ -13,8 +13,8 @@ import (
 // for the charts of GitLab's add-ons, which the operator installs.
 func HostValues(effective values.Effective) []finding.Fault {
 	return checkHosts(&review{
-		Revision:  Revision{Settings: settings.New(effective, nil)},
-		Installer: Installer{Operator: true},
+		Settings: settings.New(effective, nil),
+		Operator: true,
 	})
 }
 

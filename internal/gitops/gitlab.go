@@ -37,7 +37,7 @@ func (r Release) GitLabInput(
 		return leaf.Origin.Sensitive
 	})
 	current := gitlabchart.Revision{
-		Step:            gitlabchart.Step{Version: release.Chart.Ref.Version, AppVersion: release.Chart.AppVersion},
+		Version: release.Chart.Ref.Version, AppVersion: release.Chart.AppVersion,
 		Key:             release.Key,
 		Chart:           release.Chart,
 		Effective:       release.Effective,

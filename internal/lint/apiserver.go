@@ -68,7 +68,7 @@ func (s *APIServer) Schema(obj *unstructured.Unstructured) (Schema, error) {
 	gvk := obj.GroupVersionKind()
 	kind := gvk.GroupKind()
 	result := Schema{
-		Schema:  objectcheck.Schema{Mutated: s.mutatedGroups[kind.Group]},
+		Mutated: s.mutatedGroups[kind.Group],
 		sources: s.installedCRDs[kind],
 	}
 

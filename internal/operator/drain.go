@@ -60,7 +60,6 @@ func (d *drain) track(next http.Handler) http.Handler {
 func (d *drain) outlast(parent context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
 
-	//nolint:unparam // The poll requires the error result.
 	isQuiet := func(context.Context) (bool, error) { return d.recentRequests.Load() == 0, nil }
 
 	go func() {

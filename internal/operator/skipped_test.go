@@ -60,10 +60,9 @@ func createCore(t *testing.T, verdicts *webhooks.Verdicts, name string, findings
 
 // createRequest returns the admission request to create an object from JSON.
 func createRequest(object string) admission.Request {
-	return admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{
+	return admission.Request{
 		Operation: admissionv1.Create,
-		Object:    runtime.RawExtension{Raw: []byte(object)},
-	}}
+		Object:    runtime.RawExtension{Raw: []byte(object)}}
 }
 
 // counterByLabel returns the values of a counter that has one label.

@@ -150,7 +150,7 @@ func (r *Snapshot) locateRefusal(refused build.RefusedFile) Located {
 
 	return Located{
 		Position: startOfLine(file, refused.Line),
-		Fault:    finding.Fault{Code: finding.ManifestInvalid, Message: refused.Message},
+		Code:     finding.ManifestInvalid, Message: refused.Message,
 	}
 }
 

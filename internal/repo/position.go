@@ -117,13 +117,11 @@ func (d *Document) DuplicateKeyFindings() []Located {
 	for _, key := range values.DuplicatesBelow(d.node()) {
 		findings = append(findings, Located{
 			Position: Position{File: d.File, Line: d.offset + key.Line, Column: key.Column},
-			Fault: finding.Fault{
-				Code:    finding.FieldDuplicate,
-				Field:   key.Path.String(),
-				Message: fmt.Sprintf("duplicate key, first set on line %d", d.offset+key.FirstLine),
-				Remedy:  "merge the two, or remove the wrong one",
-				Notes:   []string{"kubectl silently uses the last one"},
-			},
+			Code:     finding.FieldDuplicate,
+			Field:    key.Path.String(),
+			Message:  fmt.Sprintf("duplicate key, first set on line %d", d.offset+key.FirstLine),
+			Remedy:   "merge the two, or remove the wrong one",
+			Notes:    []string{"kubectl silently uses the last one"},
 		})
 	}
 

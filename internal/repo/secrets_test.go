@@ -4,8 +4,6 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -27,7 +25,7 @@ func allocationsToMaskSharedSecret(t *testing.T, clusters int) float64 {
 	secret := map[string]any{"kind": "Secret", "stringData": map[string]any{"password": password}}
 	snapshot := &Snapshot{Files: fstest.MapFS{}}
 	for range clusters {
-		document := &Document{Unstructured: unstructured.Unstructured{Object: secret}}
+		document := &Document{Object: secret}
 		snapshot.Documents = append(snapshot.Documents, document)
 	}
 

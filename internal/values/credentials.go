@@ -176,7 +176,7 @@ func (p place) valueEntry(table map[string]any) place {
 // descend returns the place under a key, judging only by that key and the keys above it.
 func (p place) descend(key string) place {
 	if p.inSchema || key == "openAPIV3Schema" {
-		return place{inSchema: true, nameInfo: nameInfo{isSetting: true}}
+		return place{inSchema: true, isSetting: true}
 	}
 
 	name := classifyName(key)

@@ -25,7 +25,7 @@ func (p place) findInDocument(text string) (spans []span, parsed bool) {
 
 	// A file in a Secret contains ordinary settings too, so its entries are judged by their own names.
 	root := place{
-		nameInfo:      nameInfo{evidence: min(p.evidence, doubtful)},
+		evidence:      min(p.evidence, doubtful),
 		inSecret:      p.inSecret && !p.inSecretData,
 		documentDepth: p.documentDepth + 1,
 	}

@@ -68,7 +68,7 @@ func (b *treeBuilder) build(n *nodes.Node) any {
 		return nil
 	}
 
-	switch n.Kind { //nolint:exhaustive // any other node is a scalar
+	switch n.Kind {
 	case nodes.AliasNode:
 		b.aliasDepth++
 		value := b.build(n.Alias)

@@ -28,10 +28,10 @@ const (
 
 func TestTheChartsOfAReleaseCandidateUseItsImages(t *testing.T) {
 	r := release{
-		addresses: addresses{repository: otherRepository, registry: otherRegistry},
-		version:   "0.1.0-rc.1",
-		to:        t.TempDir(),
-		out:       io.Discard,
+		repository: otherRepository, registry: otherRegistry,
+		version: "0.1.0-rc.1",
+		to:      t.TempDir(),
+		out:     io.Discard,
 	}
 	for _, name := range []string{"portcullis", "harbor-operator"} {
 		t.Run(name, func(t *testing.T) {

@@ -246,7 +246,7 @@ func (r gitLabRevision) write(t *testing.T, folder, installer string) {
 
 	version := r.core.Spec.Version.Version
 	layers, err := derive.GitLabCore(r.core, derive.GitLabCoreFacts{
-		ChartVersion: version, Settings: derive.Settings{ManagerServiceAccount: "gitlab-manager"},
+		ChartVersion: version, ManagerServiceAccount: "gitlab-manager",
 	})
 	must(t, err)
 	effective, err := json.Marshal(values.Merge(layers...).Values())

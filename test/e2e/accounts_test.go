@@ -13,7 +13,6 @@ import (
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -53,7 +52,7 @@ func accountFor(flags []string) string {
 func createAccounts(ctx context.Context) {
 	GinkgoHelper()
 	for _, name := range []string{accountsNamespace, home} {
-		ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		ns := &corev1.Namespace{Name: name}
 		Expect(client.IgnoreAlreadyExists(cluster.Create(ctx, ns))).To(Succeed())
 	}
 
@@ -63,8 +62,8 @@ func createAccounts(ctx context.Context) {
 		combinedAccount: {"manager", "gitlab", "harbor", "webhooks", "webhooks-gitlab", "releases"},
 	}
 	for name, roles := range rolesByAccount {
-		account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: accountsNamespace, Name: name}}
-		role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "e2e-" + name}, Rules: shippedRules(roles)}
+		account := &corev1.ServiceAccount{Namespace: accountsNamespace, Name: name}
+		role := &rbacv1.ClusterRole{Name: "e2e-" + name, Rules: shippedRules(roles)}
 		binding := &rbacv1.ClusterRoleBinding{
 			ObjectMeta: role.ObjectMeta,
 			RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: role.Name},

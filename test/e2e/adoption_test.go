@@ -185,7 +185,7 @@ func installWithHelm(ctx context.Context, ns string, path upgradePath) {
 
 	// No container runs here, so this stands for what the chart's Job generates.
 	rootPassword := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "instance-gitlab-initial-root-password"},
+		Namespace: ns, Name: "instance-gitlab-initial-root-password",
 		StringData: map[string]string{"password": "from-the-job"},
 	}
 	Expect(cluster.Create(ctx, rootPassword)).To(Succeed())
@@ -242,7 +242,7 @@ func restoreAllButCore(ctx context.Context, core *v2alpha1.GitLabCore) {
 // scaleWebservice sets the replicas of webservice, and returns its Deployment.
 func scaleWebservice(ctx context.Context, ns string, replicas int) *appsv1.Deployment {
 	GinkgoHelper()
-	webservice := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "instance-webservice-default"}}
+	webservice := &appsv1.Deployment{Namespace: ns, Name: "instance-webservice-default"}
 	Expect(cluster.Patch(ctx, webservice, mergePatch(fmt.Sprintf(`{"spec":{"replicas":%d}}`, replicas)))).To(Succeed())
 	return webservice
 }

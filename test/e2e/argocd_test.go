@@ -10,7 +10,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -42,7 +41,7 @@ func startArgoCD(ctx context.Context) {
 	DeferCleanup(stop)
 
 	healthScript := testfile.Text(GinkgoTB(), "../../examples/install/argocd-health.yaml")
-	settings := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: argocd.Namespace, Name: "argocd-cm"}}
+	settings := &corev1.ConfigMap{Namespace: argocd.Namespace, Name: "argocd-cm"}
 	Expect(cluster.Patch(ctx, settings, mergePatch(toJSON(healthScript)))).To(Succeed())
 }
 

@@ -17,7 +17,6 @@ import (
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -56,12 +55,10 @@ var _ = DescribeTable("The way back to Helm, as the manual has it",
 
 		By("leaving the record of an adopted release, whose name Helm needs again")
 		earlierRecord := &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: ns,
-				Name:      "sh.helm.release.v1.instance.v1",
-				Labels:    map[string]string{"owner": "portcullis", "name": "instance"},
-			},
-			Type: "helm.sh/release.v1",
+			Namespace: ns,
+			Name:      "sh.helm.release.v1.instance.v1",
+			Labels:    map[string]string{"owner": "portcullis", "name": "instance"},
+			Type:      "helm.sh/release.v1",
 		}
 		Expect(cluster.Create(ctx, earlierRecord)).To(Succeed())
 
@@ -98,12 +95,10 @@ var _ = DescribeTable("The way back to Helm, as the manual has it",
 func coreWithSecretValues(ctx context.Context, ns, secretValues string) *v2alpha1.GitLabCore {
 	GinkgoHelper()
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:   ns,
-			Name:        "values",
-			Annotations: map[string]string{object.AnnotationConfigSource: "true"},
-		},
-		StringData: map[string]string{"values.yaml": secretValues},
+		Namespace:   ns,
+		Name:        "values",
+		Annotations: map[string]string{object.AnnotationConfigSource: "true"},
+		StringData:  map[string]string{"values.yaml": secretValues},
 	}
 	Expect(cluster.Create(ctx, secret)).To(Succeed())
 
@@ -141,7 +136,7 @@ func connectOrbit(ctx context.Context, core *v2alpha1.GitLabCore) {
 
 	key := orbit.Spec.JWTSecretRef
 	Expect(cluster.Create(ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: core.Namespace, Name: key.Name},
+		Namespace: core.Namespace, Name: key.Name,
 		StringData: map[string]string{key.Key: "for-a-test"},
 	})).To(Succeed())
 

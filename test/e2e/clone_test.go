@@ -13,7 +13,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/manual"
@@ -49,7 +48,7 @@ func newClone(ctx context.Context, n *node, helm string) clone {
 	}
 
 	Expect(os.Symlink(helm, filepath.Join(c.folder, "helm"))).To(Succeed())
-	operatorNamespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: home}}
+	operatorNamespace := &corev1.Namespace{Name: home}
 	Expect(client.IgnoreAlreadyExists(cluster.Create(ctx, operatorNamespace))).To(Succeed())
 	DeferCleanup(func(ctx context.Context) {
 		c.run(ctx, "helm uninstall portcullis --namespace portcullis-system --ignore-not-found --no-hooks")

@@ -17,7 +17,6 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -56,7 +55,7 @@ type printedProblem struct {
 // installFailing creates an instance whose pods have a fault from the start, unless the fault is nil.
 func installFailing(ctx context.Context, backoffLimit int, fault func(corev1.Pod) string) *failingGitLab {
 	GinkgoHelper()
-	f := &failingGitLab{faultyPods: faultyPods{ns: namespace(ctx), fault: fault}}
+	f := &failingGitLab{ns: namespace(ctx), fault: fault}
 	f.holdNewPods(ctx)
 
 	for _, name := range []string{"postgresql", "redis", "storage"} {
@@ -72,7 +71,7 @@ func installFailing(ctx context.Context, backoffLimit int, fault func(corev1.Pod
 // passwordSecret returns a Secret with the key "password".
 func (f *failingGitLab) passwordSecret(name, password string) *corev1.Secret {
 	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: name},
+		Namespace: f.ns, Name: name,
 		StringData: map[string]string{"password": password},
 	}
 }

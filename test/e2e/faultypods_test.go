@@ -86,7 +86,7 @@ func (f *faultyPods) holdNewPods(ctx context.Context) {
 	DeferCleanup(server.Close)
 
 	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: f.ns},
+		Name: f.ns,
 		Webhooks: []admissionregistrationv1.MutatingWebhook{
 			{
 				Name:                    "hold.example.com",
@@ -101,9 +101,7 @@ func (f *faultyPods) holdNewPods(ctx context.Context) {
 				},
 				Rules: []admissionregistrationv1.RuleWithOperations{{
 					Operations: []admissionregistrationv1.OperationType{admissionregistrationv1.Create},
-					Rule: admissionregistrationv1.Rule{
-						APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"},
-					},
+					APIGroups:  []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"},
 				}},
 			},
 		},
@@ -116,8 +114,8 @@ func (f *faultyPods) holdNewPods(ctx context.Context) {
 // expectNewPodsHeld checks with a dry run that a new pod gets the annotation of the simulated nodes.
 func expectNewPodsHeld(ctx context.Context, g Gomega, ns string) {
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "trial"},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "trial", Image: "trial"}}},
+		Namespace: ns, Name: "trial",
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "trial", Image: "trial"}}},
 	}
 	g.Expect(cluster.Create(ctx, pod, client.DryRunAll)).To(Succeed())
 	g.Expect(pod.Annotations).To(HaveKey(simulated))

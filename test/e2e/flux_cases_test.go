@@ -15,7 +15,6 @@ import (
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -131,7 +130,7 @@ func startFluxCases(ctx context.Context) map[string]*fluxCase {
 	enforce := mergePatch(`{"metadata":{"labels":{"portcullis.dev/gate":"enforce"}}}`)
 	for _, folder := range folders {
 		ns := namespace(ctx)
-		Expect(cluster.Patch(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}, enforce)).To(Succeed())
+		Expect(cluster.Patch(ctx, &corev1.Namespace{Name: ns}, enforce)).To(Succeed())
 		namespaces = append(namespaces, ns)
 		cases[folder.Name()] = &fluxCase{gitOps: newGitOps(ctx, server, ns, chartsURL)}
 	}

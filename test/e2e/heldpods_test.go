@@ -69,7 +69,7 @@ type heldPods struct {
 // newHeldPods creates a namespace, and waits until the policy of holdPods acts in it.
 func newHeldPods(ctx context.Context) *heldPods {
 	ns := &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: "replay-", Labels: map[string]string{labelHeld: "true"}},
+		GenerateName: "replay-", Labels: map[string]string{labelHeld: "true"},
 	}
 	Expect(cluster.Create(ctx, ns)).To(Succeed())
 

@@ -84,7 +84,7 @@ var _ = Describe("An instance that the previous release installed", func() {
 		readyBefore := *apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionReady)
 
 		By("starting the current release, and waiting until it has restored a deleted Service")
-		gitaly := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "instance-gitaly"}}
+		gitaly := &corev1.Service{Namespace: ns, Name: "instance-gitaly"}
 		Expect(cluster.Delete(ctx, gitaly)).To(Succeed())
 		operator = managerWith(controllerFlags(ns))
 		eventually(ctx, objects).Should(ContainElement("v1/Service instance-gitaly"))

@@ -15,7 +15,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -73,7 +72,7 @@ func (r *replay) end(ctx context.Context) {
 	}
 	Expect(cluster.Delete(ctx, r.core(ctx))).To(Succeed())
 	r.reconcile(ctx)
-	Expect(cluster.Delete(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: r.ns}})).To(Succeed())
+	Expect(cluster.Delete(ctx, &corev1.Namespace{Name: r.ns})).To(Succeed())
 }
 
 // restart replaces the reconciler by a new one that uses the given client, as a restart of the manager does.
@@ -99,7 +98,7 @@ func (r *replay) publishCharts(versions []string) {
 // reconcile runs one pass, and keeps its error.
 func (r *replay) reconcile(ctx context.Context) {
 	r.reconciler.Reviewer.Facts = facts.WithSecrets{Cluster: r.facts, Secrets: cluster}
-	request := ctrl.Request{NamespacedName: client.ObjectKey{Namespace: r.ns, Name: "instance"}}
+	request := ctrl.Request{Namespace: r.ns, Name: "instance"}
 	_, r.failure = r.reconciler.Reconcile(ctx, request)
 }
 

@@ -89,15 +89,15 @@ func installUnattended(ctx context.Context, postgresqlPort int, windowOpens time
 func provideIngress(ctx context.Context, namespace string) {
 	GinkgoHelper()
 	class := &networkingv1.IngressClass{
-		ObjectMeta: metav1.ObjectMeta{Name: "nginx"},
-		Spec:       networkingv1.IngressClassSpec{Controller: "k8s.io/ingress-nginx"},
+		Name: "nginx",
+		Spec: networkingv1.IngressClassSpec{Controller: "k8s.io/ingress-nginx"},
 	}
 	Expect(cluster.Create(ctx, class)).To(Succeed())
 	DeferCleanup(func(ctx context.Context) { Expect(cluster.Delete(ctx, class)).To(Succeed()) })
 
 	certificate, key := credentials.KeyPair(GinkgoTB(), time.Now(), time.Now().AddDate(1, 0, 0), "*.example.com")
 	Expect(cluster.Create(ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "tls"},
+		Namespace: namespace, Name: "tls",
 		StringData: map[string]string{corev1.TLSCertKey: certificate, corev1.TLSPrivateKeyKey: key},
 	})).To(Succeed())
 }

@@ -119,7 +119,7 @@ func imitateKubectl(ctx context.Context, commands []string) {
 			pod := client.ObjectKey{Namespace: words[3], Name: words[4]}
 			Expect(cluster.Get(ctx, pod, &corev1.Pod{})).To(Succeed(), "the pod must stay for its log")
 		case "delete": // kubectl delete job -n NAMESPACE JOB
-			job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: words[4], Name: words[5]}}
+			job := &batchv1.Job{Namespace: words[4], Name: words[5]}
 			Expect(cluster.Delete(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground))).To(Succeed())
 		}
 	}

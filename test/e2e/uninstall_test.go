@@ -13,7 +13,6 @@ import (
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -100,11 +99,9 @@ func (c clone) recoverFromFailedUninstall(ctx context.Context, ns string) {
 func addEvictedManager(ctx context.Context) {
 	GinkgoHelper()
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: home,
-			Name:      "portcullis-manager-evicted",
-			Labels:    map[string]string{"app.kubernetes.io/name": "portcullis"},
-		},
+		Namespace: home,
+		Name:      "portcullis-manager-evicted",
+		Labels:    map[string]string{"app.kubernetes.io/name": "portcullis"},
 		// No scheduler takes it, so no simulated node changes its status.
 		Spec: corev1.PodSpec{
 			SchedulerName:      "none",

@@ -88,7 +88,7 @@ func Plans(s Scenario, findings []Finding) (plans []Plan, complete bool, err err
 	}
 
 	for n := range planCount {
-		d := &draft{Scenario: s, Plan: Plan{First: maps.Clone(s.Old), Final: maps.Clone(s.New)}}
+		d := &draft{Scenario: s, First: maps.Clone(s.Old), Final: maps.Clone(s.New)}
 		for _, f := range findings {
 			if f.Code == string(finding.SpecNotApplied) {
 				d.warnings = append(d.warnings, f)

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/manual"
@@ -28,8 +27,8 @@ func createdSecrets(t *testing.T, section string) string {
 	for _, command := range createdSecret.FindAllStringSubmatch(section, -1) {
 		namespace, name, flags := command[1], command[2], command[3]
 		secret := corev1.Secret{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+			APIVersion: "v1", Kind: "Secret",
+			Namespace: namespace, Name: name,
 			StringData: map[string]string{},
 		}
 		for _, flag := range createdKey.FindAllStringSubmatch(flags, -1) {

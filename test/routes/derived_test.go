@@ -153,8 +153,8 @@ func deriveValues(t *testing.T, instance *v2alpha1.GitLabCore) values.Effective 
 	t.Helper()
 
 	layers, err := derive.GitLabCore(instance, derive.GitLabCoreFacts{
-		Settings:     derive.Settings{ManagerServiceAccount: "gitlab-manager"},
-		ChartVersion: instance.Spec.Version.Version,
+		ManagerServiceAccount: "gitlab-manager",
+		ChartVersion:          instance.Spec.Version.Version,
 		Orbit: &derive.OrbitEndpoint{
 			GRPCEndpoint:  "tls://orbit.example.com:50054",
 			JWTSecretName: "orbit",

@@ -152,7 +152,7 @@ func (k *Checker) newUnknownFinder(c *chart.Chart, effective values.Effective) (
 func (p *plan) newUnknownFinder(effective values.Effective) *unknownFinder {
 	written := effective.Written()
 	return &unknownFinder{
-		reporter:      reporter{plan: p, effective: effective},
+		plan: p, effective: effective,
 		known:         p.known(),
 		written:       written,
 		userTemplates: sync.OnceValue(func() []userTemplate { return p.findUserTemplates(written) }),

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
@@ -45,13 +44,11 @@ func (imp *Import) Secret() ([]byte, error) {
 	}
 
 	manifest, err := yaml.Marshal(corev1.Secret{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-		ObjectMeta: metav1.ObjectMeta{
-			Name:        imp.secretName(),
-			Namespace:   imp.source.Namespace,
-			Annotations: map[string]string{object.AnnotationConfigSource: "true"},
-		},
-		Data: map[string][]byte{"values.yaml": valuesFile},
+		APIVersion: "v1", Kind: "Secret",
+		Name:        imp.secretName(),
+		Namespace:   imp.source.Namespace,
+		Annotations: map[string]string{object.AnnotationConfigSource: "true"},
+		Data:        map[string][]byte{"values.yaml": valuesFile},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("encode the Secret: %w", err)

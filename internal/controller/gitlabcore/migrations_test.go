@@ -56,7 +56,7 @@ type sidecarCluster struct {
 // newSidecarCluster returns the cluster, and the running instance that owns its Job.
 func newSidecarCluster(t *testing.T) (*sidecarCluster, instance) {
 	t.Helper()
-	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "gitlab"}}
+	core := &v2alpha1.GitLabCore{Namespace: "gitlab", Name: "gitlab"}
 	core.Status.Version = "10.4.1"
 	inst := instanceOf(core)
 

@@ -178,7 +178,7 @@ func statusAfter(
 	end decision.Ending,
 	action decision.Action,
 ) v2alpha1.GitLabCoreStatus {
-	done := results{Summary: decision.Summary{Ending: end}, deployed: deployment{inst: instanceOf(core)}}
+	done := results{Ending: end, deployed: deployment{inst: instanceOf(core)}}
 	done.upgraded.Action = action
 	return newReport(observation{inst: instanceOf(core), target: to}, done).after.Status
 }

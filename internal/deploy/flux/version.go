@@ -50,7 +50,7 @@ func ParseVersion(text string) (Version, bool) {
 		return Version{}, false
 	}
 
-	minor := int(min(version.Minor(), maxMinor)) //nolint:gosec // maxMinor fits into an int
+	minor := int(min(version.Minor(), maxMinor))
 	return Version{Minor: minor, Exact: true, RefusesExternalSchemas: refusesExternalSchemas(version)}, true
 }
 

@@ -61,11 +61,9 @@ type Command struct {
 func CommandOf(resource *unstructured.Unstructured) Command {
 	upgrade, _ := values.At(resource.Object, "spec", "upgrade").(map[string]any)
 	return Command{
-		Release: Release{
-			NoHooks:       upgrade["disableHooks"] == true,
-			NoWait:        upgrade["disableWait"] == true,
-			NoWaitForJobs: upgrade["disableWaitForJobs"] == true,
-		},
+		NoHooks:          upgrade["disableHooks"] == true,
+		NoWait:           upgrade["disableWait"] == true,
+		NoWaitForJobs:    upgrade["disableWaitForJobs"] == true,
 		Replaces:         upgrade["force"] == true,
 		AlwaysServerSide: upgrade["serverSideApply"] == "true",
 		NeverServerSide:  upgrade["serverSideApply"] == "false" || upgrade["force"] == true,

@@ -113,7 +113,7 @@ func TestAnAcceptedErrorIsRecordedLikeAToleratedError(t *testing.T) {
 }
 
 func TestTheFallbackToTheRunningChartAppliesTheAcceptedFindings(t *testing.T) {
-	facts := &stalledRepository{Facts: build.Facts{Charts: gitlabCharts(t, "10.4.1"), Reader: new(plan.AnyCaller)}}
+	facts := &stalledRepository{Charts: gitlabCharts(t, "10.4.1"), Reader: new(plan.AnyCaller)}
 	stored := object(t, specYAML("10.4.1", "{}"), "status: {version: 10.4.1}")
 	updated := object(t, specYAML("10.5.0", "{global: {time_zone: Mars}, gitlab: {gitaly: {motto: a}}}"), "")
 	updated = accepting(updated, acceptTimeZone+"\nUnknownValue spec.chart.values.gitlab.gitaly.motto")

@@ -245,7 +245,7 @@ func policyRequiringAnEdition(t *testing.T) policy.Set {
 	t.Helper()
 
 	all := []string{"*"}
-	house := policyv1alpha1.ReleasePolicy{ObjectMeta: metav1.ObjectMeta{Name: "house"}}
+	house := policyv1alpha1.ReleasePolicy{Name: "house"}
 	house.Spec.MatchConstraints.ResourceRules = []policyv1alpha1.ResourceRule{
 		{APIGroups: all, APIVersions: all, Resources: all},
 	}

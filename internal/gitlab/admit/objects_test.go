@@ -33,7 +33,7 @@ spec:
 `
 
 func TestReviewOfEachKindRefusesObjectsThatKubernetesWouldRefuse(t *testing.T) {
-	facts := &withLiveObjects{Facts: build.Facts{Charts: chartsWithTemplate(t, storeTemplate)}}
+	facts := &withLiveObjects{Charts: chartsWithTemplate(t, storeTemplate)}
 	reviewer := build.Reviewer(t, facts, render.NewInProcess().Render)
 
 	for _, resource := range []plan.Object{build.GitLabCore(), build.Siphon(), build.Orbit()} {
@@ -113,7 +113,7 @@ func TestSiphonTablesInAnImageVolumeNeedKubernetes135(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			siphon := build.Siphon()
 			siphon.Spec.Tables = tt.tables
-			facts := onKubernetes{Facts: build.Facts{Charts: catalogue}, version: tt.kubernetes}
+			facts := onKubernetes{Charts: catalogue, version: tt.kubernetes}
 			reviewer := build.Reviewer(t, facts, render.NewInProcess().Render)
 
 			review := mustReview(t, reviewer, admit.Request{New: withStore(t, siphon, "Always", "1Gi")})

@@ -86,7 +86,7 @@ func TestValuesAreCheckedWithTheRunningChartWhileTheRequestedOneIsMissing(t *tes
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			facts := &stalledRepository{Facts: build.Facts{Charts: catalogue, Reader: new(plan.AnyCaller)}}
+			facts := &stalledRepository{Charts: catalogue, Reader: new(plan.AnyCaller)}
 			request := admit.Request{Old: tt.stored, New: object(t, specYAML(missingChart, tt.newValues), "")}
 
 			verdict := mustReview(t, build.Reviewer(t, facts, render.Render), request).Verdict
@@ -106,7 +106,7 @@ func TestValuesAreCheckedWithTheRunningChartWhileTheRequestedOneIsMissing(t *tes
 }
 
 func TestAvailableChartIsRenderedOnceAndNotFetched(t *testing.T) {
-	facts := &stalledRepository{Facts: build.Facts{Charts: gitlabCharts(t, "10.4.1"), Reader: new(plan.AnyCaller)}}
+	facts := &stalledRepository{Charts: gitlabCharts(t, "10.4.1"), Reader: new(plan.AnyCaller)}
 	renders := 0
 	reviewer := build.Reviewer(t, facts, countingRenderer(&renders))
 

@@ -60,7 +60,7 @@ func TestWebhookGivesTheTrueVerdictOrAsksToTryAgainIfARenderIsSlow(t *testing.T)
 	}
 
 	renderer := &interruptingRenderer{}
-	facts := &withLiveObjects{Facts: build.Facts{Charts: chartsWithTemplate(t, fragileTemplate)}}
+	facts := &withLiveObjects{Charts: chartsWithTemplate(t, fragileTemplate)}
 	reviewer := build.Reviewer(t, facts, renderer.render)
 	facts.live = mustReview(t, reviewer, admit.Request{New: valid}).Plan.Rendered.Objects
 

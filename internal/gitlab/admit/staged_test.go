@@ -75,14 +75,13 @@ func TestStagedVerdictToleratesAFailedRenderOnlyWithValuesFrom(t *testing.T) {
 func TestStagedVerdictPassesARemovedSizeBesideAnOldSwitch(t *testing.T) {
 	template := "{{ if (.Values.store).enabled }}\n" +
 		strings.Replace(storeTemplate, ".Values.store.size", `.Values.store.size | default "1Gi"`, 1) + "{{ end }}"
-	facts := &withLiveObjects{Facts: build.Facts{
+	facts := &withLiveObjects{
 		Charts: chartsWithTemplate(t, template),
 		Objects: map[string]plan.Content{"ConfigMap values": {
 			Presence: plan.Present,
 			Labels:   map[string]string{"operator.gitlab.com/config-source": "true"},
 			Data:     map[string]string{"values.yaml": "{}"},
-		}},
-	}}
+		}}}
 	reviewer := build.Reviewer(t, facts, render.NewInProcess().Render)
 
 	core := toUnstructured(t, build.GitLabCore())

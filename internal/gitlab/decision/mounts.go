@@ -29,7 +29,7 @@ func (d decider) hasPostponedRails() bool {
 func CheckMountsBeforeHop(
 	core *v2alpha1.GitLabCore, hop v2alpha1.UpgradeStatus, describeMissing func() (string, error),
 ) Ending {
-	d := decider{Observation: Observation{Core: core}, hop: hop}
+	d := decider{Core: core, hop: hop}
 	if !Cancelable(&core.Status) || d.ignoresHealth(v2alpha1.UpgradePreflight) {
 		return Ending{}
 	}

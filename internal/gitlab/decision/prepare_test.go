@@ -236,8 +236,8 @@ func TestUpgradeDeletesNoServerUnderOldPods(t *testing.T) {
 			observed.Core.Annotations = map[string]string{v2alpha1.AnnotationIgnoreHealth: "10.4.1/Preflight"}
 			observed.RemovedServer = tt.removedServer
 			observed.Unhealthy = []decision.Component{{
-				App:        "sidekiq",
-				Finding:    readiness.Finding{Name: "Deployment sidekiq", Message: "not rolled out"},
+				App:  "sidekiq",
+				Name: "Deployment sidekiq", Message: "not rolled out",
 				HasOldPods: tt.hasOldPods,
 			}}
 

@@ -3,8 +3,6 @@ package decision_test
 import (
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 )
@@ -111,7 +109,7 @@ func TestHooksOfAnEarlierOperatorAreDoneOnlyForTheValuesThatItApplied(t *testing
 
 // appliedCore returns an instance whose first generation was applied with the effective digest "effective".
 func appliedCore() *v2alpha1.GitLabCore {
-	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
+	core := &v2alpha1.GitLabCore{Generation: 1}
 	core.Spec.Version.Type = v2alpha1.VersionPatch
 	core.Status.ReleaseStatus = v2alpha1.ReleaseStatus{
 		Version:               "10.4.0",

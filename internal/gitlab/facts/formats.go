@@ -56,7 +56,7 @@ func (s *Seen) secretIdentity(ctx context.Context, key client.ObjectKey) (identi
 	ctx, cancel := context.WithTimeout(ctx, cacheTimeout)
 	defer cancel()
 
-	secret := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: plan.KindSecret}}
+	secret := &metav1.PartialObjectMetadata{APIVersion: "v1", Kind: plan.KindSecret}
 	if err := s.SecretVersions.Get(ctx, key, secret); err != nil {
 		return "", false
 	}

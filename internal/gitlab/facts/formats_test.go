@@ -24,8 +24,8 @@ func TestSecretProblemReadsEachVersionOfASecretOnce(t *testing.T) {
 	for _, version := range versions {
 		server.reads = 0
 		server.secret = corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{UID: "uid", ResourceVersion: version.resourceVersion},
-			Data:       map[string][]byte{use.Key: []byte(version.content)},
+			UID: "uid", ResourceVersion: version.resourceVersion,
+			Data: map[string][]byte{use.Key: []byte(version.content)},
 		}
 
 		for call := 1; call <= 3; call++ {

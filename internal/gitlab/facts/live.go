@@ -79,7 +79,7 @@ func (c *Cluster) ChartLabels(ctx context.Context, namespace string) (map[string
 		return nil, nil
 	}
 
-	list := metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "DeploymentList"}}
+	list := metav1.PartialObjectMetadataList{APIVersion: "apps/v1", Kind: "DeploymentList"}
 	options := []client.ListOption{client.InNamespace(namespace), client.HasLabels{chartLabel}, client.Limit(listLimit)}
 	if err := c.Objects.live.List(ctx, &list, options...); err != nil {
 		return nil, fmt.Errorf("list the Deployments of namespace %s: %w", namespace, err)

@@ -52,9 +52,9 @@ func TestGatherFetchesTheMissingChartsOfAnUpgradeInOneCall(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				facts := &fetchingFacts{
-					Facts:  build.Facts{Available: []string{"10.2.1", "10.3.0", "10.4.1"}},
-					onDisk: tt.onDisk,
-					slow:   tt.slow,
+					Available: []string{"10.2.1", "10.3.0", "10.4.1"},
+					onDisk:    tt.onDisk,
+					slow:      tt.slow,
 				}
 				core := build.GitLabCore()
 				core.Status.Version = "10.2.1"

@@ -84,7 +84,7 @@ func readSourceVersions(ctx context.Context, cached client.Reader, resource plan
 
 	versions := map[sourceRef]string{}
 	for _, ref := range sourcesOf(resource) {
-		live := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: ref.kind}}
+		live := &metav1.PartialObjectMetadata{APIVersion: "v1", Kind: ref.kind}
 		err := cached.Get(ctx, client.ObjectKey{Namespace: resource.GetNamespace(), Name: ref.name}, live)
 		if client.IgnoreNotFound(err) != nil {
 			return nil, err //nolint:wrapcheck // the caller does not report the error

@@ -84,7 +84,7 @@ func (e *Engine) annotateClaim(
 	}
 
 	target := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: claim.Namespace, Name: claim.Name},
+		Namespace: claim.Namespace, Name: claim.Name,
 	}
 	return tenant.Patch(ctx, target, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(e.Manager))
 }

@@ -96,7 +96,7 @@ func (r Reader) ListOwn(
 // indexed by name. An empty version stands for a missing object. A failed read counts as a change.
 func HaveVersions(ctx context.Context, cached client.Reader, kind, namespace string, versions map[string]string) bool {
 	for name, expected := range versions {
-		live := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: kind}}
+		live := &metav1.PartialObjectMetadata{APIVersion: "v1", Kind: kind}
 		err := cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, live)
 		if client.IgnoreNotFound(err) != nil || live.ResourceVersion != expected {
 			return false

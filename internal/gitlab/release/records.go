@@ -22,7 +22,7 @@ const labelRecord = "operator.gitlab.com/record-of"
 // ReadRecord reads a record ConfigMap from the API server. If the ConfigMap does not exist, the result
 // has only its namespace and name, and WriteRecord will create it.
 func (r Reader) ReadRecord(ctx context.Context, namespace, name string) (*corev1.ConfigMap, error) {
-	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	live := &corev1.ConfigMap{Namespace: namespace, Name: name}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(live), live); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read ConfigMap %s: %w", name, err)
 	}
@@ -56,7 +56,7 @@ func (e *Engine) WriteRecord(ctx context.Context, key object.ReleaseKey, live, d
 
 // readSecret reads a Secret. If the Secret does not exist, the result has only its namespace and name.
 func readSecret(ctx context.Context, reader client.Reader, namespace, name string) (*corev1.Secret, error) {
-	live := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	live := &corev1.Secret{Namespace: namespace, Name: name}
 	if err := reader.Get(ctx, client.ObjectKeyFromObject(live), live); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	}

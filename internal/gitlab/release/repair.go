@@ -96,8 +96,8 @@ func (e *Engine) reapply(
 	generators := e.Reader().sortGenerators(ctx, inst, req, stored.Generators)
 	skipped := generators.skipped
 
-	rendering := Rendering{CompletedJobs: inst.OldStatus.CompletedJobs}
-	rendering.Objects = generators.deleted
+	rendering := Rendering{CompletedJobs: inst.OldStatus.CompletedJobs,
+		Objects: generators.deleted}
 	for _, obj := range stored.Objects {
 		if req.mustSkip(ctx, obj) {
 			skipped = append(skipped, skippedCorrection(obj, inst.Owner.Release.Namespace))

@@ -88,7 +88,7 @@ func (r Reader) lookUpKeys(ctx context.Context, inst Instance, name string) (sec
 	namespace := inst.Owner.Release.Namespace
 
 	if keys, known := r.memory.recall(inst.UID()).secretKeys[name]; known {
-		cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+		cached := &metav1.PartialObjectMetadata{APIVersion: "v1", Kind: "Secret"}
 		err := r.SecretVersions.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, cached)
 		if client.IgnoreNotFound(err) != nil {
 			return secretKeys{}, fmt.Errorf("read Secret %s: %w", name, err)

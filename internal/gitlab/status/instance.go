@@ -52,7 +52,7 @@ func (r *reader) appendMissingInstances(ctx context.Context, instances []Instanc
 		}
 
 		placeholder := Instance{
-			Release:   Release{Kind: v2alpha1.KindGitLabCore, Name: addon.gitLabName, Phase: PhaseNotFound},
+			Kind: v2alpha1.KindGitLabCore, Name: addon.gitLabName, Phase: PhaseNotFound,
 			Namespace: addon.resource.GetNamespace(),
 		}
 		r.completeInstance(ctx, &placeholder)

@@ -117,9 +117,9 @@ func TestCheckClaimsAcceptsAClaimOnlyIfItCanHaveTheRecordedData(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			live := pvc{
-				ObjectMeta: metav1.ObjectMeta{Name: tt.live.Name, UID: types.UID(tt.live.UID)},
-				Spec:       corev1.PersistentVolumeClaimSpec{VolumeName: tt.live.Volume},
-				Status:     corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound},
+				Name: tt.live.Name, UID: types.UID(tt.live.UID),
+				Spec:   corev1.PersistentVolumeClaimSpec{VolumeName: tt.live.Volume},
+				Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound},
 			}
 			if tt.change != nil {
 				tt.change(&live)

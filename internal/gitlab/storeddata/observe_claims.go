@@ -126,7 +126,7 @@ func (o Observer) readClaims(
 	}
 
 	snapshot := claimsSnapshot{
-		Claims:        Claims{Recorded: version.ParseClaims(record.Data)},
+		Recorded:      version.ParseClaims(record.Data),
 		record:        record,
 		claimVersions: map[string]string{},
 	}

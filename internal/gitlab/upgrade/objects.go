@@ -110,8 +110,8 @@ func secretFiles(spec corev1.PodSpec) []layout.SecretFile {
 // optionalKeyRef refers to the Secret key behind a mounted file. A pod starts even if that key is missing.
 func optionalKeyRef(file layout.SecretFile) *corev1.SecretKeySelector {
 	return &corev1.SecretKeySelector{
-		LocalObjectReference: corev1.LocalObjectReference{Name: file.Secret},
-		Key:                  file.Key,
-		Optional:             new(true),
+		Name:     file.Secret,
+		Key:      file.Key,
+		Optional: new(true),
 	}
 }

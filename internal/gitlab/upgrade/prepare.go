@@ -79,16 +79,14 @@ func (p Preparation) newJob(
 	}
 
 	return &batchv1.Job{
-		TypeMeta: metav1.TypeMeta{APIVersion: "batch/v1", Kind: "Job"},
-		ObjectMeta: metav1.ObjectMeta{
-			Name:      p.jobName(component),
-			Namespace: source.GetNamespace(),
-			Labels:    labels,
-			Annotations: map[string]string{
-				annotationVersion: p.Version,
-				annotationInputs:  p.Inputs,
-				annotationCreated: p.Now.UTC().Format(time.RFC3339),
-			},
+		APIVersion: "batch/v1", Kind: "Job",
+		Name:      p.jobName(component),
+		Namespace: source.GetNamespace(),
+		Labels:    labels,
+		Annotations: map[string]string{
+			annotationVersion: p.Version,
+			annotationInputs:  p.Inputs,
+			annotationCreated: p.Now.UTC().Format(time.RFC3339),
 		},
 		Spec: batchv1.JobSpec{
 			BackoffLimit:     new(int32(0)),

@@ -50,7 +50,7 @@ func TestMovedServerIsReportedAtItsHost(t *testing.T) {
 					name := fmt.Sprintf("%s %s %s hidden=%t", server.wantField, host, secret, isHidden)
 					t.Run(name, func(t *testing.T) {
 						change := Change{
-							ID:   ID{Kind: server.kind},
+							Kind: server.kind,
 							From: Place{Type: typeServer, Host: "one", Database: "gitlab"},
 							To:   Place{Type: typeServer, Host: shortName, Database: "gitlab"},
 						}
@@ -74,7 +74,7 @@ func TestMovedServerIsReportedAtItsHost(t *testing.T) {
 
 func TestMoveIsReportedAtARemovedPortAndNotAtTheLogin(t *testing.T) {
 	change := Change{
-		ID:   ID{Kind: Redis},
+		Kind: Redis,
 		From: Place{Type: typeServer, Host: "cache", Port: "6380"},
 		To:   Place{Type: typeServer, Host: "cache", Port: "6379"},
 	}

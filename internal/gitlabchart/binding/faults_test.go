@@ -36,7 +36,7 @@ func TestMovedDatabaseIsReportedAtTheValueThatChanged(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			change := Change{ID: ID{Kind: Database, Name: "main"}, From: tt.oldPlace, To: newPlace}
+			change := Change{Kind: Database, Name: "main", From: tt.oldPlace, To: newPlace}
 
 			faults := Faults([]Change{change}, Context{After: newValues})
 

@@ -159,9 +159,9 @@ func (b *builder) adoptionSpec() v1alpha1.OwnedSpec {
 		connectionRef = &v1alpha1.HarborConnectionReference{Name: ConnectionName}
 	}
 
-	spec := v1alpha1.OwnedSpec{CreationPolicy: v1alpha1.CreationAdopt}
-	spec.DeletionPolicy = v1alpha1.DeletionOrphan
-	spec.HarborConnectionRef = connectionRef
+	spec := v1alpha1.OwnedSpec{CreationPolicy: v1alpha1.CreationAdopt,
+		DeletionPolicy:      v1alpha1.DeletionOrphan,
+		HarborConnectionRef: connectionRef}
 	return spec
 }
 

@@ -110,7 +110,7 @@ func newMatcher(ctx context.Context) *matcher {
 		return nil
 	}
 
-	return &matcher{Matcher: rules.Matcher{Stop: stopWithContext}}
+	return &matcher{Stop: stopWithContext}
 }
 
 // coversRepository reports whether a rule is enabled and the repository passes all of its scope selectors.

@@ -147,11 +147,9 @@ func (t *tally) forecast() v1alpha1.RetentionForecast {
 	t.finishRepository()
 
 	return v1alpha1.RetentionForecast{
-		RetentionResult: v1alpha1.RetentionResult{
-			Total:       t.total,
-			WouldDelete: t.deleted.count,
-			Artifacts:   t.deleted.names(),
-		},
+		Total:                 t.total,
+		WouldDelete:           t.deleted.count,
+		Artifacts:             t.deleted.names(),
 		TiesRetained:          t.tiesRetained,
 		NewlyDeleted:          t.newlyDeleted.count,
 		NewlyDeletedArtifacts: t.newlyDeleted.names(),

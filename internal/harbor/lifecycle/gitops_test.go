@@ -9,7 +9,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -81,7 +80,7 @@ func (team *gitOpsTeam) sync(c commit) {
 	// A plan does not try the token that a deleted Robot has left, so remove its Secret.
 	for _, namespace := range []string{oldNamespace, newNamespace} {
 		if team.readyCondition(sampleOf("Robot", namespace)).Reason == gone {
-			secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop-secret"}}
+			secret := &corev1.Secret{Namespace: namespace, Name: "shop-secret"}
 			team.must(client.IgnoreNotFound(team.cluster.Delete(team.t.Context(), secret)))
 		}
 	}

@@ -80,6 +80,8 @@ func anyChangeKey(kind string, resource client.Object) wake.Key {
 }
 
 // wakeRivals enqueues the resources that wait for the object of a changed resource.
+//
+//nolint:unparam // The handler requires the result.
 func (r *Reconciler[P, R]) wakeRivals(_ context.Context, changed client.Object) []reconcile.Request {
 	r.Wake.Changed(anyChangeKey(r.Kind.Name, changed))
 	return nil

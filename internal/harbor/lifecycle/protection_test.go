@@ -6,7 +6,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
@@ -130,7 +129,7 @@ func TestImmutableRuleStaysInHarborWhileADeletedProjectKeepsItsImages(t *testing
 		{
 			name: "the namespace is deleted, and the wait times out",
 			steps: func(env *world, _, rule resource) {
-				namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: oldNamespace}}
+				namespace := &corev1.Namespace{Name: oldNamespace}
 				env.must(env.cluster.Delete(env.t.Context(), namespace))
 				env.delete(rule)
 				env.reconcileExpecting(rule, deletionBlocked)

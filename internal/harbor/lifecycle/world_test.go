@@ -92,7 +92,7 @@ func (w *world) addNamespace(namespace string) {
 	w.t.Helper()
 
 	w.must(w.cluster.Create(w.t.Context(), &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{Name: namespace, Finalizers: []string{"kubernetes"}},
+		Name: namespace, Finalizers: []string{"kubernetes"},
 	}))
 
 	meta := metav1.ObjectMeta{Namespace: namespace, Name: "harbor", UID: types.UID(namespace)}

@@ -159,15 +159,13 @@ func (s Store) readSecret(ctx context.Context) (*corev1.Secret, error) {
 
 func (s Store) newSecret() *corev1.Secret {
 	return &corev1.Secret{
-		Type: v1alpha1.SecretTypeOwnership,
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: s.SecretNamespace,
-			Name:      s.Key().Name,
-			Labels:    map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
-			Annotations: map[string]string{
-				v1alpha1.AnnotationOwnerKind:      s.Kind,
-				v1alpha1.AnnotationOwnerNamespace: s.Namespace,
-			},
+		Type:      v1alpha1.SecretTypeOwnership,
+		Namespace: s.SecretNamespace,
+		Name:      s.Key().Name,
+		Labels:    map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
+		Annotations: map[string]string{
+			v1alpha1.AnnotationOwnerKind:      s.Kind,
+			v1alpha1.AnnotationOwnerNamespace: s.Namespace,
 		},
 	}
 }

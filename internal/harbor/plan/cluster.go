@@ -87,6 +87,7 @@ func (c *memoryCluster) Get(_ context.Context, key client.ObjectKey, into client
 
 	stored := c.objects[resourceKey{kind: gvk.Kind, namespace: key.Namespace, name: key.Name}]
 	if stored == nil {
+		//nolint:wrapcheck // It is the error that a client gives.
 		return apierrors.NewNotFound(schema.GroupResource{Group: gvk.Group, Resource: gvk.Kind}, key.Name)
 	}
 

@@ -74,9 +74,9 @@ func checkRetainsLess(before, after []v1alpha1.RetentionRule) []finding.Fault {
 // implicitRetainAll returns a rule that has the same effect on a repository as having no rule.
 func (s *sampleSet) implicitRetainAll() sampledRule {
 	return sampledRule{
-		RetentionRule: v1alpha1.RetentionRule{Template: templateAlways},
-		index:         implicitRuleIndex,
-		selectsTag:    slices.Repeat([]bool{true}, len(s.tags)),
+		Template:   templateAlways,
+		index:      implicitRuleIndex,
+		selectsTag: slices.Repeat([]bool{true}, len(s.tags)),
 	}
 }
 

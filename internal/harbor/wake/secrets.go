@@ -29,7 +29,7 @@ func (t *Tracker) WatchSecrets(ctx context.Context, mgr manager.Manager, namespa
 		return fmt.Errorf("build the cache of Secret names: %w", err)
 	}
 
-	secretMetadata := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: Secret}}
+	secretMetadata := &metav1.PartialObjectMetadata{APIVersion: "v1", Kind: Secret}
 	informer, err := secretCache.GetInformer(ctx, secretMetadata)
 	if err != nil {
 		return fmt.Errorf("watch Secrets: %w", err)

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
@@ -65,8 +64,8 @@ func pendingPod(name, reason string) corev1.Pod {
 // sidekiqPod returns a pod of a Deployment with the one container "sidekiq".
 func sidekiqPod(name string, phase corev1.PodPhase, state corev1.ContainerState) corev1.Pod {
 	return corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       corev1.PodSpec{RestartPolicy: corev1.RestartPolicyAlways},
+		Name: name,
+		Spec: corev1.PodSpec{RestartPolicy: corev1.RestartPolicyAlways},
 		Status: corev1.PodStatus{
 			Phase:             phase,
 			ContainerStatuses: []corev1.ContainerStatus{{Name: "sidekiq", State: state}},

@@ -211,10 +211,8 @@ func (j testJob) object() *unstructured.Unstructured {
 // podCreatedAt returns a pod that was created in the given minute.
 func podCreatedAt(minute int64, exits exitCodes) corev1.Pod {
 	pod := corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Name:              fmt.Sprint("p", minute),
-			CreationTimestamp: metav1.NewTime(time.Unix(60*minute, 0)),
-		},
+		Name:              fmt.Sprint("p", minute),
+		CreationTimestamp: metav1.NewTime(time.Unix(60*minute, 0)),
 	}
 	for name, code := range exits {
 		state := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code}}

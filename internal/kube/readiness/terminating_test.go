@@ -17,8 +17,8 @@ func TestStuckTerminatingReportsAnOverduePodOfAStatefulSet(t *testing.T) {
 	due := metav1.Unix(1000, 0)
 	pods := []corev1.Pod{
 		{
-			ObjectMeta: metav1.ObjectMeta{Name: "gitaly-0", DeletionTimestamp: &due},
-			Spec:       corev1.PodSpec{NodeName: "node-1"},
+			Name: "gitaly-0", DeletionTimestamp: &due,
+			Spec: corev1.PodSpec{NodeName: "node-1"},
 		},
 	}
 

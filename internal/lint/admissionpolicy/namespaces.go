@@ -4,7 +4,6 @@ import (
 	"maps"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -37,8 +36,8 @@ func (s *server) lookUpNamespace(name string) namespaceInfo {
 // newNamespaceInfo combines the declarations of a Namespace, of which there may be none.
 func newNamespaceInfo(name string, declarations []lint.Applied) namespaceInfo {
 	namespace := &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Status:     corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
+		Name:   name,
+		Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
 	}
 
 	// Any declaration may be applied last, so only the metadata on which they all agree is certain.

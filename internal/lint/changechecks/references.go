@@ -48,7 +48,7 @@ func checkReferences(ctx context.Context, comparison *compare.Comparison) []Find
 				continue
 			case reference.isTargetKept():
 				// A finding without a message hides the warning that the check of the new revision has given.
-				silent := Finding{Fault: finding.Fault{Code: reference.Code}, Entry: reference.referrer.Entry}
+				silent := Finding{Code: reference.Code, Entry: reference.referrer.Entry}
 				findings = append(findings, silent.coveringField(reference.referrer, reference.Path))
 			default:
 				broken = append(broken, reference)

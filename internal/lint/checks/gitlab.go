@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
@@ -110,7 +108,7 @@ func gitLabSurroundings(
 // secretPresence returns Present if an object outside the release provides a Secret.
 // The release's own objects do not count, because the rules read those directly.
 func secretPresence(index *lint.Index, release *lint.Release, name string) gitlabchart.Presence {
-	id := object.ID{GroupKind: schema.GroupKind{Kind: "Secret"}, Namespace: release.Key.Namespace, Name: name}
+	id := object.ID{Kind: "Secret", Namespace: release.Key.Namespace, Name: name}
 	for _, provided := range index.Find(id) {
 		if !slices.Contains(release.Rendered.WithHooks(), provided.By) {
 			return gitlabchart.Present

@@ -6,7 +6,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // APIServer identifies the Kubernetes API server that gets an object. It is comparable across both revisions.
@@ -29,7 +28,7 @@ func (n *Node) APIServer() APIServer {
 func (r *ReleaseNode) APIServer() APIServer {
 	// The release may have no rendered objects, so ask for an empty object in their place.
 	standIn := &Node{
-		Placed: lint.Placed{Server: r.Entry.ReleaseServer()},
+		Server: r.Entry.ReleaseServer(),
 		Entry:  r.Entry,
 		Side:   r.Resource.Side,
 		Owner:  r.Resource,

@@ -41,7 +41,7 @@ func (s *Side) EditedLines(file string) []EditedLine {
 
 	edited := make([]EditedLine, len(numbers))
 	for i, number := range numbers {
-		edited[i] = EditedLine{Position: repo.Position{File: file, Line: number, Column: 1}, text: lines[number-1]}
+		edited[i] = EditedLine{File: file, Line: number, Column: 1, text: lines[number-1]}
 	}
 
 	s.editedLinesCache.Store(file, edited)

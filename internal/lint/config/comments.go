@@ -203,11 +203,9 @@ func (c *ignoreComments) parseComment(position repo.Position, arguments string) 
 func (c *ignoreComments) addInvalid(position repo.Position, reason string) {
 	c.invalid = append(c.invalid, repo.Located{
 		Position: position,
-		Fault: finding.Fault{
-			Severity: finding.Warning,
-			Code:     finding.IgnoreInvalid,
-			Message:  "the ignore has no effect: " + reason,
-		},
+		Severity: finding.Warning,
+		Code:     finding.IgnoreInvalid,
+		Message:  "the ignore has no effect: " + reason,
 	})
 }
 

@@ -13,7 +13,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
@@ -145,14 +144,12 @@ func (c *Config) Roots(selectedPaths []string) []lint.RootChart {
 			}
 
 			roots = append(roots, lint.RootChart{
-				Cluster: cluster.Name,
-				Folder:  folder,
-				Install: gitops.Install{
-					Name:        root.ReleaseName,
-					Namespace:   root.Namespace,
-					ValuesFiles: c.repoPaths(root.ValuesFiles),
-					Values:      root.Values,
-				},
+				Cluster:     cluster.Name,
+				Folder:      folder,
+				Name:        root.ReleaseName,
+				Namespace:   root.Namespace,
+				ValuesFiles: c.repoPaths(root.ValuesFiles),
+				Values:      root.Values,
 			})
 		}
 	}

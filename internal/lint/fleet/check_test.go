@@ -77,7 +77,7 @@ func TestHangingCheckIsAbandonedAtItsDeadline(t *testing.T) {
 
 func TestPanicInAClusterCheckBecomesAFinding(t *testing.T) {
 	entries := checkThings(t, "a.yaml", "first", "second")
-	cluster := &clusterState{Cluster: lint.Cluster{Entries: entries}}
+	cluster := &clusterState{Entries: entries}
 
 	// A panic of the whole check is reported on the first entry, and a panic about one entry on that entry.
 	if err := cluster.runCheck(t.Context(), func(context.Context, *lint.Cluster) error { panic("oops") }); err != nil {

@@ -35,16 +35,12 @@ type clusterState struct {
 func (f *Fleet) newClusterState(name string, sharedGaps []lint.Gap) *clusterState {
 	cluster := &clusterState{
 		resources: f.snapshot.Cluster(name),
-		Cluster: lint.Cluster{
-			Name:     name,
-			Target:   f.options.Cluster(name),
-			Cache:    f.options.Cache,
-			Snapshot: f.snapshot,
-			Surroundings: lint.Surroundings{
-				Gaps:   append(failedBuildGaps(f.snapshot, name), sharedGaps...),
-				Layout: layoutForCluster(f.layout, name),
-			},
-		},
+		Name:      name,
+		Target:    f.options.Cluster(name),
+		Cache:     f.options.Cache,
+		Snapshot:  f.snapshot,
+		Gaps:      append(failedBuildGaps(f.snapshot, name), sharedGaps...),
+		Layout:    layoutForCluster(f.layout, name),
 	}
 
 	if f.options.Policies != nil {

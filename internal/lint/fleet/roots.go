@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -39,10 +37,10 @@ func (f *Fleet) rootChartDocument(root lint.RootChart) *repo.Document {
 	}
 
 	doc := chartAsResource(&repo.Document{
-		Unstructured: unstructured.Unstructured{Object: map[string]any{}},
-		File:         f.snapshot.DisplayPath(file),
-		ChartFolder:  root.Folder,
-		Cluster:      root.Cluster,
+		Object:      map[string]any{},
+		File:        f.snapshot.DisplayPath(file),
+		ChartFolder: root.Folder,
+		Cluster:     root.Cluster,
 	})
 	root.Declare(&doc.Unstructured)
 	return doc

@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
@@ -31,7 +30,7 @@ func Inputs(owner *lint.Owner) []references.Need {
 
 		kind := cmp.Or(values.StringAt(ref, "kind"), field.defaultKind)
 		id := object.ID{
-			GroupKind: schema.GroupKind{Group: field.group, Kind: kind},
+			Group: field.group, Kind: kind,
 			Namespace: cmp.Or(values.StringAt(ref, "namespace"), owner.Namespace),
 			Name:      name,
 		}

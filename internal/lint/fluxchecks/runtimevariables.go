@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -48,7 +47,7 @@ func (c *variableChecker) acceptRuntimeVariable(kustomization *lint.Owner, name 
 // variableSourceID identifies the ConfigMap or Secret that an item of substituteFrom refers to.
 func variableSourceID(kustomization *lint.Owner, ref map[string]any) object.ID {
 	return object.ID{
-		GroupKind: schema.GroupKind{Kind: values.StringAt(ref, "kind")},
+		Kind:      values.StringAt(ref, "kind"),
 		Namespace: kustomization.Namespace,
 		Name:      values.StringAt(ref, "name"),
 	}

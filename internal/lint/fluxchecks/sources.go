@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -112,7 +110,7 @@ func reportMissingSource(index *lint.Index, resource lint.Object, refPath values
 func sourceID(resource lint.Object, refPath values.Path) object.ID {
 	ref := values.At(resource.Object, refPath...)
 	return object.ID{
-		GroupKind: schema.GroupKind{Group: flux.GroupSource, Kind: values.StringAt(ref, "kind")},
+		Group: flux.GroupSource, Kind: values.StringAt(ref, "kind"),
 		Namespace: cmp.Or(values.StringAt(ref, "namespace"), resource.AppliedNamespace()),
 		Name:      values.StringAt(ref, "name"),
 	}

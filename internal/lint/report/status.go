@@ -20,8 +20,8 @@ type statusList struct {
 // when it is applied. The API server sends warnings outside the Status, so they appear only if they fail the resource.
 func writeStatus(r *report, w io.Writer) error {
 	list := statusList{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "List"},
-		Items:    []metav1.Status{},
+		APIVersion: "v1", Kind: "List",
+		Items: []metav1.Status{},
 	}
 
 	for _, outcome := range r.verdicts() {

@@ -9,8 +9,6 @@ import (
 )
 
 // writeText prints the default format: the findings, the resources that were not checked, the notes and the totals.
-//
-//nolint:unparam // Every format has this signature.
 func writeText(r *report, w io.Writer) error {
 	if r.Terminal {
 		writeTerminal(r, w)

@@ -20,14 +20,12 @@ func reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Ga
 		}
 
 		problem := repo.Located{
-			Position: repo.Position{File: snapshot.DisplayPath(gap.File), Line: 1, Column: 1},
-			Fault: finding.Fault{
-				Severity:  finding.Warning,
-				Code:      finding.NotCompared,
-				Unchecked: uncloned.Cause,
-				Message:   gap.Path + " is not compared: " + gap.Reason,
-				Remedy:    gap.Remedy,
-			},
+			Position:  repo.Position{File: snapshot.DisplayPath(gap.File), Line: 1, Column: 1},
+			Severity:  finding.Warning,
+			Code:      finding.NotCompared,
+			Unchecked: uncloned.Cause,
+			Message:   gap.Path + " is not compared: " + gap.Reason,
+			Remedy:    gap.Remedy,
 		}
 
 		entry := lint.NewEntry(snapshot, &repo.Document{File: problem.File, Problem: &problem}, nil)

@@ -89,11 +89,9 @@ func Expand(set map[string]any, files Files, controller Controller) Expansion {
 	spec := table(set["spec"])
 
 	e := &expansion{
-		renderer: renderer{
-			goTemplate: spec["goTemplate"] == true,
-			budget:     budget.New(maxOutputBytes),
-			parsed:     map[string]parsedTemplate{},
-		},
+		goTemplate: spec["goTemplate"] == true,
+		budget:     budget.New(maxOutputBytes),
+		parsed:     map[string]parsedTemplate{},
 		files:      files,
 		controller: controller,
 		listings:   map[listing][]string{},

@@ -30,8 +30,8 @@ type Wildcard struct {
 // NewWildcard compiles a text with marks.
 func NewWildcard(text string) Wildcard {
 	wildcard := Wildcard{text: text, suffix: text}
-	if lastMark := strings.LastIndex(text, markEnd); lastMark >= 0 {
-		wildcard.suffix = strings.TrimPrefix(text[lastMark+len(markEnd):], "/")
+	if _, afterMarks, hasMark := strings.CutLast(text, markEnd); hasMark {
+		wildcard.suffix = strings.TrimPrefix(afterMarks, "/")
 	}
 
 	validText := strings.ToValidUTF8(text, "")

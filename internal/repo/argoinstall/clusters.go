@@ -64,15 +64,13 @@ func (in *Installation) addClusterSecret(scope string, object map[string]any) {
 		isTemplate: object["kind"] != "Secret",
 	}
 	in.secrets = append(in.secrets, clusterSecret{
-		scope:     scope,
-		namespace: values.StringAt(object, "metadata", "namespace"),
-		Cluster: applicationset.Cluster{
-			Name:        reader.data("name"),
-			Server:      reader.data("server"),
-			Project:     reader.data("project"),
-			Labels:      reader.metadata("labels"),
-			Annotations: reader.metadata("annotations"),
-		},
+		scope:       scope,
+		namespace:   values.StringAt(object, "metadata", "namespace"),
+		Name:        reader.data("name"),
+		Server:      reader.data("server"),
+		Project:     reader.data("project"),
+		Labels:      reader.metadata("labels"),
+		Annotations: reader.metadata("annotations"),
 	})
 }
 

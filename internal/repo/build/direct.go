@@ -51,7 +51,7 @@ func convertNode(node *nodes.Node, inFlow bool) (any, bool) {
 	}
 
 	inFlow = inFlow || node.Style&nodes.FlowStyle != 0
-	switch node.Kind { //nolint:exhaustive // convertScalar decides about the other kinds.
+	switch node.Kind {
 	case nodes.MappingNode:
 		return convertMapping(node, inFlow)
 	case nodes.SequenceNode:

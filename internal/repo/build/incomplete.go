@@ -151,11 +151,10 @@ func implicitTarget(document *nodes.Node) *types.Selector {
 
 	// Selectors are regular expressions. Kustomize gives cluster-scoped objects the namespace TotallyNotANamespace.
 	namespace := cmp.Or(text(document, "metadata", "namespace"), resid.DefaultNamespace)
-	return &types.Selector{ResId: resid.ResId{
+	return &types.Selector{
 		Gvk:       gvk,
 		Name:      regexp.QuoteMeta(text(document, "metadata", "name")),
-		Namespace: regexp.QuoteMeta(namespace) + "|" + resid.TotallyNotANamespace,
-	}}
+		Namespace: regexp.QuoteMeta(namespace) + "|" + resid.TotallyNotANamespace}
 }
 
 // dropFailedGenerators removes the generators that failed because the object to merge into does not exist.

@@ -159,13 +159,11 @@ func modifiesExistingObject(document *nodes.Node) bool {
 func (w *rewriter) addKSOPSSecret(secret ksopsSecret) {
 	metadata := secret.Metadata
 	args := types.GeneratorArgs{
-		Name:      metadata.Name,
-		Namespace: metadata.Namespace,
-		Behavior:  metadata.Annotations[annotationBehavior],
-		KvPairSources: types.KvPairSources{
-			FileSources: slices.Concat(secret.Files, secret.BinaryFiles),
-			EnvSources:  secret.Envs,
-		},
+		Name:        metadata.Name,
+		Namespace:   metadata.Namespace,
+		Behavior:    metadata.Annotations[annotationBehavior],
+		FileSources: slices.Concat(secret.Files, secret.BinaryFiles),
+		EnvSources:  secret.Envs,
 		Options: &types.GeneratorOptions{
 			Labels:      metadata.Labels,
 			Annotations: metadata.Annotations,

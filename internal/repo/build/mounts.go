@@ -73,7 +73,7 @@ func (m *mounts) split(name string) (tree mountedTree, pathInTree string) {
 	}
 
 	// A controller may see files that a sparse checkout does not have.
-	return mountedTree{Tree: remote.Tree{Files: m.checkout, Assumed: m.resolver.Own.Sparse}}, name
+	return mountedTree{Files: m.checkout, Assumed: m.resolver.Own.Sparse}, name
 }
 
 // label returns the name of a path in findings. A mounted file is shown with its repository,

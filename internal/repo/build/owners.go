@@ -69,7 +69,7 @@ func (r *run) followRendered(rendered Rendered, parent *Resource) {
 		resource.BuiltBy = rendered.File
 		resource.Cluster = rendered.Cluster
 		resource.Inputs = []string{rendered.File}
-		resource.origins.derived = func(values.Path) *origin { return &origin{place: place{file: rendered.File}} }
+		resource.origins.derived = func(values.Path) *origin { return &origin{file: rendered.File} }
 	} else {
 		resource.BuiltBy = parent.name()
 		resource.Cluster = parent.Cluster

@@ -53,7 +53,7 @@ func decodeObjects(documents []*nodes.Node, writtenAt place) []built {
 	var decoded []built
 	for _, document := range documents {
 		if object, err := plainObject(document); err == nil {
-			decoded = append(decoded, built{shared: shared{object: object}, origins: writtenIn(writtenAt, document)})
+			decoded = append(decoded, built{object: object, origins: writtenIn(writtenAt, document)})
 		}
 	}
 	return decoded

@@ -64,20 +64,18 @@ func newRun(files fs.FS, options Options) *run {
 	}
 
 	return &run{
-		planner: planner{
-			repository: &repository{
-				files: &mounts{checkout: files, resolver: options.Repositories},
-				fetch: options.Fetch,
-				known: map[string]*file{},
-				cache: options.Cache,
-			},
-			folders:     map[string]*folder{},
-			generated:   map[location]*folder{},
-			ignores:     map[location]*remote.Ignore{},
-			charts:      options.Charts,
-			kustomize57: options.Kustomize57,
-			kustomize4:  options.Kustomize4,
+		repository: &repository{
+			files: &mounts{checkout: files, resolver: options.Repositories},
+			fetch: options.Fetch,
+			known: map[string]*file{},
+			cache: options.Cache,
 		},
+		folders:       map[string]*folder{},
+		generated:     map[location]*folder{},
+		ignores:       map[location]*remote.Ignore{},
+		charts:        options.Charts,
+		kustomize57:   options.Kustomize57,
+		kustomize4:    options.Kustomize4,
 		options:       options,
 		builds:        map[string]folderBuild{},
 		startsByFile:  map[string][]*startPoint{},

@@ -105,7 +105,7 @@ func (c *resourceCollector) addEntry(name string) bool {
 		}
 		c.seen[id] = true
 
-		listed := resource{shared: shared{object: manifest}, file: name, document: strconv.Itoa(i)}
+		listed := resource{object: manifest, file: name, document: strconv.Itoa(i)}
 		c.resources = append(c.resources, listed)
 	}
 	return true

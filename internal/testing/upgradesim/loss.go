@@ -56,10 +56,10 @@ func (m *Model) restore(everything bool) {
 	}
 
 	stored := m.core.Status
-	status := v2alpha1.GitLabCoreStatus{Upgrade: stored.BegunHop()}
-	status.Version = stored.Version
-	status.LastAttemptedVersion = stored.RanVersion()
-	status.TargetVersion = stored.RanVersion()
+	status := v2alpha1.GitLabCoreStatus{Upgrade: stored.BegunHop(),
+		Version:              stored.Version,
+		LastAttemptedVersion: stored.RanVersion(),
+		TargetVersion:        stored.RanVersion()}
 	if status.Upgrade != nil {
 		status.TargetVersion = stored.TargetVersion
 	}

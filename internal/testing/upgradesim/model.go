@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
@@ -124,7 +122,7 @@ func (j job) ordinary() bool { return j.step == "" && j.app != appHook }
 
 // New returns an instance that runs the first chart of a history.
 func New(h History) *Model {
-	core := &v2alpha1.GitLabCore{ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "instance", Generation: 1}}
+	core := &v2alpha1.GitLabCore{Namespace: "gitlab", Name: "instance", Generation: 1}
 	m := &Model{history: h, released: h.Released, now: Start(), dieAt: -1, core: core}
 	h.Install(m.core)
 	m.core.Spec.OnSecretChange = v2alpha1.SecretChangeRestart

@@ -6,7 +6,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -23,8 +22,8 @@ var _ = DescribeTable("A ConfigMap that kubectl replace has overwritten is resto
 		original := rendered.Items[0]
 
 		replaced := &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Namespace: addons.namespace, Name: original.Name},
-			Data:       map[string]string{"other": "by hand"},
+			Namespace: addons.namespace, Name: original.Name,
+			Data: map[string]string{"other": "by hand"},
 		}
 		Expect(releases.Live.Update(ctx, replaced, client.FieldOwner("kubectl-replace"))).To(Succeed())
 		reconciler := map[string]reconcile.Reconciler{"siphon": addons.siphons, "orbit": addons.orbits}[kind]

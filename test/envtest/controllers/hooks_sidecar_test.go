@@ -4,7 +4,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // The sidecar of a service mesh never exits, so Kubernetes never marks the hook's Job as complete.
@@ -20,12 +19,10 @@ var _ = Describe("A hook whose pod has an injected sidecar", func() {
 		By("giving it a pod whose own container has succeeded, while the sidecar still runs")
 		template := executor.job(ctx, "secrets").Spec.Template
 		pod := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: executor.run.Release.Namespace,
-				Name:      "secrets",
-				Labels:    template.Labels,
-			},
-			Spec: template.Spec,
+			Namespace: executor.run.Release.Namespace,
+			Name:      "secrets",
+			Labels:    template.Labels,
+			Spec:      template.Spec,
 		}
 		sidecar := corev1.Container{Name: "mesh", Image: "registry.invalid/mesh"}
 		pod.Spec.Containers = append(pod.Spec.Containers, sidecar)

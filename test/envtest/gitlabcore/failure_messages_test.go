@@ -8,7 +8,6 @@ import (
 	. "github.com/onsi/gomega"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -107,11 +106,9 @@ var _ = Describe("The message of a failure", func() {
 
 		By("letting the kubelet name the Secret in an event of the pod")
 		pod := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: gitlab.namespace,
-				Name:      "storage-0",
-				Labels:    map[string]string{"storage": "2"},
-			},
+			Namespace: gitlab.namespace,
+			Name:      "storage-0",
+			Labels:    map[string]string{"storage": "2"},
 			Spec: corev1.PodSpec{
 				NodeName:   "node",
 				Containers: []corev1.Container{{Name: "gitaly", Image: "gitaly:1"}},
@@ -163,11 +160,9 @@ spec:
 // newValuesSecret returns the Secret "more", which valuesFrom may read.
 func newValuesSecret(namespace, values string) *corev1.Secret {
 	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:   namespace,
-			Name:        "more",
-			Annotations: map[string]string{object.AnnotationConfigSource: "true"},
-		},
-		StringData: map[string]string{"values.yaml": values},
+		Namespace:   namespace,
+		Name:        "more",
+		Annotations: map[string]string{object.AnnotationConfigSource: "true"},
+		StringData:  map[string]string{"values.yaml": values},
 	}
 }

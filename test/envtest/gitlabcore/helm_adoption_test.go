@@ -11,7 +11,6 @@ import (
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -161,11 +160,9 @@ func (i *instance) createHelmRecord(ctx context.Context, chartName string) *core
 	Expect(fmt.Fprintf(compressor, `{"chart":{"metadata":{"name":%q}}}`, chartName)).NotTo(BeZero())
 	Expect(compressor.Close()).To(Succeed())
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: i.namespace,
-			Name:      "sh.helm.release.v1.instance.v1",
-			Labels:    map[string]string{"owner": "helm", "name": "instance"},
-		},
+		Namespace:  i.namespace,
+		Name:       "sh.helm.release.v1.instance.v1",
+		Labels:     map[string]string{"owner": "helm", "name": "instance"},
 		StringData: map[string]string{"release": base64.StdEncoding.EncodeToString(packed.Bytes())},
 	}
 	mustCreate(ctx, secret)

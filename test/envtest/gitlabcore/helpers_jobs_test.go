@@ -38,8 +38,8 @@ func (i *instance) completeJobs(ctx context.Context) {
 // newPod returns a pod of a template. The caller creates it.
 func (i *instance) newPod(namePrefix string, template corev1.PodTemplateSpec) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, GenerateName: namePrefix, Labels: template.Labels},
-		Spec:       template.Spec,
+		Namespace: i.namespace, GenerateName: namePrefix, Labels: template.Labels,
+		Spec: template.Spec,
 	}
 }
 
@@ -60,7 +60,7 @@ func (i *instance) createEventOneSecondLater(
 	GinkgoHelper()
 	i.advanceClock(time.Second)
 	mustCreate(ctx, &corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Namespace: i.namespace, GenerateName: "event-"},
+		Namespace: i.namespace, GenerateName: "event-",
 		InvolvedObject: corev1.ObjectReference{Namespace: i.namespace, Name: about.GetName(), UID: about.GetUID()},
 		Type:           eventType,
 		Reason:         reason,

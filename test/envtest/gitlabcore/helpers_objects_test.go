@@ -98,12 +98,10 @@ func (i *instance) deleteService(ctx context.Context, name string) {
 // newConfigMap returns a ConfigMap whose labels let it serve in valuesFrom or as the version record.
 func (i *instance) newConfigMap(name string, data map[string]string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: i.namespace,
-			Name:      name,
-			Labels:    map[string]string{object.LabelConfigSource: "true", "operator.gitlab.com/record-of": "instance"},
-		},
-		Data: data,
+		Namespace: i.namespace,
+		Name:      name,
+		Labels:    map[string]string{object.LabelConfigSource: "true", "operator.gitlab.com/record-of": "instance"},
+		Data:      data,
 	}
 }
 

@@ -82,7 +82,7 @@ func (i *instance) makePodsUnavailable(ctx context.Context, app string) {
 func (i *instance) workloadStates(ctx context.Context) (states []string) {
 	GinkgoHelper()
 	for _, kind := range []string{"DeploymentList", "StatefulSetList"} {
-		list := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: kind}}
+		list := &metav1.PartialObjectMetadataList{APIVersion: "apps/v1", Kind: kind}
 		i.mustList(ctx, list)
 		for _, obj := range list.Items {
 			states = append(states, fmt.Sprint(obj.Name, obj.UID, obj.Generation, obj.DeletionTimestamp))

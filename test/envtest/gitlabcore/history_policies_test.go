@@ -55,7 +55,7 @@ func startPolicyWebhook(ctx context.Context) *policyWebhook {
 	DeferCleanup(server.Close)
 
 	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: p.name},
+		Name: p.name,
 		Webhooks: []admissionregistrationv1.MutatingWebhook{{
 			Name:                    "policies.example.com",
 			AdmissionReviewVersions: []string{"v1"},
@@ -67,13 +67,11 @@ func startPolicyWebhook(ctx context.Context) *policyWebhook {
 				CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
 			},
 			Rules: []admissionregistrationv1.RuleWithOperations{{
-				Operations: []admissionregistrationv1.OperationType{admissionregistrationv1.OperationAll},
-				Rule: admissionregistrationv1.Rule{
-					APIGroups:   []string{"*"},
-					APIVersions: []string{"*"},
-					Resources:   []string{"*"},
-					Scope:       new(admissionregistrationv1.NamespacedScope),
-				},
+				Operations:  []admissionregistrationv1.OperationType{admissionregistrationv1.OperationAll},
+				APIGroups:   []string{"*"},
+				APIVersions: []string{"*"},
+				Resources:   []string{"*"},
+				Scope:       new(admissionregistrationv1.NamespacedScope),
 			}},
 		}},
 	}
@@ -81,7 +79,7 @@ func startPolicyWebhook(ctx context.Context) *policyWebhook {
 	DeferCleanup(func(ctx context.Context) error { return w.Live.Delete(ctx, configuration) })
 
 	// The API server takes a moment to notice a new webhook.
-	probe := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: p.namespace(ctx), Name: "probe"}}
+	probe := &corev1.ConfigMap{Namespace: p.namespace(ctx), Name: "probe"}
 	p.rules.Store(probe.Namespace, admissionRules{denied: []string{"CREATE ConfigMap"}})
 	createProbe := func() error { return w.Live.Create(ctx, probe.DeepCopy(), client.DryRunAll) }
 	Eventually(createProbe).WithTimeout(2 * time.Minute).Should(MatchError(ContainSubstring("by policy")))
@@ -92,7 +90,7 @@ func startPolicyWebhook(ctx context.Context) *policyWebhook {
 func (p *policyWebhook) namespace(ctx context.Context) string {
 	GinkgoHelper()
 	namespace := &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: "spec-", Labels: map[string]string{labelPolicies: p.name}},
+		GenerateName: "spec-", Labels: map[string]string{labelPolicies: p.name},
 	}
 	mustCreate(ctx, namespace)
 	return namespace.Name

@@ -8,7 +8,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/events"
@@ -120,11 +119,10 @@ func runningInSimulation(ctx context.Context, options installOptions) *history {
 
 // valuesSource returns the ConfigMap of valuesFrom, without data.
 func (h *history) valuesSource() *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+	return &corev1.ConfigMap{
 		Namespace: h.namespace,
 		Name:      "values",
-		Labels:    map[string]string{"operator.gitlab.com/config-source": "true"},
-	}}
+		Labels:    map[string]string{"operator.gitlab.com/config-source": "true"}}
 }
 
 // setValues merges YAML into spec.chart.values.

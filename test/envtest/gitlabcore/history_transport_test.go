@@ -18,7 +18,6 @@ import (
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -61,9 +60,9 @@ var userWithShippedRoles = sync.OnceValue(func() string {
 		role.SetName(user + "-" + file)
 		mustCreate(ctx, role)
 		mustCreate(ctx, &rbacv1.ClusterRoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: role.GetName()},
-			RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: role.GetName()},
-			Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: user}},
+			Name:     role.GetName(),
+			RoleRef:  rbacv1.RoleRef{Kind: "ClusterRole", Name: role.GetName()},
+			Subjects: []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: user}},
 		})
 
 		Eventually(func() (bool, error) {

@@ -194,7 +194,7 @@ func (a *administrator) reconcileOnce(ctx context.Context) bool {
 	before := a.core(ctx)
 	if a.reconciler != nil {
 		a.admit(ctx, before)
-		req := ctrl.Request{NamespacedName: client.ObjectKey{Namespace: a.namespace, Name: a.name}}
+		req := ctrl.Request{Namespace: a.namespace, Name: a.name}
 		_, _ = a.reconciler.Reconcile(ctx, req) // The conditions tell of a failure.
 		_, _ = a.secrets.Reconcile(ctx, req)
 	}

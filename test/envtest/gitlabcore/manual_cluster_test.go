@@ -187,8 +187,8 @@ func (c *simulatedCluster) startPod(ctx context.Context, name string) {
 	}
 
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name, Labels: deployment.Spec.Template.Labels},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "main"}}},
+		Namespace: c.namespace, Name: name, Labels: deployment.Spec.Template.Labels,
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "main"}}},
 	}
 	Expect(client.IgnoreNotFound(w.Live.Delete(ctx, pod))).To(Succeed())
 	mustCreate(ctx, pod)

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
@@ -114,12 +113,10 @@ global:
 func (a *administrator) setReferencedValues(ctx context.Context, text string) {
 	GinkgoHelper()
 	source := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: a.namespace,
-			Name:      "gitlab-values",
-			Labels:    map[string]string{"operator.gitlab.com/config-source": "true"},
-		},
-		Data: map[string]string{"values.yaml": text},
+		Namespace: a.namespace,
+		Name:      "gitlab-values",
+		Labels:    map[string]string{"operator.gitlab.com/config-source": "true"},
+		Data:      map[string]string{"values.yaml": text},
 	}
 
 	err := w.Live.Create(ctx, source)
@@ -142,7 +139,7 @@ func (a *administrator) rotatePasswordAndExpectRestart(ctx context.Context, pass
 func (a *administrator) createGitalyClaim(ctx context.Context) string {
 	GinkgoHelper()
 	class := &storagev1.StorageClass{
-		ObjectMeta:           metav1.ObjectMeta{Name: a.namespace},
+		Name:                 a.namespace,
 		Provisioner:          "example.com/disk",
 		AllowVolumeExpansion: new(true),
 	}

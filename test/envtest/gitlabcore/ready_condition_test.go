@@ -6,7 +6,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -20,12 +19,10 @@ var _ = Describe("The condition Ready", func() {
 	It("is not True from before the render of an edited ConfigMap until its rollout", func(ctx context.Context) {
 		gitlab := runningInstance(ctx, "10.3.0")
 		source := &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: gitlab.namespace,
-				Name:      "mail",
-				Labels:    map[string]string{object.LabelConfigSource: "true"},
-			},
-			Data: map[string]string{"values.yaml": "{}"},
+			Namespace: gitlab.namespace,
+			Name:      "mail",
+			Labels:    map[string]string{object.LabelConfigSource: "true"},
+			Data:      map[string]string{"values.yaml": "{}"},
 		}
 		mustCreate(ctx, source)
 		gitlab.takeValuesFromConfigMap(ctx, "mail")

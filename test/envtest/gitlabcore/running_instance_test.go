@@ -6,7 +6,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/object"
@@ -72,13 +71,11 @@ var _ = Describe("A running instance", func() {
 		gitlab := newInstance(ctx, "10.4.0")
 		allowReading := map[string]string{object.AnnotationConfigSource: "true"}
 		source := &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace:   gitlab.namespace,
-				Name:        "mail",
-				Labels:      allowReading,
-				Annotations: allowReading,
-			},
-			StringData: map[string]string{"values.yaml": "global: {extraEnv: {MAIL: smtp.example.com}}"},
+			Namespace:   gitlab.namespace,
+			Name:        "mail",
+			Labels:      allowReading,
+			Annotations: allowReading,
+			StringData:  map[string]string{"values.yaml": "global: {extraEnv: {MAIL: smtp.example.com}}"},
 		}
 		mustCreate(ctx, source)
 		gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) {

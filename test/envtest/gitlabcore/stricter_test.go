@@ -9,7 +9,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
@@ -210,8 +209,8 @@ func (a *administrator) createAgain(ctx context.Context) {
 	a.reconcileUntilIdle(ctx)
 
 	core := &v2alpha1.GitLabCore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: old.Namespace, Name: old.Name},
-		Spec:       old.Spec,
+		Namespace: old.Namespace, Name: old.Name,
+		Spec: old.Spec,
 	}
 	findings := (&instance{reconciler: a.reconciler}).webhookFindings(ctx, core, nil)
 	Expect(findings).NotTo(ContainElement(HaveField("Severity", "error")))

@@ -12,7 +12,6 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
-	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -45,7 +44,7 @@ spec:
 					err := unstructured.SetNestedField(obj.Object, strategy, "spec", workload.field, "type")
 					Expect(err).NotTo(HaveOccurred())
 				}
-				rendering := release.Rendering{Result: render.Result{Objects: []*unstructured.Unstructured{obj}}}
+				rendering := release.Rendering{Objects: []*unstructured.Unstructured{obj}}
 
 				refusals, err := gitlab.reconciler.Engine.DryRun(ctx, owner, rendering)
 				Expect(err).NotTo(HaveOccurred())

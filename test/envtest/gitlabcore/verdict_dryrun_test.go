@@ -100,7 +100,7 @@ var _ = Describe("A dry run of Flux or Argo CD", func() {
 			"values.yaml": "certmanager-issuer: {email: admin@example.com}",
 		}))
 		verdictOf := func(layout, wantCode, after string) string {
-			edit := dryRunEdit{valuesEdit: valuesEdit{before: keysAndEmail, after: after, wantCode: wantCode}}
+			edit := dryRunEdit{before: keysAndEmail, after: after, wantCode: wantCode}
 			return edit.verdictOf(gitlab.dryRun(ctx, "kustomize-controller", gitlab.commitOf(ctx, edit, layout)))
 		}
 
@@ -139,12 +139,12 @@ func dryRunRefusals() []dryRunEdit {
 	const manyReplicas = "gitlab: {webservice: {maxReplicas: 90}}"
 	return append(edits,
 		dryRunEdit{
-			valuesEdit: valuesEdit{name: "a value against a policy", after: manyReplicas, wantCode: "PolicyViolated"},
-			rule:       "values.gitlab.webservice.maxReplicas <= 20",
+			name: "a value against a policy", after: manyReplicas, wantCode: "PolicyViolated",
+			rule: "values.gitlab.webservice.maxReplicas <= 20",
 		},
 		dryRunEdit{
-			valuesEdit: valuesEdit{name: "an object against a policy", after: manyReplicas, wantCode: "PolicyViolated"},
-			rule:       "objects.filter(o, o.kind == 'HorizontalPodAutoscaler').all(o, o.spec.maxReplicas <= 20)",
+			name: "an object against a policy", after: manyReplicas, wantCode: "PolicyViolated",
+			rule: "objects.filter(o, o.kind == 'HorizontalPodAutoscaler').all(o, o.spec.maxReplicas <= 20)",
 		},
 	)
 }
@@ -166,40 +166,36 @@ func dryRunCures() []dryRunCure {
 
 	return []dryRunCure{
 		{
-			dryRunEdit: dryRunEdit{valuesEdit: valuesEdit{
-				name:     "moves the size of a volume into the ConfigMap",
-				before:   volume,
-				wantCode: "UpdateRefused",
-			}},
-			layout:  besideValuesFrom,
-			newData: map[string]string{"values.yaml": volume},
+
+			name:     "moves the size of a volume into the ConfigMap",
+			before:   volume,
+			wantCode: "UpdateRefused",
+			layout:   besideValuesFrom,
+			newData:  map[string]string{"values.yaml": volume},
 		},
 		{
-			dryRunEdit: dryRunEdit{valuesEdit: valuesEdit{
-				name:     "moves the name of the Rails keys into the ConfigMap",
-				before:   keys,
-				wantCode: "DataDetached",
-			}},
-			layout:  besideValuesFrom,
-			newData: map[string]string{"values.yaml": keys},
+
+			name:     "moves the name of the Rails keys into the ConfigMap",
+			before:   keys,
+			wantCode: "DataDetached",
+			layout:   besideValuesFrom,
+			newData:  map[string]string{"values.yaml": keys},
 		},
 		{
-			dryRunEdit: dryRunEdit{valuesEdit: valuesEdit{
-				name:     "raises the version together with the tag of the migrations",
-				before:   "gitlab: {migrations: {image: {tag: v19.3.0}}}",
-				after:    "gitlab: {migrations: {image: {tag: v19.4.0}}}",
-				wantCode: "VersionDowngrade",
-			}},
-			layout:  withVersionRef,
-			newData: nextVersion,
+
+			name:     "raises the version together with the tag of the migrations",
+			before:   "gitlab: {migrations: {image: {tag: v19.3.0}}}",
+			after:    "gitlab: {migrations: {image: {tag: v19.4.0}}}",
+			wantCode: "VersionDowngrade",
+			layout:   withVersionRef,
+			newData:  nextVersion,
 		},
 		{
-			dryRunEdit: dryRunEdit{valuesEdit: valuesEdit{
-				name:     "raises the version that a policy asks for",
-				before:   "global: {gitlabVersion: 19.3.0}",
-				after:    "global: {gitlabVersion: 19.4.0}",
-				wantCode: "PolicyViolated",
-			}, rule: "values.global.gitlabVersion != '19.4.0' || chart.version == '10.4.0'"},
+
+			name:     "raises the version that a policy asks for",
+			before:   "global: {gitlabVersion: 19.3.0}",
+			after:    "global: {gitlabVersion: 19.4.0}",
+			wantCode: "PolicyViolated", rule: "values.global.gitlabVersion != '19.4.0' || chart.version == '10.4.0'",
 			layout:  withVersionRef,
 			newData: nextVersion,
 		},
@@ -310,8 +306,8 @@ func denyingPolicy(rule string) policy.Set {
 	}
 
 	every := []string{"*"}
-	house := v1alpha1.ReleasePolicy{}
-	house.Name = "house"
+	house := v1alpha1.ReleasePolicy{
+		Name: "house"}
 	house.Spec.MatchConstraints.ResourceRules = []v1alpha1.ResourceRule{
 		{APIGroups: every, APIVersions: every, Resources: every},
 	}

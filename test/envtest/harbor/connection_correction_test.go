@@ -7,7 +7,6 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -58,7 +57,7 @@ var _ = Describe("Correcting a connection", func() {
 	})
 
 	It("takes one edit for the address of a shared connection", func(ctx context.Context) {
-		shared := &v1alpha1.ClusterHarborConnection{ObjectMeta: metav1.ObjectMeta{Name: env.namespace}}
+		shared := &v1alpha1.ClusterHarborConnection{Name: env.namespace}
 		shared.Spec.BaseURL = wrongAddress
 		shared.Spec.Credentials = &v1alpha1.Credentials{
 			Username:          fakeharbor.Admin,

@@ -43,12 +43,10 @@ func TestACorrectionWakesAGitLabCore(t *testing.T) {
 	})
 	live := installed.Live
 	source := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:   installed.Namespace(ctx, t),
-			Name:        "values",
-			Annotations: map[string]string{"operator.gitlab.com/config-source": "true"},
-		},
-		StringData: map[string]string{"values.yaml": "global: {time_zone: [UTC}"},
+		Namespace:   installed.Namespace(ctx, t),
+		Name:        "values",
+		Annotations: map[string]string{"operator.gitlab.com/config-source": "true"},
+		StringData:  map[string]string{"values.yaml": "global: {time_zone: [UTC}"},
 	}
 	core := build.GitLabCore(func(c *v2alpha1.GitLabCore) {
 		c.Namespace = source.Namespace

@@ -42,7 +42,7 @@ func followsChanges(t *testing.T, s *world.Server, harbor *fakeharbor.Harbor, pr
 	}
 
 	t.Log("a robot's deleted token Secret comes back")
-	token := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: project.Namespace, Name: "puller-secret"}}
+	token := &corev1.Secret{Namespace: project.Namespace, Name: "puller-secret"}
 	g.Eventually(get).WithArguments(token).Should(Succeed())
 	g.Expect(s.Live.Delete(ctx, token)).To(Succeed())
 	g.Eventually(get).WithArguments(token).Should(Succeed())
@@ -60,7 +60,7 @@ func followsChanges(t *testing.T, s *world.Server, harbor *fakeharbor.Harbor, pr
 	g.Eventually(readyLabelID).Should(Equal("2"))
 
 	t.Log("a changed password of the connection wakes the Label")
-	password := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: home, Name: "harbor"}}
+	password := &corev1.Secret{Namespace: home, Name: "harbor"}
 	g.Expect(s.Live.Patch(ctx, password, jsonMergePatch(`{"stringData":{"access_secret":"stale"}}`))).To(Succeed())
 	g.Eventually(readyOfLabel).Should(HaveField("Reason", v1alpha1.ReasonUnauthorized))
 
@@ -79,7 +79,7 @@ func followsChanges(t *testing.T, s *world.Server, harbor *fakeharbor.Harbor, pr
 func robotAndLabelOf(project *v1alpha1.Project) (*v1alpha1.Robot, *v1alpha1.Label) {
 	ref := &v1alpha1.ResourceReference{Name: project.Name}
 	robot := &v1alpha1.Robot{
-		ObjectMeta: metav1.ObjectMeta{Namespace: project.Namespace, Name: "puller"},
+		Namespace: project.Namespace, Name: "puller",
 		Spec: v1alpha1.RobotSpec{
 			Level: "project",
 			Permissions: []v1alpha1.RobotPermission{{
@@ -90,8 +90,8 @@ func robotAndLabelOf(project *v1alpha1.Project) (*v1alpha1.Robot, *v1alpha1.Labe
 		},
 	}
 	label := &v1alpha1.Label{
-		ObjectMeta: metav1.ObjectMeta{Namespace: project.Namespace, Name: "stable"},
-		Spec:       v1alpha1.LabelSpec{Scope: "p", ProjectRef: ref},
+		Namespace: project.Namespace, Name: "stable",
+		Spec: v1alpha1.LabelSpec{Scope: "p", ProjectRef: ref},
 	}
 	return robot, label
 }

@@ -17,7 +17,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -119,10 +118,9 @@ func (n localNode) environment(t *testing.T, deployment *appsv1.Deployment, imag
 // kubeconfig writes a file with a token of the Deployment's ServiceAccount, and returns its path.
 func (n localNode) kubeconfig(t *testing.T, deployment *appsv1.Deployment) string {
 	t.Helper()
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{
+	account := &corev1.ServiceAccount{
 		Namespace: deployment.Namespace,
-		Name:      deployment.Spec.Template.Spec.ServiceAccountName,
-	}}
+		Name:      deployment.Spec.Template.Spec.ServiceAccountName}
 	request := &authenticationv1.TokenRequest{}
 	must(t, n.server.Live.SubResource("token").Create(t.Context(), account, request))
 

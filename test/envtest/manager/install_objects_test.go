@@ -26,7 +26,7 @@ const projectRoot = "../../.."
 func createNamespaces(t *testing.T, server *world.Server, names ...string) {
 	t.Helper()
 	for _, name := range names {
-		must(t, server.Live.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}))
+		must(t, server.Live.Create(t.Context(), &corev1.Namespace{Name: name}))
 	}
 }
 

@@ -52,7 +52,7 @@ func TestSecureMetricsAreServedToAuthorizedAccountsOnly(t *testing.T) {
 // newAccountToken creates a ServiceAccount and returns a token for it.
 func newAccountToken(t *testing.T, server *world.Server, namespace, name string) string {
 	t.Helper()
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	account := &corev1.ServiceAccount{Namespace: namespace, Name: name}
 	must(t, server.Live.Create(t.Context(), account))
 
 	request := &authenticationv1.TokenRequest{}

@@ -8,7 +8,6 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -26,12 +25,10 @@ var _ = Describe("A commit that a GitOps controller applies", func() {
 		const wrongInlineValues = "gitlab: {webservice: {minReplicas: two}}"
 		namespace := webhookSuite.namespace(ctx, "staged")
 		source := &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: namespace,
-				Name:      "values",
-				Labels:    map[string]string{object.LabelConfigSource: "true"},
-			},
-			Data: map[string]string{"values.yaml": `global: {hosts: {https: "yes"}}`},
+			Namespace: namespace,
+			Name:      "values",
+			Labels:    map[string]string{object.LabelConfigSource: "true"},
+			Data:      map[string]string{"values.yaml": `global: {hosts: {https: "yes"}}`},
 		}
 		Expect(webhookSuite.Live.Create(ctx, source)).To(Succeed())
 		apply := func(values, manager string, options ...client.ApplyOption) error {
@@ -120,7 +117,7 @@ spec:
 			for _, part := range []string{"labels", "annotations"} {
 				patch := fmt.Sprintf(`{"metadata":{%q:{%q:%q}}}`, part, entry.key, entry.value)
 				// No webhook is asked about a Namespace, so its patch gets the API server's own verdict.
-				control := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}
+				control := &corev1.Namespace{Name: namespace}
 				isValid := webhookSuite.Live.Patch(ctx, control, jsonMergePatch(patch), client.DryRunAll) == nil
 
 				err := webhookSuite.Live.Patch(ctx, good(namespace), jsonMergePatch(patch), client.DryRunAll)

@@ -13,7 +13,6 @@ import (
 	"testing/fstest"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -63,7 +62,7 @@ func InstallProgram(tb testing.TB, s *world.Server, program string, archives fst
 	port := servers.FreePort(tb)
 	target := webhooks.Target{URL: fmt.Sprintf("https://localhost:%d", port)}
 	mutating, validating := webhooks.Configurations(target, kinds.Checked()...)
-	home := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Home}}
+	home := &corev1.Namespace{Name: Home}
 	for _, o := range []client.Object{home, mutating, validating} {
 		must(tb, s.Live.Create(tb.Context(), o))
 	}

@@ -16,7 +16,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -298,7 +297,7 @@ func upgradeCases() []upgradeCase {
 func TestFindingsAgreeWithHelm(t *testing.T) {
 	s := startForHelm4(t)
 	noError(t, s.Live.Create(t.Context(), &storagev1.StorageClass{
-		ObjectMeta:           metav1.ObjectMeta{Name: "fast"},
+		Name:                 "fast",
 		Provisioner:          "test",
 		AllowVolumeExpansion: new(true),
 	}))
