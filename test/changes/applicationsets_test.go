@@ -31,6 +31,26 @@ func TestGeneratedApplicationsAreChecked(t *testing.T) {
 			WantMatch:    "error: .*spec.source.targetRevision must be a string",
 		},
 		{
+			Name: "names an annotation with a slash as it is written",
+			Files: addSet(listSet{
+				elements: "{id: a, ns: a}",
+				spec:     "templatePatch: 'metadata: {annotations: {argocd.argoproj.io/sync-wave: 1}}'",
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error ManifestInvalid"},
+			WantOutput:   "metadata.annotations.argocd.argoproj.io/sync-wave must be a string",
+		},
+		{
+			Name: "names the count of a replica",
+			Files: addSet(listSet{
+				elements: "{id: a, ns: a}",
+				spec:     "templatePatch: 'spec: {source: {kustomize: {replicas: [{name: a, count: 1.5}]}}}'",
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error ManifestInvalid"},
+			WantOutput:   "kustomize.replicas.count must be an integer",
+		},
+		{
 			Name:         "warns of two Applications that deploy to one namespace",
 			Files:        addSet(listSet{elements: "{id: a, ns: a}, {id: b, ns: a}"}),
 			WantFindings: []string{"warning OwnerConflict"},

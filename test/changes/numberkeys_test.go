@@ -15,9 +15,10 @@ func TestAnOverlayFailsOnANumberAsAKey(t *testing.T) {
 		return Files{"apps/kustomization.yaml": "resources: [ports.yaml]\n" + settings, "apps/ports.yaml": resource}
 	}
 	const (
-		jsonPatch  = `patches: [{target: {kind: ConfigMap}, patch: '- {op: add, path: /data/mode, value: ssh}'}]`
-		mergePatch = `patches: [{path: patch.yaml}]`
-		advice     = `write "22" in quotes`
+		jsonPatch   = `patches: [{target: {kind: ConfigMap}, patch: '- {op: add, path: /data/mode, value: ssh}'}]`
+		mergePatch  = `patches: [{path: patch.yaml}]`
+		replacement = "configMapGenerator: [{name: ports, namespace: web, behavior: replace, literals: [a=b]}]\n"
+		advice      = `write "22" in quotes`
 	)
 	buildFailed := []string{"error ManifestInvalid"}
 
@@ -37,11 +38,30 @@ func TestAnOverlayFailsOnANumberAsAKey(t *testing.T) {
 			WantOutput:   advice,
 		},
 		{
+			Name: "fails below the JSON patch of a component",
+			Files: overlay(ports("22"), "components: [ssh]").
+				With(Files{"apps/ssh/kustomization.yaml": "kind: Component\n" + jsonPatch}),
+			WantExitCode: 1,
+			WantFindings: buildFailed,
+			WantOutput:   advice,
+		},
+		{
 			Name:         "fails if a patch adds the key",
 			Files:        overlay(ports("a"), mergePatch).With(Files{"apps/patch.yaml": ports("22")}),
 			WantExitCode: 1,
 			WantFindings: buildFailed,
 			WantOutput:   advice,
+		},
+		{
+			Name:         "fails on the key of a generator below a JSON patch",
+			Files:        overlay(ports("a"), "configMapGenerator: [{name: tcp, literals: [22=git]}]\n"+jsonPatch),
+			WantExitCode: 1,
+			WantFindings: buildFailed,
+			WantOutput:   "Kustomize needs string keys",
+		},
+		{
+			Name:  "passes a key that a generator replaces before a JSON patch",
+			Files: overlay(ports("22"), replacement+jsonPatch),
 		},
 		{
 			Name:  "passes the key in quotes",

@@ -1,6 +1,7 @@
 package applicationset
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -26,7 +27,8 @@ func wrongType(patch map[string]any) error {
 		return nil
 	}
 
-	field := spellAsInPatch(mismatch.Field, patch)
+	// The decoder escapes keys as in a JSON Pointer, and names no field for the one type that decodes itself.
+	field := cmp.Or(strings.NewReplacer("~1", "/", "~0", "~").Replace(mismatch.Field), "kustomize.replicas.count")
 	return fmt.Errorf("%s must be %s once the patch is rendered", field, describeKind(mismatch.Type.Kind()))
 }
 
@@ -43,25 +45,6 @@ func describeKind(kind reflect.Kind) string {
 	default:
 		return "an integer"
 	}
-}
-
-// spellAsInPatch converts the Go names in a decoding error to the user's keys: Spec.SyncPolicy becomes spec.syncPolicy.
-func spellAsInPatch(field string, patch map[string]any) string {
-	keysByLowerCase := map[string]string{}
-	values.Any(patch, nil, func(path values.Path, _ any) bool {
-		for _, key := range path {
-			keysByLowerCase[strings.ToLower(key)] = key
-		}
-		return false // Visit every value.
-	})
-
-	parts := strings.Split(field, ".")
-	for i, part := range parts {
-		if key, found := keysByLowerCase[strings.ToLower(part)]; found {
-			parts[i] = key
-		}
-	}
-	return strings.Join(parts, ".")
 }
 
 // nullPlaceholders returns a copy in which each string with a placeholder is null. The real value may have any type,

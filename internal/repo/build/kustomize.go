@@ -34,9 +34,6 @@ func (p *planner) kustomize(root *folder) ([]built, []*folder, error) {
 	if plain, ok := p.untransformed(folders); ok {
 		return plain, folders, nil
 	}
-	if err := p.checkPatchedNumberKeys(folders); err != nil {
-		return nil, folders, err
-	}
 	unfolded, _ := p.byNamespace(folders)
 	if charts := p.chartsOf(unfolded); len(charts) > 0 {
 		folders = withCharts(unfolded, charts)
@@ -63,8 +60,20 @@ type resource struct {
 	file, document string
 }
 
-// copiedBuild hands Kustomize the copy of some folders. It may panic on hostile input.
-func copiedBuild(root *folder, folders []*folder, content func(copied) []byte) (out []resource, err error) {
+// copiedBuild builds the copy of some folders, and fails where a released Kustomize does.
+func copiedBuild(root *folder, folders []*folder, content func(copied) []byte) ([]resource, error) {
+	resources, err := runKustomize(root, folders, content)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkPatchedNumberKeys(resources, root, folders, content); err != nil {
+		return nil, err
+	}
+	return resources, nil
+}
+
+// runKustomize hands Kustomize the copy of some folders. It may panic on hostile input.
+func runKustomize(root *folder, folders []*folder, content func(copied) []byte) (out []resource, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("%w: kustomize stopped unexpectedly in %s", errBuild, root.dir)
@@ -149,8 +158,10 @@ func read(found resmap.ResMap) ([]resource, error) {
 	for _, r := range found.Resources() {
 		next := resource{kind: r.GetKind(), name: r.OrgId().Name, shared: shared{object: directObject(r.YNode())}}
 		if next.object == nil {
-			data, err := r.MarshalJSON()
-			if err != nil || hasNumberKey(r.YNode()) || jsonnumbers.Unmarshal(data, &next.object) != nil {
+			if hasNumberKey(r.YNode()) {
+				return nil, fmt.Errorf("%w: %s %s: %w", errBuild, r.GetKind(), r.GetName(), errNumberKey)
+			}
+			if data, err := r.MarshalJSON(); err != nil || jsonnumbers.Unmarshal(data, &next.object) != nil {
 				return nil, fmt.Errorf("%w: read %s %s", errBuild, r.GetKind(), r.GetName())
 			}
 		}

@@ -1,14 +1,21 @@
 package build
 
 import (
-	"fmt"
+	"errors"
 	"slices"
+	"strings"
+	"unicode"
 
 	nodes "go.yaml.in/yaml/v3"
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Kustomize converts each resource to JSON. Its releases that were built before Go 1.27, as in Flux 2.9, fail there on
 // a key such as the port 22. The library in this program would accept that key, so this file restores the failure.
+
+var errNumberKey = errors.New("a key is a number or a date, and Kustomize needs string keys")
 
 // hasNumberKey reports whether a map below the top level of a resource has an integer or a date as a key.
 func hasNumberKey(resource *nodes.Node) bool {
@@ -22,34 +29,53 @@ func hasNumberKey(resource *nodes.Node) bool {
 	}) != nil
 }
 
-// checkPatchedNumberKeys fails if a JSON patch may apply to a resource with such a key. The patch turns the key into
-// a string, so the result of the build does not show it.
-func (p *planner) checkPatchedNumberKeys(folders []*folder) error {
-	hasAny := func(roots []*nodes.Node) bool { return slices.ContainsFunc(roots, hasNumberKey) }
-
-	for _, f := range folders {
-		for _, name := range f.entries {
-			source := p.repository.known[name]
-			if source == nil || !source.holds("number key", hasAny) {
-				continue
-			}
-
-			for _, document := range source.roots() {
-				if hasNumberKey(document) && mayGetJSONPatch(document, folders) {
-					return fmt.Errorf("%w: %s has a key that is not a string", errBuild, source.label)
-				}
-			}
-		}
+// checkPatchedNumberKeys returns the error for a key that a JSON patch has turned into a string in the resources of a
+// build. If a key looks like one, the build is repeated without those patches, which shows how the key was written.
+func checkPatchedNumberKeys(resources []resource, root *folder, folders []*folder, content func(copied) []byte) error {
+	if !slices.ContainsFunc(resources, hasKeyLikeNumber) {
+		return nil
 	}
 
+	hasJSONPatches := false
+	unpatched := make([]*folder, len(folders))
+	for i, f := range folders {
+		clone := *f
+		clone.kustomization.Patches = slices.Clone(f.kustomization.Patches)
+		for j, patch := range f.kustomization.Patches {
+			if f.isJSONPatch(patch) {
+				// Removing the patch could leave a component empty, which Kustomize refuses.
+				clone.kustomization.Patches[j].Target = &types.Selector{Kind: "NoSuchKind"}
+				hasJSONPatches = true
+			}
+		}
+		unpatched[i] = &clone
+	}
+	if !hasJSONPatches {
+		return nil
+	}
+
+	// Any other failure only shows that the build needs its patches.
+	if _, err := runKustomize(root, unpatched, content); errors.Is(err, errNumberKey) {
+		return err
+	}
 	return nil
 }
 
-func mayGetJSONPatch(resource *nodes.Node, folders []*folder) bool {
-	isJSONPatch := func(patch *nodes.Node) bool { return patch.Kind == nodes.SequenceNode }
-
-	return slices.ContainsFunc(folders, func(f *folder) bool {
-		patches, _ := f.patchesFor(text(resource, "kind"), text(resource, "metadata", "name"))
-		return slices.ContainsFunc(patches, isJSONPatch)
+// hasKeyLikeNumber reports whether any key of a resource starts with a digit.
+func hasKeyLikeNumber(r resource) bool {
+	return values.Any(r.object, nil, func(_ values.Path, value any) bool {
+		fields, _ := value.(map[string]any)
+		for key := range fields {
+			if strings.IndexFunc(key, unicode.IsDigit) == 0 {
+				return true
+			}
+		}
+		return false
 	})
+}
+
+func (f *folder) isJSONPatch(patch types.Patch) bool {
+	documents, _ := parse(f.copied[patch.Path].text) // The build has read the patch.
+
+	return len(documents) > 0 && documents[0].Kind == nodes.SequenceNode
 }

@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Write returns the file as text: indented by two, without document marks, lines of folded scalars joined, merge keys
-// tagged, a newline at the end. The text is read back before it is returned; when it does not say exactly what the
+// Write returns the file as text: indented by two, without document marks, lines of folded scalars joined,
+// a newline at the end. The text is read back before it is returned; when it does not say exactly what the
 // file says, comments included, the error is a *ProblemError with NotRewritable.
 func (f *File) Write() ([]byte, error) {
 	for _, attempt := range []func(*yaml.Node){asWritten, writeNulls, moveComments, quoteBlocks} {
