@@ -3,8 +3,6 @@ package build
 import (
 	"errors"
 	"slices"
-	"strings"
-	"unicode"
 
 	nodes "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/kustomize/api/types"
@@ -21,12 +19,16 @@ var errNumberKey = errors.New("a key is a number or a date, and Kustomize needs 
 func hasNumberKey(resource *nodes.Node) bool {
 	return firstMap(resource, func(mapping *nodes.Node) bool {
 		for i := 0; mapping != resource && i < len(mapping.Content); i += 2 {
-			if tag := mapping.Content[i].ShortTag(); tag == "!!int" || tag == "!!timestamp" {
+			if isIntegerOrDate(mapping.Content[i]) {
 				return true
 			}
 		}
 		return false
 	}) != nil
+}
+
+func isIntegerOrDate(key *nodes.Node) bool {
+	return key.ShortTag() == "!!int" || key.ShortTag() == "!!timestamp"
 }
 
 // checkPatchedNumberKeys returns the error for a key that a JSON patch has turned into a string in the resources of a
@@ -61,12 +63,12 @@ func checkPatchedNumberKeys(resources []resource, root *folder, folders []*folde
 	return nil
 }
 
-// hasKeyLikeNumber reports whether any key of a resource starts with a digit.
+// hasKeyLikeNumber reports whether any key of a resource would be an integer or a date without quotes.
 func hasKeyLikeNumber(r resource) bool {
 	return values.Any(r.object, nil, func(_ values.Path, value any) bool {
 		fields, _ := value.(map[string]any)
 		for key := range fields {
-			if strings.IndexFunc(key, unicode.IsDigit) == 0 {
+			if isIntegerOrDate(&nodes.Node{Kind: nodes.ScalarNode, Value: key}) {
 				return true
 			}
 		}
