@@ -16,6 +16,7 @@ func TestAnOverlayFailsOnANumberAsAKey(t *testing.T) {
 	}
 	const (
 		jsonPatch   = `patches: [{target: {kind: ConfigMap}, patch: '- {op: add, path: /data/mode, value: ssh}'}]`
+		removal     = `patches: [{target: {kind: ConfigMap}, patch: '- {op: remove, path: /data/22}'}]`
 		mergePatch  = `patches: [{path: patch.yaml}]`
 		replacement = "configMapGenerator: [{name: ports, namespace: web, behavior: replace, literals: [a=b]}]\n"
 		advice      = `write "22" in quotes`
@@ -41,6 +42,13 @@ func TestAnOverlayFailsOnANumberAsAKey(t *testing.T) {
 			Name: "fails below the JSON patch of a component",
 			Files: overlay(ports("22"), "components: [ssh]").
 				With(Files{"apps/ssh/kustomization.yaml": "kind: Component\n" + jsonPatch}),
+			WantExitCode: 1,
+			WantFindings: buildFailed,
+			WantOutput:   advice,
+		},
+		{
+			Name:         "fails although a JSON patch removes the key",
+			Files:        overlay(ports("22"), removal),
 			WantExitCode: 1,
 			WantFindings: buildFailed,
 			WantOutput:   advice,

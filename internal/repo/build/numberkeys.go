@@ -2,6 +2,7 @@ package build
 
 import (
 	"errors"
+	"regexp"
 	"slices"
 
 	nodes "go.yaml.in/yaml/v3"
@@ -31,13 +32,9 @@ func isIntegerOrDate(key *nodes.Node) bool {
 	return key.ShortTag() == "!!int" || key.ShortTag() == "!!timestamp"
 }
 
-// checkPatchedNumberKeys returns the error for a key that a JSON patch has turned into a string in the resources of a
-// build. If a key looks like one, the build is repeated without those patches, which shows how the key was written.
+// checkPatchedNumberKeys returns the error for a key that a JSON patch has removed, or turned into a string. If the
+// result or a file seems to have one, the build is repeated without those patches, which shows how it was written.
 func checkPatchedNumberKeys(resources []resource, root *folder, folders []*folder, content func(copied) []byte) error {
-	if !slices.ContainsFunc(resources, hasKeyLikeNumber) {
-		return nil
-	}
-
 	hasJSONPatches := false
 	unpatched := make([]*folder, len(folders))
 	for i, f := range folders {
@@ -53,6 +50,9 @@ func checkPatchedNumberKeys(resources []resource, root *folder, folders []*folde
 		unpatched[i] = &clone
 	}
 	if !hasJSONPatches {
+		return nil
+	}
+	if !slices.ContainsFunc(resources, hasKeyLikeNumber) && !slices.ContainsFunc(folders, (*folder).mayHaveNumberKey) {
 		return nil
 	}
 
@@ -74,6 +74,18 @@ func hasKeyLikeNumber(r resource) bool {
 		}
 		return false
 	})
+}
+
+// unquotedNumberKey matches a key such as 22 at the start of a line, or in a flow map.
+var unquotedNumberKey = regexp.MustCompile(`[\n{,] *\d+:\s`)
+
+func (f *folder) mayHaveNumberKey() bool {
+	for _, file := range f.copied {
+		if unquotedNumberKey.Match(file.text) {
+			return true
+		}
+	}
+	return false
 }
 
 func (f *folder) isJSONPatch(patch types.Patch) bool {

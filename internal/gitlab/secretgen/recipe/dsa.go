@@ -66,6 +66,12 @@ func parseDSA(block *pem.Block) (dsaKey, bool) {
 	return key, true
 }
 
+// hasOldDSAFormat reports whether a block is a whole DSA key in its old format, whatever its numbers are.
+func hasOldDSAFormat(block *pem.Block) bool {
+	rest, err := asn1.Unmarshal(block.Bytes, &dsaKey{})
+	return block.Type == pemDSA && err == nil && len(rest) == 0
+}
+
 // plausible checks sizes and ranges before anything is computed.
 func (k dsaKey) plausible() bool {
 	return k.P.BitLen() == 1024 && k.Q.BitLen() == 160 && k.G.Sign() > 0 && k.G.Cmp(k.P) < 0 &&

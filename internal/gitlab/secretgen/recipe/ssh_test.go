@@ -212,6 +212,7 @@ func TestAKeyWithoutAPublicHalfIsATypedError(t *testing.T) {
 		"two halves that do not belong together":   {pem.EncodeToMemory(must(ssh.MarshalPrivateKey(mixed, ""))(t)), recipe.ErrUnparsable},
 		"a token's key whose halves differ":        {block(t, "OPENSSH PRIVATE KEY", flippedAt(token, 80)), recipe.ErrUnparsable},
 		"an old DSA key whose halves differ":       {block(t, "DSA PRIVATE KEY", flippedAt(old, len(old)-1)), recipe.ErrUnsupported},
+		"an old DSA key that was cut off":          {block(t, "DSA PRIVATE KEY", old[:len(old)/2]), recipe.ErrUnparsable},
 		"a DSA key in PKCS#8 with odd numbers":     {block(t, "PRIVATE KEY", flippedAt(pkcs8, 40)[:len(pkcs8)-1]), recipe.ErrUnparsable},
 		"a curve SSH has no name for":              {block(t, "EC PRIVATE KEY", must(x509.MarshalECPrivateKey(p224))(t)), recipe.ErrUnsupported},
 		"a key that only agrees on secrets":        {block(t, "PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(must(ecdh.X25519().GenerateKey(rand.Reader))(t)))(t)), recipe.ErrUnsupported},

@@ -38,7 +38,8 @@ func SSHPublic(private []byte) ([]byte, error) {
 	if half, ok := openSSHHalf(block); ok {
 		return half, nil
 	}
-	if block.Type == pemDSA || (block.Type == pemPKCS8 && foreign(block.Bytes, oidRSA, oidEC, oidEd25519, oidDSA)) {
+	hasForeignAlgorithm := block.Type == pemPKCS8 && foreign(block.Bytes, oidRSA, oidEC, oidEd25519, oidDSA)
+	if hasForeignAlgorithm || hasOldDSAFormat(block) {
 		return nil, badKey(ErrUnsupported)
 	}
 	return nil, badKey(ErrUnparsable) // the parser's own words may quote the key
