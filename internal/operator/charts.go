@@ -48,10 +48,10 @@ func (b *bridge) openCharts() error {
 		options.Keyring = new(pull.Keyring(settings.Keyring))
 	}
 	if settings.Repository != "" {
+		transport := &http.Transport{Proxy: b.options.Proxy, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute}
+
 		var err error
-		options.Repository, err = pull.NewRepository(settings.Repository, settings.AllowHTTP, &http.Transport{
-			Proxy: b.options.Proxy, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute,
-		})
+		options.Repository, err = pull.NewRepository(settings.Repository, settings.AllowHTTP, pull.Retrying(transport))
 		if err != nil {
 			return fmt.Errorf("open the chart repository: %w", err)
 		}

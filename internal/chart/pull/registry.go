@@ -99,7 +99,7 @@ func (r Registry) puller(repository name.Repository) (*remote.Puller, error) {
 		credentials = remote.WithAuthFromKeychain(r.Keychain)
 	}
 
-	guarded := guard{inner: Retrying{inner}, plain: r.AllowHTTP}
+	guarded := guard{inner: Retrying(inner), plain: r.AllowHTTP}
 	puller, err := remote.NewPuller(credentials,
 		remote.WithTransport(pageLinks{inner: guarded, expectedScheme: repository.Scheme()}),
 		remote.WithRetryStatusCodes(http.StatusRequestTimeout))

@@ -166,7 +166,7 @@ func File(ctx context.Context, address string, allowHTTP bool, transport http.Ro
 	if transport == nil {
 		transport = http.DefaultTransport
 	}
-	client := &http.Client{Transport: guard{inner: Retrying{transport}, plain: allowHTTP}, CheckRedirect: checkRedirect}
+	client := &http.Client{Transport: guard{inner: Retrying(transport), plain: allowHTTP}, CheckRedirect: checkRedirect}
 
 	ctx, cancel := context.WithTimeout(ctx, requestTime)
 	defer cancel()

@@ -2,12 +2,13 @@ package pull
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"strconv"
 	"syscall"
 	"time"
+
+	"oras.land/oras-go/v2/registry/remote/retry"
 )
 
 const (
@@ -17,40 +18,30 @@ const (
 	firstDelay = 500 * time.Millisecond
 	// maxDelay is the longest Retry-After that is honoured, so that all waits together fit into requestTime.
 	maxDelay = 8 * time.Second
+	// noRetry is the delay with which a retry.Policy ends the attempts.
+	noRetry time.Duration = -1
 )
 
-// Retrying is an http.RoundTripper that keeps a rate limit or a brief outage from failing a download.
-// It repeats a GET or HEAD request that the server answers with 429, 500, 502, 503 or 504.
-type Retrying struct {
-	// Transport sends each attempt.
-	Transport http.RoundTripper
+// Retrying returns a transport that keeps a rate limit or a brief outage from failing a download.
+// It repeats a request that the server answers with 429, 500, 502, 503 or 504.
+func Retrying(transport http.RoundTripper) http.RoundTripper {
+	return &retry.Transport{Base: transport, Policy: func() retry.Policy { return retryPolicy{} }}
 }
 
-// RoundTrip sends a request, retries it if necessary, and returns the last response. Transport errors are not retried.
-func (r Retrying) RoundTrip(request *http.Request) (*http.Response, error) {
-	isRepeatable := request.Method == http.MethodGet || request.Method == http.MethodHead
+// retryPolicy replaces the library's policy, which reads Retry-After only with 429, and cuts a longer delay short.
+type retryPolicy struct{}
 
-	for retries := 0; ; retries++ {
-		response, err := r.Transport.RoundTrip(request)
-		if err != nil {
-			return nil, err //nolint:wrapcheck // a RoundTripper passes on the error of the transport that it wraps
-		}
-		if !isRepeatable || !isTemporary(response.StatusCode) {
-			return response, nil
-		}
-
-		delay := retryDelay(response, retries)
-		if retries == maxRetries || delay > maxDelay {
-			return response, nil
-		}
-
-		_ = response.Body.Close() // The response is discarded, so an error does not matter.
-		select {
-		case <-time.After(delay):
-		case <-request.Context().Done():
-			return nil, fmt.Errorf("wait to retry: %w", request.Context().Err())
-		}
+// Retry returns the wait before the next attempt, or noRetry. Transport errors are not retried.
+func (retryPolicy) Retry(retries int, response *http.Response, err error) (time.Duration, error) {
+	if err != nil || retries == maxRetries || !isTemporary(response.StatusCode) {
+		return noRetry, err
 	}
+
+	delay := retryDelay(response, retries)
+	if delay > maxDelay {
+		return noRetry, nil
+	}
+	return max(delay, 0), nil
 }
 
 // retryDelay returns the seconds in the Retry-After header, or else a delay that doubles with each retry.

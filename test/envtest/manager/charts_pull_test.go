@@ -43,8 +43,9 @@ func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 	ctx := t.Context()
 
 	repository := serveCharts(t, listedCharts{
-		signed:  []string{"10.3.0", "10.4.1", "10.5.0"},
-		missing: []string{"10.2.4", "10.4.0"},
+		signed:   []string{"10.3.0", "10.4.1", "10.5.0"},
+		missing:  []string{"10.2.4", "10.4.0"},
+		busyOnce: "10.3.0",
 	})
 	bundledKey := filepath.Join(t.TempDir(), "keyring.gpg")
 	installed := managers.Install(t, build.Archives(t, charts.GitLab(), "10.2.1"), func(o *operator.Options) {
@@ -70,7 +71,7 @@ func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 		Should(ContainSubstring("kubectl -n portcullis-system create configmap portcullis-chart-keys"))
 	must(t, os.Rename(repository.keyring, bundledKey))
 
-	t.Log("the first request for a version is checked against its chart")
+	t.Log("the first request for a version is checked against its chart, although the repository answers 503 once")
 	expectFirstAnswer(t, repository, "10.3.0",
 		func(version string) string { return user.tryCreate(ctx, core, version, wrongClass) },
 		ContainSubstring("refused"),

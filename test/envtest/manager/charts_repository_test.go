@@ -35,6 +35,8 @@ type listedCharts struct {
 	signed []string
 	// missing versions have no archive, so their pull fails. The index says that they are GitLab 19.2.3.
 	missing []string
+	// busyOnce is a signed version whose archive gets the answer 503 the first time.
+	busyOnce string
 }
 
 // serveCharts runs a repository until the test ends.
@@ -45,7 +47,13 @@ func serveCharts(t *testing.T, versions listedCharts) *signedRepository {
 
 	r := &signedRepository{keyring: keyring}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
-		r.requested.Store(path.Base(request.URL.Path), true)
+		name := path.Base(request.URL.Path)
+		_, wasRequested := r.requested.LoadOrStore(name, true)
+		if name == "gitlab-"+versions.busyOnce+".tgz" && !wasRequested {
+			w.Header().Set("Retry-After", "1")
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
 		http.FileServer(http.Dir(folder)).ServeHTTP(w, request)
 	}))
 	t.Cleanup(server.Close)

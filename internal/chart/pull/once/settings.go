@@ -53,7 +53,7 @@ func (p *Puller) openRepository(repositoryURL string) (*pull.Repository, error) 
 		return nil, fmt.Errorf("use the TLS settings of Helm repository %q: %w", settings.Name, err)
 	}
 
-	repository, err := pull.NewRepository(repositoryURL, p.options.AllowHTTP, pull.Retrying{Transport: transport})
+	repository, err := pull.NewRepository(repositoryURL, p.options.AllowHTTP, pull.Retrying(transport))
 	if err != nil {
 		return nil, err
 	}
