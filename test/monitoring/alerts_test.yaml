@@ -492,3 +492,16 @@ tests:
               summary: 'An object remains in Harbor after its Project was deleted'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborobjectsremain
       - {alertname: HarborObjectsRemain, eval_time: 90m}
+  - name: an operator whose pods are gone has no leader
+    interval: 1m
+    input_series:
+      - {series: 'leader_election_master_status{name="portcullis.portcullis.dev"}', values: 1x20 stale}
+    alert_rule_test:
+      - {alertname: PortcullisNoLeader, eval_time: 20m}
+      - alertname: PortcullisNoLeader
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 'No replica of portcullis-manager reconciles'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisnoleader
