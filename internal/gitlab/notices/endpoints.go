@@ -85,7 +85,7 @@ func (in Input) listenerEndpoints(route *unstructured.Unstructured) (endpoints [
 		}
 
 		for _, hostname := range hostnamesAt(route.Object, "spec", "hostnames") {
-			listener := chooseListener(gateway, parent, hostname)
+			listener := chooseListener(gateway, parent, "HTTPS", hostname)
 			if secretNames := listenerSecrets(gateway, listener); len(secretNames) > 0 {
 				served := narrower(hostname, values.StringAt(listener, "hostname"))
 				endpoints = append(endpoints, endpoint{gateway, served, secretNames})
@@ -95,16 +95,16 @@ func (in Input) listenerEndpoints(route *unstructured.Unstructured) (endpoints [
 	return endpoints, failedReads
 }
 
-// chooseListener returns the HTTPS listener that serves a hostname of a route, or nil. As in the Gateway API, the
-// listener with the most specific hostname wins.
-func chooseListener(gateway *unstructured.Unstructured, parent parentRef, hostname string) map[string]any {
+// chooseListener returns the listener that serves a hostname of a route with a protocol, or nil. As in the Gateway
+// API, the listener with the most specific hostname wins.
+func chooseListener(gateway *unstructured.Unstructured, parent parentRef, protocol, hostname string) map[string]any {
 	var chosen map[string]any
 	for _, listener := range values.MapsAt(gateway.Object, "spec", "listeners") {
 		isNamed := parent.sectionName == "" || parent.sectionName == listener["name"]
 		hasPort := parent.port == 0 || parent.port == listener["port"]
 		pattern := values.StringAt(listener, "hostname")
 		overlaps := covers(pattern, hostname) || covers(hostname, pattern)
-		if listener["protocol"] != "HTTPS" || !isNamed || !hasPort || !overlaps {
+		if listener["protocol"] != protocol || !isNamed || !hasPort || !overlaps {
 			continue
 		}
 

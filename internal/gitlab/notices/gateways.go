@@ -25,8 +25,8 @@ func (in Input) getGateway(parent parentRef) (*unstructured.Unstructured, error)
 	return in.Get(object.Ref{GVK: kind, Namespace: parent.namespace, Name: parent.name})
 }
 
-// checkGateway reports a parent of a route that is gone, or that no controller looks after. The route's own status
-// does not tell, because a controller leaves it as it is when it stops serving the route.
+// checkGateway reports a parent of a route that is gone, that no controller looks after, or that its controller
+// rejects. The route's own status does not tell, because a controller leaves it as it is when it stops serving it.
 // A deleted GatewayClass is not reported, because Istio can serve a Gateway without one.
 func (in Input) checkGateway(route *unstructured.Unstructured, parent parentRef) []notice {
 	if !in.isOwnGateway(parent) {
@@ -49,8 +49,10 @@ func (in Input) checkGateway(route *unstructured.Unstructured, parent parentRef)
 		return notAttached(name+" does not exist", "create that Gateway, or correct its name in the spec or the values")
 	case err != nil:
 		return afterFailedRead(err)
-	case isObserved(gateway) || in.hasNewSpec(gateway, v2alpha1.ReasonRouteNotAttached):
+	case in.hasNewSpec(gateway, v2alpha1.ReasonRouteNotAttached):
 		return nil
+	case isObserved(gateway):
+		return in.checkGatewayStatus(route, parent, gateway)
 	}
 
 	return notAttached("no controller has reported on the current spec of "+name,

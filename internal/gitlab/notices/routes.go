@@ -6,22 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	networkingv1 "k8s.io/api/networking/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
-	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const (
-	// annotationIngressClass selects a controller that needs no IngressClass, such as that of GKE.
-	annotationIngressClass = "kubernetes.io/ingress.class"
-	// reasonNoEndpoints is Envoy Gateway's reason for a backend whose pods are not running, which Ready reports.
-	reasonNoEndpoints = "EndpointsNotFound"
-)
+// reasonNoEndpoints is Envoy Gateway's reason for a backend whose pods are not running, which Ready reports.
+const reasonNoEndpoints = "EndpointsNotFound"
 
 func externalRoutesHint(routeNames []string) string {
 	return fmt.Sprintf("if this traffic is unused or served in another way, add %s to the annotation %s",
@@ -41,32 +34,6 @@ func (in Input) checkRoute(obj *unstructured.Unstructured) []notice {
 		return in.checkParents(obj)
 	}
 	return nil
-}
-
-// checkIngressClass reports an Ingress that names an IngressClass that does not exist. The address tells nothing:
-// Traefik may serve an Ingress without giving it one, and leaves it in place when it stops serving the Ingress.
-func (in Input) checkIngressClass(ingress *unstructured.Unstructured) []notice {
-	class := values.StringAt(ingress.Object, "spec", "ingressClassName")
-	if class == "" || ingress.GetAnnotations()[annotationIngressClass] != "" {
-		return nil
-	}
-
-	_, err := in.Get(object.Ref{GVK: networkingv1.SchemeGroupVersion.WithKind("IngressClass"), Name: class})
-	if err == nil {
-		return nil
-	}
-	if !apierrors.IsNotFound(err) {
-		return afterFailedRead(err)
-	}
-
-	return []notice{{
-		reason: v2alpha1.ReasonIngressClassMissing,
-		problem: in.describeObject("Ingress", ingress.GetName()) + " names " +
-			in.describeObject("IngressClass", class) + ", which does not exist",
-		remedy: "set global.ingress.class to a class that exists, or install that ingress controller; " +
-			"if it runs already, creating the IngressClass for it ends this warning",
-		routeName: gitlabchart.RouteNameOf(ingress),
-	}}
 }
 
 func (in Input) checkLoadBalancer(service *unstructured.Unstructured) []notice {
@@ -159,13 +126,9 @@ func (in Input) checkRejections(route *unstructured.Unstructured, refs []parentR
 
 // findRejection describes the condition with which a parent rejects the current generation of a route, or returns "".
 func findRejection(route *unstructured.Unstructured, parent map[string]any) string {
-	for _, c := range values.MapsAt(parent, "conditions") {
-		generation, hasGeneration := c["observedGeneration"].(int64)
-		isOutdated := hasGeneration && generation < route.GetGeneration()
-		decidesServing := c["type"] == "Accepted" || c["type"] == "ResolvedRefs"
-		isRejection := c["status"] == "False" && c["reason"] != reasonNoEndpoints
-		if decidesServing && isRejection && !isOutdated {
-			return fmt.Sprintf("%s False with the reason %s", c["type"], values.StringAt(c, "reason"))
+	for _, found := range rejectionsIn(route, parent) {
+		if found.reason != reasonNoEndpoints {
+			return found.String()
 		}
 	}
 	return ""

@@ -15,7 +15,9 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
+  {{- if ne (toString .Values.global.ingress.class) "none" }}
   ingressClassName: {{ .Values.global.ingress.class | default (printf "%s-nginx" .Release.Name) }}
+  {{- end }}
   tls:
     - secretName: {{ include "gitlab.ingress.certificate" (dict "root" . "name" "gitlab") }}
       hosts:

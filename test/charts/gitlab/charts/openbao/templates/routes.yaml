@@ -13,7 +13,9 @@ metadata:
     cert-manager.io/issuer: {{ .Release.Name }}-issuer
   {{- end }}
 spec:
+  {{- if ne (toString .Values.global.ingress.class) "none" }}
   ingressClassName: {{ .Values.global.ingress.class | default (printf "%s-nginx" .Release.Name) }}
+  {{- end }}
   tls:
     - hosts: [{{ quote $host }}]
       secretName: {{ .Values.ingress.tls.secretName | default (printf "%s-openbao-tls" .Release.Name) }}

@@ -12,7 +12,9 @@ metadata:
     cert-manager.io/issuer: {{ .Release.Name }}-issuer
   {{- end }}
 spec:
+  {{- if ne (toString .Values.global.ingress.class) "none" }}
   ingressClassName: {{ .Values.global.ingress.class | default (printf "%s-nginx" .Release.Name) }}
+  {{- end }}
   tls:
     - secretName: {{ include "gitlab.ingress.certificate" (dict "root" . "name" "registry") }}
       hosts: [{{ $host }}]
