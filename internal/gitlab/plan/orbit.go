@@ -9,6 +9,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
@@ -71,7 +72,10 @@ func (r orbitResource) CheckDependencies(in Inputs) DependencyCheck {
 	}
 	name, siphon := r.Spec.SiphonRef.Name, in.Dependencies.Siphon.Object
 	wait := func(reason outcome.Reason, text string) DependencyCheck {
-		return DependencyCheck{Field: fieldSiphonRef, Outcome: outcome.Wait{Reason: reason, Message: text, After: dependencyInterval}}
+		return DependencyCheck{
+			Field:   fieldSiphonRef,
+			Outcome: outcome.Wait{Reason: reason, Message: text, After: dependencyInterval},
+		}
 	}
 	switch {
 	case siphon == nil:
@@ -84,7 +88,10 @@ func (r orbitResource) CheckDependencies(in Inputs) DependencyCheck {
 	}
 	switch {
 	case !available(siphon.Status.ReleaseStatus):
-		return wait(v2alpha1.ReasonSiphonNotReady, fmt.Sprintf("Siphon %s is not available yet%s", name, readyMessage(siphon.Status.ReleaseStatus)))
+		return wait(
+			v2alpha1.ReasonSiphonNotReady,
+			fmt.Sprintf("Siphon %s is not available yet%s", name, readyMessage(siphon.Status.ReleaseStatus)),
+		)
 	case siphon.Status.StreamName == "":
 		return wait(v2alpha1.ReasonSiphonStreamPending, fmt.Sprintf("Siphon %s does not report its stream yet", name))
 	}
@@ -131,7 +138,12 @@ func (r orbitResource) fit(siphon *v2alpha1.Siphon) DependencyCheck {
 	case siphon.Spec.GitLabRef.Name != r.Spec.GitLabRef.Name:
 		mismatch := fmt.Sprintf("Siphon %s belongs to GitLabCore %s and this Orbit to GitLabCore %s",
 			siphon.Name, siphon.Spec.GitLabRef.Name, r.Spec.GitLabRef.Name)
-		return refuseDependency(fieldSiphonRef, v2alpha1.ReasonGitLabMismatch, mismatch, "name a Siphon of the same instance")
+		return refuseDependency(
+			fieldSiphonRef,
+			v2alpha1.ReasonGitLabMismatch,
+			mismatch,
+			"name a Siphon of the same instance",
+		)
 	case siphon.Spec.Queue.Auth != nil:
 		return refuseDependency(fieldSiphonRef, v2alpha1.ReasonSiphonUsesCredentials,
 			"Siphon "+siphon.Name+" sets spec.queue.auth, and Orbit cannot log in to NATS",
@@ -145,8 +157,36 @@ func (r orbitResource) dependencyWarnings(in Inputs) []finding.Fault {
 		missingWarnings(in.Dependencies.GitLabCore.Presence, fieldGitLabRef, "GitLabCore "+r.Spec.GitLabRef.Name),
 		missingWarnings(in.Dependencies.Siphon.Presence, fieldSiphonRef, "Siphon "+r.Spec.SiphonRef.Name),
 		mismatchWarnings(r.age(in)), mismatchWarnings(r.fit(in.Dependencies.Siphon.Object)),
-		r.plainDatalakeFaults(in),
+		r.plainDatalakeFaults(in), r.missingEndpointWarnings(in),
 	)
+}
+
+// missingEndpointWarnings warns if GitLab names an Orbit that serves no TLS. Such an Orbit reports no endpoint, so
+// GitLab runs without it while both resources are Ready.
+func (r orbitResource) missingEndpointWarnings(in Inputs) []finding.Fault {
+	core := in.Dependencies.GitLabCore.Object
+	if core == nil || core.Spec.OrbitRef == nil || core.Spec.OrbitRef.Name != r.Name {
+		return nil
+	}
+
+	layers, err := r.layers(in)
+	if err != nil {
+		return nil // Composing the values reports this error.
+	}
+	if endpoint, _ := derive.Endpoint(r.Orbit, values.Merge(layers...)); endpoint != "" {
+		return nil
+	}
+
+	message := fmt.Sprintf("without TLS, GitLabCore %s loses this Orbit: its spec.orbitRef needs a tls:// endpoint",
+		core.Name)
+	remedy := "set spec.tls.secretName, and leave the chart value tls.enabled unset"
+	if r.Spec.TLS == nil {
+		remedy = "set spec.tls.secretName; if TLS ends in front of Orbit, remove spec.orbitRef from the GitLabCore, " +
+			"and set its chart value global.appConfig.orbit"
+	}
+	return []finding.Fault{
+		chartcheck.Fault(finding.Warning, finding.NeighbourUnfit, "spec.tls", message).Advise(remedy),
+	}
 }
 
 func (orbitResource) missing() string                 { return "the resources in spec.gitlabRef and spec.siphonRef" }
@@ -213,7 +253,14 @@ func (r orbitResource) placeholders(in Inputs) []placeholder {
 		out = append(out, placeholder{field: "spec.gitlabRef", marks: []string{placeholderURL}})
 	}
 	if siphon := in.Dependencies.Siphon.Object; siphon == nil || siphon.Status.StreamName == "" {
-		out = append(out, placeholder{field: "spec.siphonRef", marks: []string{placeholderStream, placeholderHost}, more: siphon == nil})
+		out = append(
+			out,
+			placeholder{
+				field: "spec.siphonRef",
+				marks: []string{placeholderStream, placeholderHost},
+				more:  siphon == nil,
+			},
+		)
 	}
 	return out
 }
@@ -228,7 +275,11 @@ func (r orbitResource) dependencies(ctx context.Context, facts Facts) (Dependenc
 }
 
 func (r orbitResource) facts(in Inputs) derive.OrbitFacts {
-	facts := derive.OrbitFacts{GitLabURL: placeholderURL, StreamName: placeholderStream, Siphon: in.Dependencies.Siphon.Object}
+	facts := derive.OrbitFacts{
+		GitLabURL:  placeholderURL,
+		StreamName: placeholderStream,
+		Siphon:     in.Dependencies.Siphon.Object,
+	}
 	if in.Dependencies.Instance.Known {
 		facts.GitLabURL = settings.New(in.Dependencies.Instance.Effective, nil).URL()
 	}
@@ -240,7 +291,11 @@ func (r orbitResource) facts(in Inputs) derive.OrbitFacts {
 	if in.Dependencies.Recorded != nil {
 		facts = recorded(in.Dependencies.Recorded.Orbit)
 	}
-	facts.PodMonitors, facts.PrometheusRules = in.Capabilities.monitoring("PodMonitor"), in.Capabilities.monitoring("PrometheusRule")
+	facts.PodMonitors, facts.PrometheusRules = in.Capabilities.monitoring(
+		"PodMonitor",
+	), in.Capabilities.monitoring(
+		"PrometheusRule",
+	)
 	return facts
 }
 
