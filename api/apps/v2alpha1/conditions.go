@@ -128,6 +128,10 @@ const (
 	// EventDriftCorrected (Normal) names the objects that were deleted or changed and the Operator put back, with the fields and
 	// who wrote them.
 	EventDriftCorrected = "DriftCorrected"
+	// EventApplied (Normal) names the generation and the chart of an applied change, and the workloads that it restarts.
+	EventApplied = "Applied"
+	// EventOutage (Warning) says that a release has stopped serving, and why.
+	EventOutage = "Outage"
 	// EventApplyFailed (Warning) names the objects that did not apply.
 	EventApplyFailed = "ApplyFailed"
 	// EventHookFailed (Warning) says which hook failed, and why.

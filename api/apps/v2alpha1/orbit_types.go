@@ -30,6 +30,7 @@ const (
 // +kubebuilder:printcolumn:name="READY",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="REASON",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="WARNING",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="ConfigWarning")].reason`
+// +kubebuilder:printcolumn:name="OUTAGE",type=string,JSONPath=`.status.interruption.outage`
 // +kubebuilder:validation:XValidation:rule="has(self.status) || self.metadata.name.size() <= 44 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",fieldPath=".metadata",message="must be at most 44 characters of lower-case letters, digits and dashes, start with a letter and end with a letter or a digit: the name of an indexer pool adds -orbit-indexer-sdlc to it and is cut at 63"
 type Orbit struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -33,6 +33,9 @@ type ReleaseStatus struct {
 	// Serving says that every workload that users need serves, also while a change is refused or rolls out.
 	// +optional
 	Serving bool `json:"serving,omitempty"`
+	// Interruption is set while a release that has served does not serve.
+	// +optional
+	Interruption *Interruption `json:"interruption,omitempty"`
 	// Version is the chart version that is applied.
 	// +optional
 	Version string `json:"version,omitempty"`
@@ -89,6 +92,16 @@ type ReleaseStatus struct {
 	// +listType=atomic
 	// +optional
 	CompletedJobs []CompletedJob `json:"completedJobs,omitempty"`
+}
+
+// Interruption is a time in which a release does not serve its users. It can be an ordinary restart.
+type Interruption struct {
+	// Since is when the operator first saw it. It is absent while a suspended release is scaled to zero.
+	// +optional
+	Since *metav1.Time `json:"since,omitempty"`
+	// Outage says what is down, and why. It is absent during an ordinary restart.
+	// +optional
+	Outage string `json:"outage,omitempty"`
 }
 
 // CompletedJob is a Job that has succeeded.

@@ -44,6 +44,9 @@ spec:
       name: WARNING
       priority: 1
       type: string
+    - jsonPath: .status.interruption.outage
+      name: OUTAGE
+      type: string
     name: v2alpha1
     schema:
       openAPIV3Schema:
@@ -569,6 +572,20 @@ spec:
                 description: HooksVersion is the chart version whose pre-install hooks
                   completed. The reconciler reads it back.
                 type: string
+              interruption:
+                description: Interruption is set while a release that has served does
+                  not serve.
+                properties:
+                  outage:
+                    description: Outage says what is down, and why. It is absent during
+                      an ordinary restart.
+                    type: string
+                  since:
+                    description: Since is when the operator first saw it. It is absent
+                      while a suspended release is scaled to zero.
+                    format: date-time
+                    type: string
+                type: object
               lastAttemptedVersion:
                 description: |-
                   LastAttemptedVersion is the chart version that was begun to be applied last, whether or not all of it arrived. Its

@@ -28,10 +28,11 @@ func (r Report) Where(matches func(Row) bool) Report {
 }
 
 // Down reports whether a user-facing workload, such as the registry, is known to be unavailable.
-func (r Report) Down() bool {
-	return slices.ContainsFunc(r, func(row Row) bool {
-		return row.isUserFacing() && row.Down
-	})
+func (r Report) Down() bool { return len(r.DownWorkloads()) > 0 }
+
+// DownWorkloads returns the rows of the user-facing workloads that are known to be unavailable.
+func (r Report) DownWorkloads() Report {
+	return r.Where(func(row Row) bool { return row.isUserFacing() && row.Down })
 }
 
 // Serves reports whether the release is known to be available to its users.

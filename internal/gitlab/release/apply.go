@@ -164,6 +164,7 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 
 	drifted := e.Memory.Drifted(inst.UID(), applied.Digest, applied.Changes)
 	e.logChanges(ctx, inst, req.Target.Version(), applied.Changes, drifted)
+	e.Memory.collectChange(inst, req, applied.Changes, drifted)
 
 	return result, applied
 }

@@ -40,6 +40,8 @@ type Memory struct {
 	// sources has the resource versions of what each resource took its version and values from at its last pass.
 	sources map[types.UID]map[sourceRef]string
 	notices memo.Latest[types.UID, noticeState]
+	// unreported has the change of each resource that is being applied, and has had no event yet.
+	unreported memo.Latest[types.UID, *unreportedChange]
 }
 
 // remembered is the last full pass of one resource.
@@ -114,9 +116,19 @@ func (m *Memory) Remember(owner types.UID, a Applied) []object.Ref {
 	before := m.owners[owner]
 	same := before != nil && before.digest == a.Digest
 	next := &remembered{
-		digest: a.Digest, at: a.At, settled: !a.Outcome.Stops() && !a.More, prints: map[object.Ref]string{}, workloads: Workloads(a.Changes), excluded: excluded(a.Changes),
-		repairs: map[object.Ref][]time.Time{}, contested: map[object.Ref]time.Time{}, claims: prunableClaims(a.Changes), pendingPrune: a.PendingPrune,
-		scalable: scalableOf(a.Changes), existed: existedAfter(before, a), mounts: a.mounts,
+		digest:       a.Digest,
+		at:           a.At,
+		settled:      !a.Outcome.Stops() && !a.More,
+		prints:       map[object.Ref]string{},
+		workloads:    Workloads(a.Changes),
+		excluded:     excluded(a.Changes),
+		repairs:      map[object.Ref][]time.Time{},
+		contested:    map[object.Ref]time.Time{},
+		claims:       prunableClaims(a.Changes),
+		pendingPrune: a.PendingPrune,
+		scalable:     scalableOf(a.Changes),
+		existed:      existedAfter(before, a),
+		mounts:       a.mounts,
 	}
 	if before != nil {
 		next.rolledOut = maps.Clone(before.rolledOut)
@@ -235,6 +247,7 @@ func (m *Memory) Forget(owner types.UID) {
 	delete(m.sources, owner)
 	delete(m.jobNames, owner)
 	m.notices.Delete(owner)
+	m.unreported.Delete(owner)
 }
 
 // ForceFullPass makes the next pass of a resource a full one. What was applied is still known for ours.

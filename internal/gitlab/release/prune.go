@@ -29,6 +29,8 @@ type PruneRequest struct {
 type pruneResult struct {
 	// ran is false if the reconcile did not prune.
 	ran bool
+	// deletedObjects is true if the prune deleted any object.
+	deletedObjects bool
 	// kinds lists the kinds of objects that the release may still own.
 	kinds []string
 	// undeleted holds messages about the objects that remain. The Ready condition reports them.
@@ -51,6 +53,8 @@ func (e *Engine) prune(ctx context.Context, inst Instance, req PruneRequest, wan
 	result := pruneResult{ran: true, kinds: sortedUnion(wantedKinds, pruned.Remaining)}
 	if postponedMessage != "" {
 		result.undeleted = []string{postponedMessage}
+	} else {
+		result.deletedObjects = len(pruned.Changes.Of(apply.Deleted)) > 0
 	}
 
 	for _, change := range pruned.Changes.Failed() {

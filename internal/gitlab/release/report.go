@@ -30,6 +30,9 @@ func (e *Engine) WriteStatus(
 	finalOutcome := withoutSecrets(evidence.Result.Outcome, evidence.Secrets())
 	base := evidence.Result.Checkpoint.Base(inst)
 	retryAfter := inst.refusalRetryDelay(finalOutcome)
+	if mayBecomeOutage(updated.GetReleaseStatus()) {
+		retryAfter = reconciler.Interval // No watch reports that the grace period has ended.
+	}
 
 	report := reconciler.Report
 	if evidence.Result.Checkpoint.unwritten || evidence.Provisional {
@@ -90,6 +93,8 @@ func (e *Engine) sendEvents(inst Instance, updated plan.Object, evidence Evidenc
 		e.Events.Eventf(updated, nil, corev1.EventTypeNormal, v2alpha1.EventObjectsSkipped, "Reconcile", "%s", message)
 	}
 
+	e.sendAppliedEvent(inst, updated, evidence.Result.Applied)
+	e.sendOutageEvent(inst, updated)
 	e.sendRestartEvent(inst, updated)
 
 	reconciler.WarnOnce(e.Events, updated, inst.OldStatus.Conditions, status.Conditions,

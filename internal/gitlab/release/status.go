@@ -62,6 +62,7 @@ func Status(inst Instance, evidence Evidence, report Report) v2alpha1.ReleaseSta
 
 	status.Phase = choosePhase(status, evidence, readyOutcome, availability(inst, evidence, report))
 	status.Serving = status.Version != "" && evidence.rollout().isServing()
+	status.Interruption = trackInterruption(inst, evidence)
 
 	return status
 }

@@ -1,6 +1,8 @@
 package diff
 
 import (
+	"reflect"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -41,6 +43,20 @@ func RollsOut(workload *unstructured.Unstructured) bool {
 	isScaledToZero := hasReplicas && replicas <= 0
 
 	return !isPaused && !updatesOnDelete && !isScaledToZero
+}
+
+// StartsRollout reports whether a write makes a workload replace its pods: it gets another pod template, or is resumed.
+// Both states must come from the API server, so that they have its defaults.
+func StartsRollout(before, after *unstructured.Unstructured) bool {
+	if !RollsOut(after) {
+		return false
+	}
+
+	wasPaused := values.At(before.Object, "spec", "paused") == true
+	oldTemplate := values.At(before.Object, "spec", "template")
+	newTemplate := values.At(after.Object, "spec", "template")
+
+	return wasPaused || !reflect.DeepEqual(oldTemplate, newTemplate)
 }
 
 func supportsRollout(workload *unstructured.Unstructured) bool {

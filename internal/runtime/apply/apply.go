@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/boundary"
 )
@@ -35,7 +36,14 @@ func (e *Engine) Apply(ctx context.Context, owner Owner, objects []*unstructured
 	for _, u := range objects {
 		ref := object.RefOf(u)
 		if ownerErr != nil {
-			changes = append(changes, Change{Ref: ref, Action: Failed, Err: &Error{Ref: ref, Class: Refused, Text: ownerErr.Error(), Err: ownerErr}})
+			changes = append(
+				changes,
+				Change{
+					Ref:    ref,
+					Action: Failed,
+					Err:    &Error{Ref: ref, Class: Refused, Text: ownerErr.Error(), Err: ownerErr},
+				},
+			)
 			continue
 		}
 		if err != nil && !opts.autoscalersUnknown && hasReplicas(u) {
@@ -50,7 +58,13 @@ func (e *Engine) Apply(ctx context.Context, owner Owner, objects []*unstructured
 }
 
 // applyOne decides whether and where an object goes, and sends it.
-func (e *Engine) applyOne(ctx context.Context, owner Owner, u *unstructured.Unstructured, opts Options, scopes *scopes) Change {
+func (e *Engine) applyOne(
+	ctx context.Context,
+	owner Owner,
+	u *unstructured.Unstructured,
+	opts Options,
+	scopes *scopes,
+) Change {
 	ref := object.RefOf(u)
 	if why, never := object.NeverApplied(u); never {
 		return Change{Ref: ref, Action: Skipped, Reason: why}
@@ -59,7 +73,10 @@ func (e *Engine) applyOne(ctx context.Context, owner Owner, u *unstructured.Unst
 		return failed(ref, "applied", err)
 	}
 	if ref.Name == "" {
-		text := fmt.Sprintf("a %s has no metadata.name; generated names cannot be applied twice. Give it a name in the chart.", ref.GVK.Kind)
+		text := fmt.Sprintf(
+			"a %s has no metadata.name; generated names cannot be applied twice. Give it a name in the chart.",
+			ref.GVK.Kind,
+		)
 		return Change{Ref: ref, Action: Failed, Err: &Error{Ref: ref, Class: Refused, Text: text}}
 	}
 	namespaced, err := scopes.namespaced(ref.GVK)
@@ -112,7 +129,13 @@ func (e *Engine) send(ctx context.Context, owner Owner, desired request) Change 
 				if desired.mayBeOverwritten(live) {
 					other.Hint = hintOverwritten(owner, desired.Unstructured)
 				}
-				return Change{Ref: ref, Action: Foreign, Reason: other.Error(), Err: other, Transient: other.Hint == hintForeignEarlier}
+				return Change{
+					Ref:       ref,
+					Action:    Foreign,
+					Reason:    other.Error(),
+					Err:       other,
+					Transient: other.Hint == hintForeignEarlier,
+				}
 			}
 		}
 		var stored *unstructured.Unstructured
@@ -162,7 +185,11 @@ func (e *Engine) live(ctx context.Context, ref object.Ref) (*unstructured.Unstru
 // write sends the object and returns it as stored. What was found there is named by its UID, so an object that was
 // deleted and made by somebody else in between is read again rather than taken over. A guarded Secret that was not
 // there is created rather than applied, so that one made in between is not overwritten.
-func (e *Engine) write(ctx context.Context, desired request, live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+func (e *Engine) write(
+	ctx context.Context,
+	desired request,
+	live *unstructured.Unstructured,
+) (*unstructured.Unstructured, error) {
 	sent := desired.DeepCopy()
 	if desired.adjustJob != nil && IsJob(object.RefOf(sent)) {
 		desired.adjustJob(sent, live)
@@ -187,7 +214,12 @@ func (e *Engine) write(ctx context.Context, desired request, live *unstructured.
 			}
 		}
 	}
-	err := e.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(sent), client.FieldOwner(e.Manager), client.ForceOwnership)
+	err := e.Client.Apply(
+		ctx,
+		client.ApplyConfigurationFromUnstructured(sent),
+		client.FieldOwner(e.Manager),
+		client.ForceOwnership,
+	)
 	if err != nil {
 		return nil, fmt.Errorf("apply it: %w", err)
 	}
@@ -205,6 +237,7 @@ func outcomeOf(ref object.Ref, live, stored *unstructured.Unstructured, manager 
 	default:
 		change.Action, change.Edits = Configured, edits(live, stored, manager)
 		change.Before = object.Fingerprint(live)
+		change.ReplacesPods = diff.StartsRollout(live, stored)
 	}
 	if stored.GetDeletionTimestamp() != nil {
 		change.Reason = "it is being deleted; it is recreated afterwards"

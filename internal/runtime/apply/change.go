@@ -47,6 +47,8 @@ type Change struct {
 	Edits []Edit
 	// Before is the object.Fingerprint of the object before it was Configured.
 	Before string
+	// ReplacesPods says, after Configured, that the object is a workload that now rolls out another pod template.
+	ReplacesPods bool
 	// Absent says that the API server refused to create it.
 	Absent bool
 	// Scalable says that the object is a workload whose replicas are left to others.

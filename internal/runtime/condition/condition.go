@@ -100,7 +100,10 @@ func merge(prior []metav1.Condition, pass Pass, set ...metav1.Condition) []metav
 
 // Without returns the list less the conditions of the given types.
 func Without(list []metav1.Condition, types ...string) []metav1.Condition {
-	return slices.DeleteFunc(slices.Clone(list), func(c metav1.Condition) bool { return slices.Contains(types, c.Type) })
+	return slices.DeleteFunc(
+		slices.Clone(list),
+		func(c metav1.Condition) bool { return slices.Contains(types, c.Type) },
+	)
 }
 
 // Summary is the end of a pass.
@@ -123,7 +126,13 @@ func Summarise(list []metav1.Condition, pass Pass, s Summary) []metav1.Condition
 		return slices.Contains(s.Of, c.Type) && c.Message == Truncate(ready.Message)
 	})
 	if full >= 0 {
-		if short := headline(ready.Message) + " (see condition " + list[full].Type + ")"; len(short) < len(ready.Message) {
+		if short := Headline(
+			ready.Message,
+		) + " (see condition " + list[full].Type + ")"; len(
+			short,
+		) < len(
+			ready.Message,
+		) {
 			ready.Message = short
 		}
 	}

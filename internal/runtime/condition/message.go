@@ -25,8 +25,8 @@ func Truncate(text string) string {
 // maxHeadline is how long a message is that another condition has in full.
 const maxHeadline = 200
 
-// headline returns the beginning of a text, as many whole findings as fit.
-func headline(text string) string {
+// Headline returns the beginning of a text, as many whole findings as fit.
+func Headline(text string) string {
 	runes := []rune(text)
 	if len(runes) <= maxHeadline {
 		return text
