@@ -13,15 +13,16 @@ import (
 
 func (c *command) diffCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "diff --base REV|DIR [flags] [PATH...]",
+		Use:   "diff --base REV|PATH [flags] [PATH...]",
 		Short: "Show what a change does to the rendered objects, and which lines cause it",
 		Example: "  portcullis diff --base origin/main\n" +
 			"  portcullis diff --base origin/main -o html > diff.html\n" +
-			"  portcullis diff --base old new",
+			"  portcullis diff --base old new\n" +
+			"  kubectl get -f gitlab.yaml -o yaml | portcullis diff --base - gitlab.yaml",
 	}
 
-	c.addBaseFlag(cmd, "show the changes since a Git revision (its merge base), or against a directory; "+
-		"`REV|DIR` is usually origin/main")
+	c.addBaseFlag(cmd, "show the changes since a Git revision (its merge base), or against a directory, "+
+		"a file or - for standard input; `REV|PATH` is usually origin/main")
 	_ = cmd.MarkFlagRequired("base") // Marking fails only for an undefined flag.
 	c.addOutputFlag(cmd, diffreport.Formats()...)
 	failOnDifference := cmd.Flags().Bool("exit-code", false, "exit with 1 if there are differences")

@@ -124,7 +124,7 @@ func isVersion(text string) bool {
 func (o *options) addBaseFlag(cmd *cobra.Command, usage string) {
 	cmd.Flags().Func("base", usage, func(base string) error {
 		if o.Base = base; base == "" { // An unset variable must not turn the comparison off.
-			return errors.New("name a revision or a directory")
+			return errors.New("name a revision, a directory or a file")
 		}
 		return nil
 	})

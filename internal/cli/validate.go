@@ -28,8 +28,8 @@ func (c *command) validateCommand() *cobra.Command {
 		RunE: c.run(c.validate),
 	}
 	c.addPaths(cmd)
-	c.addBaseFlag(cmd, "report only what your change breaks, compared with a Git revision (its merge base) or a "+
-		"directory; `REV|DIR` is usually origin/main")
+	c.addBaseFlag(cmd, "report only what your change breaks, compared with a Git revision (its merge base), a "+
+		"directory, a file or - for standard input; `REV|PATH` is usually origin/main")
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	c.addNamespaceFlag(cmd)

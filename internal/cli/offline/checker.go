@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -78,6 +79,11 @@ func (*Checker) Kinds() []schema.GroupVersionKind {
 
 // Namespaced returns true, because all GitLab kinds are namespaced.
 func (*Checker) Namespaced(string) bool { return true }
+
+// WithDefaults returns a copy of a resource with the defaults that the webhook stores.
+func (*Checker) WithDefaults(resource *unstructured.Unstructured) *unstructured.Unstructured {
+	return derive.WithDefaults(resource)
+}
 
 // Check reviews a resource as the webhook does. It returns one outcome, with the findings and the resource's release.
 func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, error) {

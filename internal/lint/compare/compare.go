@@ -27,6 +27,8 @@ type Revision struct {
 	Checkout func() remote.Checkout
 	// Unchanged reports whether a regular file of this base is the same in the head. If it is nil, both files are read.
 	Unchanged func(name string) bool
+	// OnlyDiffersIn, if set, is the only file in which this base can differ from the head. No folder is searched then.
+	OnlyDiffersIn string
 	// CountsAsExisting reports whether a finding may be hidden because this base has it too. If it is nil, all may be.
 	CountsAsExisting func(lint.Finding) bool
 

@@ -27,7 +27,7 @@ func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 
 	c.probeVisibleUpgrades(ctx)
 
-	var builder diffBuilder
+	builder := diffBuilder{renamedJobs: c.findRenamedJobs()}
 	c.forEachDescribedChange(func(source *Comparison, change *Change) {
 		report.Folded += source.describeChange(ctx, change, &builder)
 	})
@@ -106,6 +106,13 @@ func (c *Comparison) describeChange(ctx context.Context, change *Change, builder
 	if change.isAddedOrRemoved() {
 		changeType, field := c.describeWholeObject(ctx, change)
 		subject.Change = changeType
+		switch partner := builder.renamedJobs[n]; {
+		case partner == nil:
+		case changeType == diff.Added:
+			subject.RenamedFrom = partner.ID.Name
+		default:
+			subject.RenamedTo = partner.ID.Name
+		}
 		builder.addField(section, subject, field)
 
 		return 0

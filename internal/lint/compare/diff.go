@@ -86,6 +86,10 @@ type Object struct {
 	Kind      string `json:"kind" mask:"-"`
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name"`
+	// RenamedFrom is the old name of an added hook or Job that only gets a new name.
+	RenamedFrom string `json:"-"`
+	// RenamedTo is the new name of such a hook or Job, on the removed object.
+	RenamedTo string `json:"-"`
 	// Fields are the changed fields. An added, removed or kept object has a single Field without a path.
 	Fields []Field `json:"fields"`
 }

@@ -12,6 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -26,6 +27,8 @@ type fileChanges struct {
 	head *repo.Snapshot
 	// isUnchanged is the optional shortcut Revision.Unchanged, which saves reading both files.
 	isUnchanged func(name string) bool
+	// onlyFile is the optional shortcut Revision.OnlyDiffersIn.
+	onlyFile string
 
 	// lockedEdits returns the changed files that git-crypt locks in either revision.
 	lockedEdits func() []string
@@ -48,7 +51,12 @@ type folderChange struct {
 }
 
 func newFileChanges(base, head Revision) *fileChanges {
-	changes := &fileChanges{base: base.Snapshot, head: head.Snapshot, isUnchanged: base.Unchanged}
+	changes := &fileChanges{
+		base:        base.Snapshot,
+		head:        head.Snapshot,
+		isUnchanged: base.Unchanged,
+		onlyFile:    base.OnlyDiffersIn,
+	}
 	changes.lockedEdits = sync.OnceValue(changes.findLockedEdits)
 
 	return changes
@@ -85,6 +93,13 @@ func (f *fileChanges) changesUnder(folder string) folderChange {
 }
 
 func (f *fileChanges) compareFolder(folder string) folderChange {
+	if f.onlyFile != "" {
+		if lint.IsAtOrBelow(f.onlyFile, folder) && f.isChanged(f.onlyFile) {
+			return folderChange{names: []string{f.onlyFile}}
+		}
+		return folderChange{}
+	}
+
 	oldTypes := listFileTypes(f.base.Files, folder)
 	newTypes := listFileTypes(f.head.Files, folder)
 

@@ -12,6 +12,8 @@ type diffBuilder struct {
 	// items are in the order in which they were first added.
 	items      []*diffItem
 	itemsByKey map[string]*diffItem
+	// renamedJobs is the result of findRenamedJobs.
+	renamedJobs map[*Node]*Node
 }
 
 // diffSection is the place of an object in the diff.
@@ -89,6 +91,7 @@ func (item *diffItem) key() string {
 	if item.object != nil {
 		field := item.object.Fields[0]
 		key += fmt.Sprintf("%s %q %q %q", item.object.Change, item.object, field.Path, field.Lines)
+		key += fmt.Sprintf(" %q %q", item.object.RenamedFrom, item.object.RenamedTo)
 	}
 
 	return key

@@ -48,10 +48,14 @@ func Formats() []string {
 
 // Write prints a diff in one of the Formats. Any other format name selects text.
 func Write(w io.Writer, format string, change *compare.Diff, options Options) error {
+	if format == "json" {
+		return report.WriteJSON(w, change)
+	}
+
+	change = withRenamesFolded(change)
+
 	var err error
 	switch format {
-	case "json":
-		return report.WriteJSON(w, change)
 	case "markdown":
 		maxBytes := cmp.Or(options.MaxBytes, DefaultMaxBytes)
 		_, err = io.WriteString(w, formatMarkdown(change, maxBytes))

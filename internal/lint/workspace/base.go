@@ -64,6 +64,9 @@ func (w *Workspace) Review(ctx context.Context, paths []string) (result *lint.Re
 	err = w.withComparison(ctx, paths, func(comparison *compare.Comparison) error {
 		result = comparison.Result
 		diff, err = comparison.Diff(ctx)
+		if w.baseIsExport {
+			forgetRemovedLines(diff)
+		}
 		return err
 	})
 	return result, diff, err
@@ -86,7 +89,7 @@ func (w *Workspace) withComparison(
 	use func(*compare.Comparison) error,
 ) (err error) {
 	if w.NoRender || slices.Contains(paths, "-") {
-		return errors.New("--base cannot be combined with --no-render or standard input")
+		return errors.New("--base cannot be combined with --no-render, or with standard input as a path")
 	}
 	defer w.cache.Save()
 	w.shareRoots()
@@ -196,28 +199,34 @@ func (w *Workspace) loadRevisions(
 	return base, head, nil
 }
 
-// openBase opens --base as a Git revision or as a directory. If "production" is both a branch and a folder of the
+// openBase opens --base as a Git revision, a directory or a file. If "production" is both a branch and a path of the
 // repository, the branch wins.
 func (w *Workspace) openBase(ctx context.Context, paths []string) (fs.FS, error) {
 	location := repo.Find(paths, w.WorkingDir, w.DirFS)
 	_, inRepository := location.Inside(w.Base)
 	isDirectory := w.isDir(w.Base)
+	isFile := w.isBaseFile()
+	exists := isDirectory || isFile
 
-	mayBeRevision := inRepository || !isDirectory
+	mayBeRevision := w.Base != "-" && (inRepository || !exists)
 	if mayBeRevision && w.MergeBase != nil && w.isGitCheckout(location.Root) {
 		revision, err := w.MergeBase(ctx, location.Root, w.Base, w.openRoot(location.Root))
 		if err == nil {
 			return revision, nil
 		}
-		if !isDirectory {
+		if !exists {
 			return nil, err
 		}
 	}
 
-	if !isDirectory {
-		return nil, fmt.Errorf("%q is not a directory, and %q is not in a Git repository", w.Base, paths[0])
+	switch {
+	case isFile:
+		return w.openBaseFile(paths)
+	case isDirectory:
+		return w.openBaseDirectory(location, paths)
+	default:
+		return nil, fmt.Errorf("%q is not a file or directory, and %q is not in a Git repository", w.Base, paths[0])
 	}
-	return w.openBaseDirectory(location, paths)
 }
 
 // openBaseDirectory handles "--base old new", in which each directory is the root of a repository.
@@ -268,7 +277,11 @@ func (w *Workspace) loadBase(
 	})
 
 	repoOptions := base.repoOptions(ctx, paths)
-	if _, isCommit := files.(Revision); !isCommit {
+	switch files.(type) {
+	case Revision: // A commit has no ignored files.
+	case *replacedFile:
+		repoOptions.Ignored = w.ignoredByGit(location)
+	default:
 		repoOptions.Ignored = w.ignoredByGit(repo.Location{Root: w.absolute(w.Base)})
 	}
 
@@ -288,6 +301,9 @@ func (w *Workspace) loadBase(
 	revision := compare.Revision{Snapshot: snapshot, Options: options, Assembler: assembler{}}
 	if commit, tracksChanges := files.(interface{ Unchanged(name string) bool }); tracksChanges {
 		revision.Unchanged = commit.Unchanged
+	}
+	if replaced, isFile := files.(*replacedFile); isFile {
+		revision.OnlyDiffersIn = replaced.name
 	}
 	return revision, nil
 }

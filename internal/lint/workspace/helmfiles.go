@@ -3,11 +3,9 @@ package workspace
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net/url"
 	"path"
-	"path/filepath"
 	"strings"
 	"testing/fstest"
 
@@ -81,18 +79,7 @@ func (r *HelmRun) readUncached(argument string) ([]byte, error) {
 		return r.Helm.File(argument)
 	}
 
-	source := r.workspace.Stdin
-	if argument != "-" {
-		full := r.workspace.absolute(argument)
-		file, err := r.workspace.DirFS(filepath.Dir(full)).Open(filepath.Base(full))
-		if err != nil {
-			return nil, err
-		}
-		defer func() { _ = file.Close() }()
-		source = file
-	}
-
-	return io.ReadAll(io.LimitReader(source, values.TextLimit+1))
+	return r.workspace.readArgument(argument, values.TextLimit+1)
 }
 
 // inMemory returns a file system that holds the files. If two have the same name, the later file wins.

@@ -80,8 +80,11 @@ func (p namedPaths) explainNothingChecked(result *lint.Result) string {
 		if slices.ContainsFunc(result.Entries, isChanged) {
 			return "" // A removed resource was compared, and has no entry.
 		}
+		if p.workspace.baseIsExport {
+			return "no release or resource differs from what runs"
+		}
 		return fmt.Sprintf("no release or resource differs from %s; if that is the current revision, "+
-			"name an earlier one, or leave out --base", p.workspace.Base)
+			"name an earlier one, or leave out --base", displayName(p.workspace.Base))
 	}
 
 	if file := p.findValuesFile(result); file != "" {

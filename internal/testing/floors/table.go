@@ -160,6 +160,7 @@ func table() []room {
 		{path: "internal/lint/argocdchecks", floor: 13, nature: pure},
 		{path: "internal/lint/admissionpolicy", floor: 13, nature: pure},
 		{path: "internal/lint/compare", floor: 13, nature: pure},
+		{path: "internal/lint/exported", floor: 13, nature: pure},
 		{path: "internal/lint/fleet", floor: 13, nature: pure},
 		{path: "internal/lint/fluxchecks", floor: 13, nature: pure},
 		{path: "internal/lint/report", floor: 13, nature: pure},

@@ -1,0 +1,178 @@
+// Package exported turns the output of "kubectl get -o yaml" back into the manifests that were applied, so that it can
+// be the base of a comparison. Whatever the cluster has added would otherwise look like a part of the edit.
+package exported
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/json"
+	"reflect"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Is reports whether an object was read from a cluster.
+func Is(obj *unstructured.Unstructured) bool {
+	return obj.GetUID() != "" || obj.GetResourceVersion() != ""
+}
+
+// FindManifest returns the index of the manifest that declares a live object, or -1. A manifest without a namespace
+// declares an object in any namespace.
+func FindManifest(live *unstructured.Unstructured, manifests []*unstructured.Unstructured) int {
+	return slices.IndexFunc(manifests, func(manifest *unstructured.Unstructured) bool {
+		isSameKind := manifest.GroupVersionKind().GroupKind() == live.GroupVersionKind().GroupKind()
+		isSameNamespace := manifest.GetNamespace() == "" || manifest.GetNamespace() == live.GetNamespace()
+		return isSameKind && isSameNamespace && manifest.GetName() == live.GetName()
+	})
+}
+
+// Edit is the new manifest of a live object. The zero value stands for an object that no manifest declares.
+type Edit struct {
+	// Manifest is the object as the user has written it.
+	Manifest map[string]any
+	// Defaulted is the manifest with the defaults that the cluster would store.
+	Defaulted map[string]any
+}
+
+// AsApplied returns a live object without the fields that an apply of the edit leaves alone: those of the API server
+// and of controllers, the defaults, and those that kubectl's record of the last apply does not have.
+func AsApplied(live *unstructured.Unstructured, edit Edit) *unstructured.Unstructured {
+	applied := live.DeepCopy()
+	restoreStringData(applied, edit.Manifest)
+
+	for _, path := range addedByCluster() {
+		if _, isWritten := values.Lookup(edit.Manifest, path); !isWritten {
+			unstructured.RemoveNestedField(applied.Object, path...)
+		}
+	}
+	if edit.Manifest != nil && values.StringAt(edit.Manifest, "metadata", "namespace") == "" {
+		applied.SetNamespace("")
+	}
+	if len(applied.GetLabels()) == 0 {
+		applied.SetLabels(nil)
+	}
+	if len(applied.GetAnnotations()) == 0 {
+		applied.SetAnnotations(nil)
+	}
+
+	removeDefaults(applied.Object, edit.Manifest, edit.Defaulted)
+
+	// Server-side apply and Flux leave no such record, so every other field then counts as the user's.
+	var lastApplied map[string]any
+	if json.Unmarshal([]byte(live.GetAnnotations()[corev1.LastAppliedConfigAnnotation]), &lastApplied) == nil {
+		removeUnmanaged(applied.Object, edit.Manifest, lastApplied)
+	}
+
+	setRunningVersion(applied, live, edit.Manifest)
+	return applied
+}
+
+// addedByCluster lists the fields that the API server, kubectl, Flux, Argo CD and Helm add to an object.
+func addedByCluster() []values.Path {
+	return []values.Path{
+		{"status"},
+		{"metadata", "creationTimestamp"},
+		{"metadata", "finalizers"},
+		{"metadata", "generation"},
+		{"metadata", "managedFields"},
+		{"metadata", "ownerReferences"},
+		{"metadata", "resourceVersion"},
+		{"metadata", "uid"},
+		{"metadata", "annotations", corev1.LastAppliedConfigAnnotation},
+		{"metadata", "annotations", "argocd.argoproj.io/tracking-id"},
+		{"metadata", "annotations", "deployment.kubernetes.io/revision"},
+		{"metadata", "annotations", "meta.helm.sh/release-name"},
+		{"metadata", "annotations", "meta.helm.sh/release-namespace"},
+		{"metadata", "annotations", "reconcile.fluxcd.io/requestedAt"},
+		{"metadata", "labels", corev1.LabelMetadataName},
+		{"metadata", "labels", "kustomize.toolkit.fluxcd.io/name"},
+		{"metadata", "labels", "kustomize.toolkit.fluxcd.io/namespace"},
+	}
+}
+
+// restoreStringData moves the keys of a Secret that its manifest has in stringData back there.
+func restoreStringData(secret *unstructured.Unstructured, manifest map[string]any) {
+	written, _ := manifest["stringData"].(map[string]any)
+	data, _ := secret.Object["data"].(map[string]any)
+	if secret.GetKind() != "Secret" || len(written) == 0 {
+		return
+	}
+
+	stringData := map[string]any{}
+	for key := range written {
+		encoded, isStored := data[key].(string)
+		if text, err := base64.StdEncoding.DecodeString(encoded); isStored && err == nil {
+			stringData[key] = string(text)
+			delete(data, key)
+		}
+	}
+
+	secret.Object["stringData"] = stringData
+	if len(data) == 0 {
+		delete(secret.Object, "data")
+	}
+}
+
+// removeDefaults deletes the fields of a live value that the manifest leaves out, and that have their default.
+func removeDefaults(live, written, defaulted any) {
+	switch live := live.(type) {
+	case map[string]any:
+		writtenFields, _ := written.(map[string]any)
+		defaultedFields, _ := defaulted.(map[string]any)
+		for key, value := range live {
+			_, isWritten := writtenFields[key]
+			if !isWritten && reflect.DeepEqual(value, defaultedFields[key]) {
+				delete(live, key)
+			} else {
+				removeDefaults(value, writtenFields[key], defaultedFields[key])
+			}
+		}
+
+	case []any:
+		writtenItems, _ := written.([]any)
+		defaultedItems, _ := defaulted.([]any)
+		for i := range min(len(live), len(writtenItems), len(defaultedItems)) {
+			removeDefaults(live[i], writtenItems[i], defaultedItems[i])
+		}
+	}
+}
+
+// removeUnmanaged deletes the fields that neither the manifest nor the last apply has. kubectl apply keeps them.
+// It does not look into a list, which an apply may replace as a whole, nor into a map that the apply removes.
+func removeUnmanaged(live, written, lastApplied map[string]any) {
+	for key, value := range live {
+		writtenValue, isWritten := written[key]
+		appliedValue, wasApplied := lastApplied[key]
+		if !isWritten && !wasApplied && written != nil {
+			delete(live, key)
+			continue
+		}
+
+		liveFields, _ := value.(map[string]any)
+		writtenFields, _ := writtenValue.(map[string]any)
+		appliedFields, _ := appliedValue.(map[string]any)
+		removeUnmanaged(liveFields, writtenFields, appliedFields)
+	}
+}
+
+// setRunningVersion makes an edit of spec.version start from the chart that a GitLab resource runs. Its live spec may
+// only name a range, or a version that still waits for its window.
+func setRunningVersion(applied, live *unstructured.Unstructured, manifest map[string]any) {
+	running := cmp.Or(
+		values.StringAt(live.Object, "status", "lastAttemptedVersion"),
+		values.StringAt(live.Object, "status", "version"),
+	)
+	spec, hasSpec := applied.Object["spec"].(map[string]any)
+	if live.GroupVersionKind().Group != repo.GroupApps || running == "" || !hasSpec {
+		return
+	}
+
+	if !reflect.DeepEqual(spec["version"], values.At(manifest, "spec", "version")) {
+		spec["version"] = map[string]any{"type": "Static", "version": running}
+	}
+}

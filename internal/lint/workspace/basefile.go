@@ -1,0 +1,214 @@
+package workspace
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"reflect"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/lint/exported"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// maxBaseFileSize is far more than a cluster returns for the resources of one file.
+const maxBaseFileSize = 64 << 20
+
+// isBaseFile reports whether --base names standard input or an existing file, which may be a pipe.
+func (w *Workspace) isBaseFile() bool {
+	full := w.absolute(w.Base)
+	info, err := fs.Stat(w.DirFS(filepath.Dir(full)), filepath.Base(full))
+	return w.Base == "-" || err == nil && !info.IsDir()
+}
+
+// openBaseFile handles "--base old.yaml new.yaml". The base is the work tree with the old content in place of the new.
+func (w *Workspace) openBaseFile(paths []string) (fs.FS, error) {
+	if len(paths) != 1 || w.isDir(paths[0]) {
+		return nil, fmt.Errorf(
+			"%s is compared with one file, so name exactly one: the edited file",
+			displayName(w.Base),
+		)
+	}
+
+	text, err := w.readBaseFile()
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", displayName(w.Base), err)
+	}
+	resources, err := parseBaseFile(text, displayName(w.Base))
+	if err != nil {
+		return nil, err
+	}
+
+	if slices.ContainsFunc(resources, exported.Is) {
+		w.baseIsExport = true
+		if text, err = w.asApplied(resources, paths[0]); err != nil {
+			return nil, err
+		}
+	}
+
+	// Outside of a repository and of the working directory, the root would be the file itself.
+	if edited := w.absolute(paths[0]); w.locate(paths).Root == edited {
+		w.rootDir = filepath.Dir(edited)
+	}
+
+	location := w.locate(paths)
+	name, _ := location.Inside(paths[0])
+	replacement := inMemory([]chart.File{{Name: name, Data: text}})
+	return &replacedFile{tree: w.openRoot(location.Root), name: name, replacement: replacement}, nil
+}
+
+//nolint:wrapcheck // The caller names the file.
+func (w *Workspace) readBaseFile() ([]byte, error) {
+	text, err := w.readArgument(w.Base, maxBaseFileSize+1)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(text) > maxBaseFileSize:
+		return nil, fmt.Errorf("it is larger than %d MiB", maxBaseFileSize>>20)
+	case len(bytes.TrimSpace(text)) == 0:
+		return nil, errors.New("it is empty; check that the command which writes it succeeds")
+	}
+	return text, nil
+}
+
+// readArgument reads up to limit bytes of a file of the command line, or of standard input for "-".
+//
+//nolint:wrapcheck // The callers name the file.
+func (w *Workspace) readArgument(argument string, limit int64) ([]byte, error) {
+	source := w.Stdin
+	if argument != "-" {
+		full := w.absolute(argument)
+		file, err := w.DirFS(filepath.Dir(full)).Open(filepath.Base(full))
+		if err != nil {
+			return nil, err
+		}
+		defer func() { _ = file.Close() }()
+		source = file
+	}
+
+	return io.ReadAll(io.LimitReader(source, limit))
+}
+
+// parseBaseFile returns the documents of a base. A base without any would make every resource look new.
+func parseBaseFile(text []byte, name string) ([]*unstructured.Unstructured, error) {
+	documents, err := repo.Read([]string{"-"}, repo.Options{Stdin: bytes.NewReader(text)})
+	if err != nil {
+		return nil, err
+	}
+
+	var resources []*unstructured.Unstructured
+	for _, document := range documents {
+		if problem := document.Problem; problem != nil {
+			return nil, fmt.Errorf("%s:%d: %s", name, problem.Position.Line, problem.Text())
+		}
+		if len(document.Object) > 0 {
+			resources = append(resources, &document.Unstructured)
+		}
+	}
+
+	if len(resources) == 0 {
+		return nil, fmt.Errorf("%s has no resource; pass the output of kubectl get with -o yaml", name)
+	}
+	return resources, nil
+}
+
+// asApplied returns the text that an edited file would have if it declared the objects that run.
+func (w *Workspace) asApplied(running []*unstructured.Unstructured, file string) ([]byte, error) {
+	documents, err := w.Read([]string{file})
+	if err != nil {
+		return nil, err
+	}
+
+	manifests := make([]*unstructured.Unstructured, len(documents))
+	for i, document := range documents {
+		manifests[i] = &document.Unstructured
+	}
+
+	// An object takes the place of its manifest. The objects that no manifest declares come last.
+	applied := make([]*unstructured.Unstructured, len(manifests))
+	for _, live := range running {
+		i := exported.FindManifest(live, manifests)
+		if i < 0 {
+			applied = append(applied, exported.AsApplied(live, exported.Edit{}))
+			continue
+		}
+		if applied[i] != nil {
+			return nil, fmt.Errorf("%s has %s %s more than once; export only one namespace",
+				displayName(w.Base), live.GetKind(), live.GetName())
+		}
+
+		edit := exported.Edit{Manifest: manifests[i].Object, Defaulted: w.withDefaults(manifests[i]).Object}
+		applied[i] = exported.AsApplied(live, edit)
+	}
+
+	if reflect.DeepEqual(applied, manifests) {
+		return w.readArgument(file, maxBaseFileSize) // Any other text would count as an edit of the file.
+	}
+	if i := slices.Index(applied, nil); i >= 0 && manifests[i].GetKind() != "" {
+		w.Logf("%s %s counts as new, because %s does not have it; to compare all resources, pass: %s",
+			manifests[i].GetKind(), manifests[i].GetName(), displayName(w.Base),
+			"kubectl get -f "+deploy.ShellQuote(file)+" -o yaml")
+	}
+	return marshalDocuments(applied)
+}
+
+// marshalDocuments returns the objects as one YAML file. It skips nil.
+func marshalDocuments(objects []*unstructured.Unstructured) ([]byte, error) {
+	var text bytes.Buffer
+	for _, obj := range objects {
+		if obj == nil {
+			continue
+		}
+
+		document, err := yaml.Marshal(obj.Object)
+		if err != nil {
+			return nil, fmt.Errorf("write %s %s as YAML: %w", obj.GetKind(), obj.GetName(), err)
+		}
+		text.WriteString("---\n")
+		text.Write(document)
+	}
+	return text.Bytes(), nil
+}
+
+// defaulter is a checker whose kinds get defaults when they are stored.
+type defaulter interface {
+	// WithDefaults returns a copy of a resource with those defaults. It adds none to a resource of another kind.
+	WithDefaults(resource *unstructured.Unstructured) *unstructured.Unstructured
+}
+
+// withDefaults returns a manifest with the defaults that Kubernetes or the operator's webhook would store.
+func (w *Workspace) withDefaults(manifest *unstructured.Unstructured) *unstructured.Unstructured {
+	defaulted, _ := apiserver.Default(manifest) // A custom resource comes back unchanged.
+	for _, checker := range w.operators(w) {
+		if kinds, hasDefaults := checker.(defaulter); hasDefaults {
+			defaulted = kinds.WithDefaults(defaulted)
+		}
+	}
+	return defaulted
+}
+
+// forgetRemovedLines points each removed line of a diff at the start of its file. The base of an export is a text that
+// the user has never seen.
+func forgetRemovedLines(diff *compare.Diff) {
+	for _, release := range diff.Releases {
+		for _, object := range release.Objects {
+			for _, field := range object.Fields {
+				for i, cause := range field.Causes {
+					if cause.Removed {
+						field.Causes[i].Line = 1
+					}
+				}
+			}
+		}
+	}
+}
