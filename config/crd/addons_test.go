@@ -12,8 +12,8 @@ func TestPeopleFindTheAddOnsByTheirShortNames(t *testing.T) {
 		Wide                       []string
 	}
 	want := map[string]names{
-		"Siphon": {Short: []string{"sph"}, Categories: []string{"gitlab"}, Columns: []string{"GITLAB", "STATUS", "VERSION", "SUSPENDED", "READY", "REASON"}, Wide: []string{"TABLES", "WARNING"}},
-		"Orbit":  {Short: []string{"orb"}, Categories: []string{"gitlab"}, Columns: []string{"GITLAB", "SIPHON", "STATUS", "VERSION", "SUSPENDED", "READY", "REASON"}, Wide: []string{"WARNING"}},
+		"Siphon": {Short: []string{"sph"}, Categories: []string{"gitlab"}, Columns: []string{"GITLAB", "STATUS", "VERSION", "SUSPENDED", "READY", "REASON", "OUTAGE"}, Wide: []string{"TABLES", "WARNING"}},
+		"Orbit":  {Short: []string{"orb"}, Categories: []string{"gitlab"}, Columns: []string{"GITLAB", "SIPHON", "STATUS", "VERSION", "SUSPENDED", "READY", "REASON", "OUTAGE"}, Wide: []string{"WARNING"}},
 	}
 	got := map[string]names{}
 	for _, d := range definitions(t) {

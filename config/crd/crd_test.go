@@ -120,7 +120,7 @@ func TestPeopleFindAGitLabCoreByItsShortNames(t *testing.T) {
 		for _, c := range d.Spec.Versions[0].AdditionalPrinterColumns {
 			columns = append(columns, c.Name)
 		}
-		if !slices.Equal(columns, []string{"STATUS", "VERSION", "TARGET", "STEP", "GITLAB", "SUSPENDED", "READY", "REASON", "WARNING"}) {
+		if !slices.Equal(columns, []string{"STATUS", "VERSION", "TARGET", "STEP", "GITLAB", "SUSPENDED", "READY", "REASON", "WARNING", "OUTAGE"}) {
 			t.Errorf("columns are %v", columns)
 		}
 		return

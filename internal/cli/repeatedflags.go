@@ -38,7 +38,7 @@ func recordPaths(cmd *cobra.Command) {
 func takesOnePath(flag *pflag.Flag) bool {
 	_, isList := flag.Value.(pflag.SliceValue)
 	placeholder, _ := pflag.UnquoteUsage(flag)
-	return !isList && slices.Contains([]string{"FILE", "DIR", "REV", "REV|DIR", "CHART"}, placeholder)
+	return !isList && slices.Contains([]string{"FILE", "DIR", "REV", "REV|PATH", "CHART"}, placeholder)
 }
 
 // noteOverriddenPaths names each file or folder that a later argument of the same flag has replaced.

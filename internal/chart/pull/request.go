@@ -109,7 +109,8 @@ func get(ctx context.Context, client *http.Client, from *url.URL, limit int64, h
 }
 
 func getOnce(ctx context.Context, client *http.Client, from *url.URL, limit int64, header http.Header) (answer, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, from.String(), http.NoBody)
+	// With http.NoBody in place of nil, Retrying would not repeat the request.
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, from.String(), nil)
 	if err != nil {
 		return answer{}, fmt.Errorf("request to %s: %w", from.Host, ErrAddress)
 	}

@@ -59,8 +59,11 @@ func (m *Memory) collectChange(inst Instance, req ApplyRequest, changes, drifted
 
 // sendAppliedEvent reports a change once the whole release is applied, unless no object has changed.
 func (e *Engine) sendAppliedEvent(inst Instance, updated plan.Object, applied ApplyResult) {
+	if applied.Version == "" {
+		return
+	}
 	unreported := e.Memory.unreported.Load(inst.UID())
-	if unreported == nil || applied.Version == "" {
+	if unreported == nil {
 		return
 	}
 
