@@ -58,7 +58,8 @@ func (m *Memory) collectChange(inst Instance, req ApplyRequest, changes, drifted
 }
 
 // sendAppliedEvent reports a change once the whole release is applied, unless no object has changed.
-func (e *Engine) sendAppliedEvent(inst Instance, updated plan.Object, applied ApplyResult) {
+func (e *Engine) sendAppliedEvent(inst Instance, updated plan.Object, evidence Evidence) {
+	applied := evidence.Result.Applied
 	if applied.Version == "" {
 		return
 	}
@@ -79,7 +80,7 @@ func (e *Engine) sendAppliedEvent(inst Instance, updated plan.Object, applied Ap
 
 	restarts := "no workload restarts"
 	if len(unreported.restarts) > 0 {
-		restarts = "restarts " + finding.List(unreported.restarts, maxNamedRestarts)
+		restarts = "restarts " + evidence.Secrets().Clean(finding.List(unreported.restarts, maxNamedRestarts))
 	}
 
 	message := fmt.Sprintf(

@@ -93,7 +93,7 @@ func (e *Engine) sendEvents(inst Instance, updated plan.Object, evidence Evidenc
 		e.Events.Eventf(updated, nil, corev1.EventTypeNormal, v2alpha1.EventObjectsSkipped, "Reconcile", "%s", message)
 	}
 
-	e.sendAppliedEvent(inst, updated, evidence.Result.Applied)
+	e.sendAppliedEvent(inst, updated, evidence)
 	e.sendOutageEvent(inst, updated)
 	e.sendRestartEvent(inst, updated)
 

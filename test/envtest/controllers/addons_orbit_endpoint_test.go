@@ -40,7 +40,7 @@ var _ = Describe("An Orbit that GitLab names in spec.orbitRef", func() {
 		core := &v2alpha1.GitLabCore{}
 		addOns.get(ctx, core, instanceName)
 		core.Spec.OrbitRef = nil
-		Expect(w.Live.Update(ctx, core)).To(Succeed())
+		Expect(releases.Live.Update(ctx, core)).To(Succeed())
 		Expect(configWarningOf(addOns.passOrbit(ctx))).NotTo(ContainSubstring(warning))
 	})
 })
