@@ -1,6 +1,7 @@
 package monitoring_test
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -26,13 +27,15 @@ func TestAnotherClusterSilencesNoAlert(t *testing.T) {
 	cases = regexp.MustCompile(`series: '\w+\{`).ReplaceAllString(cases, `${0}cluster="production", `)
 	cases = strings.ReplaceAll(cases, "exp_labels: {", "exp_labels: {cluster: production, ")
 
-	text := fmt.Sprintf("rule_files: [%q]\nevaluation_interval: 5m\ntests:", promtool.Rules())
+	var text bytes.Buffer
+	fmt.Fprintf(&text, "rule_files: [%q]\nevaluation_interval: 5m\ntests:", promtool.Rules())
 	for group := range strings.SplitSeq(cases, groupStart) {
-		text += groupStart + strings.Replace(group, "input_series:\n", "input_series:\n"+silencingSeries(group), 1)
+		text.WriteString(groupStart)
+		text.WriteString(strings.Replace(group, "input_series:\n", "input_series:\n"+silencingSeries(group), 1))
 	}
 
 	file := filepath.Join(t.TempDir(), "clusters_test.yaml")
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+	if err := os.WriteFile(file, text.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := promtool.Run(t.Context(), "test", "rules", file); err != nil {

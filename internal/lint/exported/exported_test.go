@@ -3,7 +3,9 @@ package exported_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"strconv"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -71,9 +73,7 @@ func TestAsAppliedReturnsTheLastAppliedManifest(t *testing.T) {
 		live := &unstructured.Unstructured{Object: runtime.DeepCopyJSON(applied)}
 		live.SetUID("u")
 		live.SetAnnotations(map[string]string{corev1.LastAppliedConfigAnnotation: string(record)})
-		for key, value := range randomFields(random, "foreign") {
-			live.Object["spec"].(map[string]any)[key] = value
-		}
+		maps.Copy(live.Object["spec"].(map[string]any), randomFields(random, "foreign"))
 
 		got := exported.AsApplied(live, exported.Edit{Manifest: edited})
 
@@ -94,9 +94,9 @@ func randomFields(random *rand.Rand, prefix string) map[string]any {
 		key := fmt.Sprint(prefix, random.IntN(3))
 		switch random.IntN(3) {
 		case 0:
-			fields[key] = fmt.Sprint(random.IntN(2))
+			fields[key] = strconv.Itoa(random.IntN(2))
 		case 1:
-			fields[key] = []any{fmt.Sprint(random.IntN(2))}
+			fields[key] = []any{strconv.Itoa(random.IntN(2))}
 		default:
 			fields[key] = randomFields(random, prefix)
 		}

@@ -67,7 +67,6 @@ func (w *Workspace) openBaseFile(paths []string) (fs.FS, error) {
 	return &replacedFile{tree: w.openRoot(location.Root), name: name, replacement: replacement}, nil
 }
 
-//nolint:wrapcheck // The caller names the file.
 func (w *Workspace) readBaseFile() ([]byte, error) {
 	text, err := w.readArgument(w.Base, maxBaseFileSize+1)
 	switch {
@@ -136,10 +135,11 @@ func (w *Workspace) asApplied(running []*unstructured.Unstructured, file string)
 
 	// An object takes the place of its manifest. The objects that no manifest declares come last.
 	applied := make([]*unstructured.Unstructured, len(manifests))
+	var undeclared []*unstructured.Unstructured
 	for _, live := range running {
 		i := exported.FindManifest(live, manifests)
 		if i < 0 {
-			applied = append(applied, exported.AsApplied(live, exported.Edit{}))
+			undeclared = append(undeclared, exported.AsApplied(live, exported.Edit{}))
 			continue
 		}
 		if applied[i] != nil {
@@ -151,6 +151,7 @@ func (w *Workspace) asApplied(running []*unstructured.Unstructured, file string)
 		applied[i] = exported.AsApplied(live, edit)
 	}
 
+	applied = slices.Concat(applied, undeclared)
 	if reflect.DeepEqual(applied, manifests) {
 		return w.readArgument(file, maxBaseFileSize) // Any other text would count as an edit of the file.
 	}

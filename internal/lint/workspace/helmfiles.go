@@ -73,7 +73,6 @@ func (r *HelmRun) read(argument string) ([]byte, error) {
 	return text, nil
 }
 
-//nolint:wrapcheck // read names the file
 func (r *HelmRun) readUncached(argument string) ([]byte, error) {
 	if isURL(argument) {
 		return r.Helm.File(argument)
