@@ -139,7 +139,7 @@ func TestAnObjectWithMoreValuesThanAnyChartTakes(t *testing.T) {
 	u := objectOf(t, hostile()["unknown keys"](values.CountLimit))
 	answer := handlerOf(t, nothing).Handle(t.Context(), request(t, u, nil))
 	want := "has too many keys and list items (50013; the limit is 50000)\n" +
-		"  Fix: move values into ConfigMaps named in spec.chart.valuesFrom"
+		"  Fix: remove chart values; those in spec.chart.valuesFrom count too"
 	if answer.Allowed || !strings.Contains(answer.Result.Message, want) {
 		text, _ := json.Marshal(answer.Result)
 		t.Errorf("answered with %s, want %q", text, want)

@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // siphon is one whose PostgreSQL is given.
@@ -115,6 +116,43 @@ func TestAnObjectThatIsTooLarge(t *testing.T) {
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Errorf("faults (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestOnlyValuesThatFitIntoValuesFromAreSentThere(t *testing.T) {
+	const (
+		move   = "move values into ConfigMaps named in spec.chart.valuesFrom"
+		remove = "remove chart values; those in spec.chart.valuesFrom count too"
+	)
+	tests := []struct {
+		name       string
+		items      int
+		itemLength int
+		want       string
+	}{
+		{name: "too large only for the resource", items: 1000, itemLength: 1200, want: move},
+		{name: "too many values", items: values.CountLimit, itemLength: 1, want: remove},
+		{name: "too large and too many values", items: values.CountLimit, itemLength: 30, want: remove},
+		{name: "too much text", items: 1000, itemLength: 5000, want: remove},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			text := "{list: [" + strings.Repeat(strings.Repeat("x", tt.itemLength)+",", tt.items) + "]}"
+			request := admit.Request{New: object(t, good+"  chart: {values: "+text+"}\n", ""), NoRender: true}
+
+			review, err := reviewer(t, nil).Review(t.Context(), request)
+			if err != nil {
+				t.Fatalf("Review() error = %v", err)
+			}
+
+			if got := review.Verdict.Faults[0].Remedy; got != tt.want {
+				t.Errorf("remedy = %q, want %q", got, tt.want)
+			}
+			_, err = new(values.Budget).Decode([]byte(text)) // The entries of valuesFrom are read within this budget.
+			if fits := err == nil; fits != (tt.want == move) {
+				t.Errorf("reading the values from a ConfigMap: error = %v, although the remedy is %q", err, tt.want)
 			}
 		})
 	}

@@ -33,7 +33,7 @@ func tooLarge(next, stored *unstructured.Unstructured) []finding.Fault {
 		return nil
 	}
 	f.Code = finding.FieldInvalid
-	f = f.Advise(smaller(next.GetKind()))
+	f = f.Advise(smaller(next.GetKind(), content))
 	if !grows {
 		f = f.Lower(finding.Because("this edit does not make it larger"))
 	}
@@ -41,9 +41,12 @@ func tooLarge(next, stored *unstructured.Unstructured) []finding.Fault {
 }
 
 // smaller says what helps.
-func smaller(kind string) string {
+func smaller(kind string, content map[string]any) string {
 	switch kind {
 	case v2alpha1.KindGitLabCore:
+		if values.Count(content) > values.CountLimit || sizeOf(content) > values.TextLimit {
+			return "remove chart values; those in spec.chart.valuesFrom count too"
+		}
 		return "move values into ConfigMaps named in spec.chart.valuesFrom"
 	case v2alpha1.KindGitLabSecrets:
 		return "declare some of the Secrets in a GitLabSecrets of their own"
