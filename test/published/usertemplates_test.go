@@ -139,6 +139,30 @@ func TestTheAdviceForAKeyBesideATemplateTakesEffect(t *testing.T) {
 	}
 }
 
+func TestBracesForAnotherProgramHideNoKey(t *testing.T) {
+	bench := newFolderBench(t, writeChartWithTemplateValue(t))
+	const valuesYAML = `{metrics: {threads: %d}, unevaluated: %q}`
+
+	texts := []string{
+		"{{ $labels.pod }} has too many threads",
+		"{{ $labels.threads }} is too high",
+		"threads of {{ .Labels.job }} and threads of {{ .Labels.instance }}",
+		`threads: {{ printf "}}" .Alerts }}`,
+	}
+	for _, text := range texts {
+		t.Run(text, func(t *testing.T) {
+			written := fmt.Appendf(nil, valuesYAML, 1, text)
+			if bench.helmResult(t, written) != bench.helmResult(t, fmt.Appendf(nil, valuesYAML, 2, text)) {
+				t.Fatal("metrics.threads has an effect, want none")
+			}
+
+			if got := bench.unknownFields(t, written); !slices.Contains(got, "metrics.threads") {
+				t.Errorf("unknown keys = %q, want metrics.threads", got)
+			}
+		})
+	}
+}
+
 // unknownFields returns the keys that get the warning UnknownValue.
 func (b chartBench) unknownFields(t *testing.T, valuesYAML []byte) []string {
 	t.Helper()

@@ -63,7 +63,7 @@ func (s *unknownFinder) isInUserTemplate(path values.Path, tellingKeys ...string
 	isMentioned := s.isMentioned(tellingKeys...)
 	for _, template := range s.userTemplates() {
 		switch {
-		case !template.Complete && template.mentions(tellingKeys):
+		case !template.Complete && template.mentionsInActions(tellingKeys):
 			return true
 		case isMentioned && template.readsInAnyScope(path):
 			return true
@@ -82,6 +82,19 @@ func (s *unknownFinder) isMentioned(keys ...string) bool {
 
 func (t userTemplate) mentions(keys []string) bool {
 	return slices.ContainsFunc(keys, func(key string) bool { return strings.Contains(t.source, key) })
+}
+
+// mentionsInActions is mentions without the text around the braces, which reads nothing.
+// An action ends at the last "}}" before the next action, because its strings can hold braces too.
+func (t userTemplate) mentionsInActions(keys []string) bool {
+	_, fromFirstAction, _ := strings.Cut(t.source, "{{")
+	for piece := range strings.SplitSeq(fromFirstAction, "{{") {
+		action, _, _ := strings.CutLast(piece, "}}")
+		if slices.ContainsFunc(keys, func(key string) bool { return strings.Contains(action, key) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // readsInOwnChart reports whether a template reads a path if the chart that holds the template evaluates it.

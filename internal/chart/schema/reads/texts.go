@@ -43,8 +43,8 @@ func (r *reader) parseHelpers(c *helmchart.Chart) {
 type Text struct {
 	// Values holds the paths that the text reads below .Values.
 	Values *Tree
-	// Complete is true if the text reads no other values. It is false for a text that does not parse, that expects
-	// another dot than a chart's, or that computes the name of a helper.
+	// Complete is true if the text reads no other values. It is false for a text that names values but does not
+	// parse, that expects another dot than a chart's, or that computes the name of a helper.
 	Complete bool
 }
 
@@ -73,6 +73,11 @@ func (r *reader) followText(text string) Text {
 	}
 
 	file, err := parseFile("value", text)
+	if err != nil && !strings.Contains(text, "Values") {
+		// The braces are for another program, as in {{ $labels.image }}. They would make tpl fail.
+		return Text{Values: unknown.Values, Complete: true}
+	}
+
 	definesHelpers := len(file.defines) > 1 // The text itself is one of them.
 	if err != nil || definesHelpers {
 		return unknown
