@@ -52,6 +52,8 @@ type Release struct {
 	Omitted []OmittedField `json:"-"`
 	// FixesFor returns advice on the values that the chart names when it refuses to render. It may be nil.
 	FixesFor func(dottedPaths []string) []finding.Fix `json:"-"`
+	// FixesForObject returns advice on an object that the chart renders against the user's wish. It may be nil.
+	FixesForObject func(object.Ref) []finding.Fix `json:"-"`
 	// Moment is zero for an install.
 	Moment Moment `json:"-"`
 }
@@ -173,9 +175,19 @@ func (r Release) objectFaults(ctx context.Context, tools Tools, rendered render.
 		f := Fault(finding.Error, finding.DuplicateObject, r.Fields.Spec, fmt.Sprintf(
 			"chart %s renders %s more than once with these values, so one would overwrite the other", r.Chart.Ref, ref))
 		f.Value = finding.Digest(fmt.Sprintf(keyDuplicateObject, r.Chart.Ref, ref))
-		out = append(out, f.Advise("give the objects different names").Advise("disable one of them"))
+		out = append(out, r.adviseOnDuplicate(f, ref))
 	}
 	return out
+}
+
+// adviseOnDuplicate adds the fixes for an object that the chart renders more than once.
+func (r Release) adviseOnDuplicate(fault finding.Fault, ref object.Ref) finding.Fault {
+	if r.FixesForObject != nil {
+		if fixes := r.FixesForObject(ref); len(fixes) > 0 {
+			return fault.WithFix(fixes...)
+		}
+	}
+	return fault.Advise("give the objects different names").Advise("disable one of them")
 }
 
 // scaledTwice warns of workloads whose replicas are set by the chart and by an autoscaler it renders as well.

@@ -44,6 +44,7 @@ func checkAddresses(r *review) []finding.Fault {
 		faults,
 		checkComponentRoutes(r),
 		checkCertificates(r),
+		checkPlainHTTP(r),
 		checkEscapedSlashes(r),
 		checkRouteTimeout(r),
 	)

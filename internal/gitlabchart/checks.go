@@ -64,6 +64,8 @@ func allChecks() []stagedCheck {
 		{stage: OfValues, run: checkBundledServers},
 		{stage: OfValues, run: checkSettings},
 		{stage: OfValues, run: checkSwitches},
+		{stage: OfValues, run: checkGlobalSwitches},
+		{stage: OfValues, run: checkModes},
 		{stage: OfValues, run: checkJobNameSuffix},
 
 		{stage: OfVersions, run: checkGitLabVersions},
@@ -74,6 +76,7 @@ func allChecks() []stagedCheck {
 		{stage: OfObjects, run: checkGlobalPullSecrets, onlyIf: isRendered},
 		{stage: OfObjects, run: checkGlobalRegistries, onlyIf: isRendered},
 		{stage: OfObjects, run: checkMemoryLimits, onlyIf: isRendered},
+		{stage: OfObjects, run: checkBundledNGINXClass, onlyIf: isRendered},
 
 		{stage: OfSurroundings, run: checkHostnameRoute, onlyIf: isFullyRendered},
 		{stage: OfSurroundings, run: checkMountedSecrets, onlyIf: isFullyRendered},
@@ -119,6 +122,16 @@ func checkSettings(r *review) []finding.Fault {
 // checkSwitches reports settings of a feature that is off by default, such as a backup schedule without "enabled".
 func checkSwitches(r *review) []finding.Fault {
 	return r.Settings.CheckSwitches(r.hasUnknownSwitch)
+}
+
+// checkGlobalSwitches reports a component's false that loses to a global default.
+func checkGlobalSwitches(r *review) []finding.Fault {
+	return r.Settings.CheckGlobalSwitches(r.hasUnknownSwitch)
+}
+
+// checkModes reports settings that only another mode reads, such as a nodePort without the type NodePort.
+func checkModes(r *review) []finding.Fault {
+	return r.Settings.CheckModes(r.hasUnknownSwitch)
 }
 
 // checkPodDependencies reports the servers and stores that pods use by default although nothing provides them.

@@ -11,6 +11,8 @@ const (
 type gatewayPaths struct {
 	className string
 	listeners string
+	// protocol is the default for all listeners.
+	protocol string
 	// annotations is empty if the chart cannot annotate its Gateway.
 	annotations string
 }
@@ -21,6 +23,7 @@ func gatewayPathsOf(version string) gatewayPaths {
 		return gatewayPaths{
 			className:   "gatewayApiResources.class.name",
 			listeners:   "gatewayApiResources.gateway.listeners",
+			protocol:    "gatewayApiResources.gateway.protocol",
 			annotations: "gatewayApiResources.gateway.annotations",
 		}
 	}
@@ -28,6 +31,7 @@ func gatewayPathsOf(version string) gatewayPaths {
 	paths := gatewayPaths{
 		className: "global.gatewayApi.class.name",
 		listeners: "global.gatewayApi.listeners",
+		protocol:  "global.gatewayApi.protocol",
 	}
 	if !versioning.Older(version, firstChartWithGatewayAnnotations) {
 		paths.annotations = "global.gatewayApi.gateway.annotations"

@@ -81,6 +81,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		release.StrictTypes = true
 		release.UnusedRoutes = gitlabchart.UnusedRoutes(gitlab.Installer.Annotations)
 		release.FixesFor = gitlab.FixesFor
+		release.FixesForObject = gitlab.Current.FixesForObject
 	}
 	prober, probes := proberOf(req.Tools.Renderer)
 	judged, err := r.judge(ctx, req, release, out.Values)
@@ -100,6 +101,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	if isGitLab {
 		out.Input.StrictTypes = len(judged.standIns) == 0 // A stand-in for an unknown number may be a text.
 		out.Input.FixesFor = nil                          // Callers render the input again with other values.
+		out.Input.FixesForObject = nil
 		gitlab.Current.Rendered = out.Rendered
 		found = append(found, gitlabchart.Check(gitlab, gitlabchart.OfValues, gitlabchart.OfVersions, gitlabchart.OfObjects)...)
 		found = finding.WithoutRepeatedRenderErrors(found)

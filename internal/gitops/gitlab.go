@@ -48,6 +48,8 @@ func (r Release) GitLabInput(
 	// In a wrapper chart, GitLab's values are nested under the name or alias of the dependency.
 	if len(gitLabSettings.Prefix()) > 0 {
 		current.Step, current.Settings = r.unwrapGitLab(tools, current)
+	} else if r.Chart.Files != nil {
+		current.Settings = gitLabSettings.WithChartFile(r.Chart.label(path.Join(r.Chart.Path, "values.yaml")))
 	}
 
 	current.Unknown = unknown

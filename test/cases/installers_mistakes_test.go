@@ -144,6 +144,21 @@ var mistakes = map[string]mistake{
 		edit: `gitlab: {toolbox: {backups: {cron: {schedule: "0 2 * * *"}}}}`,
 		want: "warning SettingInvalid",
 	},
+	"own account created anyway": {
+		to:   "10.3.0",
+		edit: `gitlab: {sidekiq: {serviceAccount: {enabled: true, create: false, name: storage}}}`,
+		want: "warning SettingInvalid",
+	},
+	"setting of another mode": {
+		to:   "10.3.0",
+		edit: `gitlab: {webservice: {hpa: {cpu: {targetAverageUtilization: 70}}}}`,
+		want: "warning SettingInvalid",
+	},
+	"bundled chart left off": {
+		to:   "10.3.0",
+		edit: `gitlab-zoekt: {replicas: 2}`,
+		want: "warning SettingInvalid",
+	},
 	"ignored image globals": {
 		to:   "10.3.0",
 		edit: `global: {imagePullSecrets: [{name: login}], imageRegistry: mirror}`,

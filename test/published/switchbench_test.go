@@ -172,7 +172,7 @@ func setValue(tree map[string]any, keys []string, value any) {
 	tree[keys[len(keys)-1]] = value
 }
 
-var advisedSwitch = regexp.MustCompile(`(?:^|Ingresses, )set (\S+\.enabled) to true`)
+var advisedSwitch = regexp.MustCompile(`(?:^|Ingresses, )set (\S+\.(?:enabled|install)) to true`)
 
 // advisedSwitches returns the switches that the product tells the user to turn on for some settings.
 func (b *switchBench) advisedSwitches(changed ...changedSetting) []string {

@@ -153,6 +153,7 @@ func warningsOf(review *admit.Review) *condition.Warnings {
 // tryFirstStep asks the cluster whether it would accept what the first step to a version applies.
 func (ob observer) tryFirstStep(ctx context.Context, inst instance, in plan.Inputs, pl plan.Plan) outcome.Outcome {
 	rendering := release.Rendering{Result: *pl.Rendered, CompletedJobs: inst.OldStatus.CompletedJobs}
+	rendering.FixesForObject = pl.FixesForObject
 	if parts := upgrade.Split(rendering.Objects); parts.Migrations != nil {
 		step := upgrade.Steps()[0]
 		rendering.Objects = append(parts.Objects(step), parts.Job(upgrade.Attempt{Step: step, Version: in.Target, Generation: inst.Core.Generation}))

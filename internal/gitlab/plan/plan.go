@@ -134,6 +134,7 @@ func (p *Plan) Check() chartcheck.Release {
 	if p.Release.Kind == ReleaseKindGitLabCore && mayReadAllValues {
 		release.FixesFor = func(named []string) []finding.Fix { return p.ChartInput().FixesFor(named) }
 	}
+	release.FixesForObject = p.FixesForObject
 	if siphon, ok := p.Resource.(siphonResource); ok {
 		release.AsApplied = siphon.withTables
 	}

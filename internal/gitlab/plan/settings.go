@@ -7,6 +7,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -30,6 +31,17 @@ func settingFaults(p *Plan, chartDefaults map[string]any) []finding.Fault {
 	// The last layer holds the operator's overrides, which would hide values that the user wrote.
 	userValues := values.Merge(layers[:len(layers)-1]...).Written()
 	return append(faults, p.settings.CheckDisabledComponents(chartDefaults, userValues)...)
+}
+
+// FixesForObject is gitlabchart.Revision.FixesForObject for the values that the plan's audience may read.
+func (p *Plan) FixesForObject(ref object.Ref) []finding.Fix {
+	if p.settings == nil {
+		return nil
+	}
+
+	public, _ := p.public()
+	revision := gitlabchart.Revision{Key: p.Release, Settings: p.settings.WithValues(public.Merged())}
+	return revision.FixesForObject(ref)
 }
 
 // secretFaults reports the Secret keys that a GitLabCore's values reference and that have the wrong format or bucket.

@@ -63,6 +63,7 @@ func (e *Engine) Prepare(
 	if renderOutcome.Stops() {
 		return rendering, Checkpoint{}, decision.Planning.End(renderOutcome)
 	}
+	rendering.FixesForObject = planned.FixesForObject
 
 	renderedKinds := e.Kinds(inst.Owner.Release, rendering.Result)
 	checkpoint := Checkpoint{kinds: sortedUnion(inst.OldStatus.RenderedKinds, renderedKinds)}

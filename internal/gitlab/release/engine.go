@@ -92,7 +92,7 @@ func (e *Engine) ApplyObjects(ctx context.Context, owner apply.Owner, rendering 
 	findings := make([]string, 0, len(failed))
 	causes := make([]error, 0, len(failed))
 	for _, c := range failed {
-		findings = append(findings, c.Err.Error())
+		findings = append(findings, rendering.failureText(c))
 		causes = append(causes, c.Err)
 	}
 	onlyJobs := !slices.ContainsFunc(failed, func(c apply.Change) bool { return !apply.IsJob(c.Ref) })
@@ -114,7 +114,7 @@ func (e *Engine) DryRun(ctx context.Context, owner apply.Owner, rendering Render
 		if change.Transient {
 			err = cmp.Or(err, change.Err)
 		} else {
-			refused = append(refused, change.Err.Error())
+			refused = append(refused, rendering.failureText(change))
 		}
 	}
 	if len(refused) > 0 {

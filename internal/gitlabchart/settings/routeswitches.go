@@ -69,7 +69,7 @@ func (k routeKind) findUnusedRoute(root setting, isUnknown func([]string) bool) 
 		return setting{}, false
 	}
 
-	for _, component := range append(root.child("gitlab").children(), root.child("registry")) {
+	for _, component := range gitLabComponents(root) {
 		section := component.child(k.key)
 		ownSwitch := section.child(switchKey)
 		followsGlobalSwitch := section.defaultValue() != nil && ownSwitch.value == nil

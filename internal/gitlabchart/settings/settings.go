@@ -24,11 +24,25 @@ type Release struct {
 	tree map[string]any
 	// defaults holds the values that GitLab's chart sees if the release sets none.
 	defaults map[string]any
+	// chartFile names the values.yaml of GitLab's chart if that chart is a folder. See WithChartFile.
+	chartFile string
 }
 
 // New returns the Release for values that are passed directly to GitLab's chart. The defaults may be nil.
 func New(effective values.Effective, defaults map[string]any) Release {
 	return Release{effective: effective, tree: values.MergePatch(defaults, effective.Values()), defaults: defaults}
+}
+
+// WithValues returns the Release for other values that are passed directly to the same chart.
+func (r Release) WithValues(effective values.Effective) Release {
+	return New(effective, r.defaults)
+}
+
+// WithChartFile returns the release of a chart folder. The values that the folder's values.yaml has for subcharts are
+// among the effective values, with that file as their origin, instead of among the defaults.
+func (r Release) WithChartFile(name string) Release {
+	r.chartFile = name
+	return r
 }
 
 // WithDefaultGlobals returns the release with the global defaults of GitLab's own chart. It is for a wrapper chart

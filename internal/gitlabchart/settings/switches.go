@@ -11,8 +11,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// switchKey is the key that turns on the feature that the other keys of its map configure.
-const switchKey = "enabled"
+const (
+	// switchKey is the key that turns on the feature that the other keys of its map configure.
+	switchKey = "enabled"
+	// installKey takes the place of switchKey in most charts that GitLab's chart bundles.
+	installKey = "install"
+)
 
 // CheckSwitches warns about each map in which the user configures a feature that is off by default, without setting
 // its switch. An example is gitlab.toolbox.backups.cron with a schedule but without "enabled".
@@ -22,8 +26,9 @@ func (r Release) CheckSwitches(isUnknown func(dottedPaths []string) bool) []find
 	var faults []finding.Fault
 	for _, section := range findSectionsLeftOff(r.root()) {
 		unused, found := findUnusedSetting(section, isUnknown)
-		if found && !isUnknown([]string{section.child(switchKey).dottedPath()}) {
-			faults = append(faults, reportUnusedSetting(unused, section.child(switchKey), "this feature is"))
+		enabled := switchOf(section)
+		if found && !isUnknown([]string{enabled.dottedPath()}) {
+			faults = append(faults, reportUnusedSetting(unused, enabled, "this feature is"))
 		}
 	}
 
@@ -46,12 +51,20 @@ func findSectionsLeftOff(parent setting) []setting {
 			continue
 		}
 
-		if isLeftOff(section.child(switchKey)) {
+		if isLeftOff(switchOf(section)) {
 			sections = append(sections, section)
 		}
 		sections = append(sections, findSectionsLeftOff(section)...)
 	}
 	return sections
+}
+
+// switchOf returns the switch of a map. A bundled chart has to be installed before any other switch counts.
+func switchOf(section setting) setting {
+	if install := section.child(installKey); install.isFalse() {
+		return install
+	}
+	return section.child(switchKey)
 }
 
 // isLeftOff reports whether a default of the chart or of the operator turns a switch off, and the user could have set
@@ -60,7 +73,7 @@ func isLeftOff(enabled setting) bool {
 	if !enabled.isFalse() {
 		return false
 	}
-	if !enabled.isExplicit() {
+	if !enabled.isExplicit() || isDefaultOfFolder(enabled) {
 		return true
 	}
 
@@ -71,7 +84,20 @@ func isLeftOff(enabled setting) bool {
 	return isOperatorDefault && enabled.defaultValue() == false
 }
 
-// isTurnedOff reports whether a map is disabled in writing, or configures a component that is not installed.
+// isDefaultOfFolder reports whether the values.yaml of a chart folder sets a value for a bundled chart that the same
+// file turns off, as it does with traefik.install. Such a value is no decision of the user.
+func isDefaultOfFolder(s setting) bool {
+	chartFile := s.release.chartFile
+	if chartFile == "" || s.origin().In.Name != chartFile {
+		return false
+	}
+
+	chartSwitch := switchOf(s.fromRoot(s.path[0]))
+	return chartSwitch.isFalse() && chartSwitch.origin().In.Name == chartFile
+}
+
+// isTurnedOff reports whether a map is disabled in writing, or configures a component that a switch elsewhere
+// turns off.
 func isTurnedOff(section setting) bool {
 	if enabled := section.child(switchKey); enabled.isFalse() && !isLeftOff(enabled) {
 		return true
@@ -79,7 +105,19 @@ func isTurnedOff(section setting) bool {
 	if path := outsideSwitchOf(section.dottedPath()); path != "" {
 		return section.fromRoot(path).isFalse()
 	}
-	return section.child("install").isFalse()
+
+	install := section.child(installKey)
+	return install.isFalse() && !isLeftOff(install)
+}
+
+// isOff reports whether a component is not rendered, be it by default or in writing.
+func isOff(component setting) bool {
+	return isTurnedOff(component) || switchOf(component).isFalse()
+}
+
+// gitLabComponents returns the maps of GitLab's own subcharts.
+func gitLabComponents(root setting) []setting {
+	return append(root.child("gitlab").children(), root.child("registry"))
 }
 
 // findUnusedSetting returns the first entry of a map that the user has configured, and that needs the map's switch.
@@ -91,7 +129,8 @@ func findUnusedSetting(section setting, isUnknown func([]string) bool) (setting,
 
 	exempt := findExemptSettings(section, isUnknown)
 	for _, entry := range entries {
-		if isConfigured(entry, exempt) {
+		// "enabled" in place of "install" is an unknown key, whose own warning names the switch.
+		if entry.key() != switchKey && isConfigured(entry, exempt) {
 			return entry, true
 		}
 	}
@@ -120,7 +159,7 @@ func isConfigured(entry setting, exempt []values.Path) bool {
 	}
 
 	layer := entry.origin().Kind
-	isWritten := layer == values.FreeForm || layer == values.Reference
+	isWritten := layer == values.FreeForm || layer == values.Reference && !isDefaultOfFolder(entry)
 	return isWritten && entry.isTruthy() && !reflect.DeepEqual(entry.value, entry.defaultValue())
 }
 

@@ -24,6 +24,7 @@ gitlab:
   kas: {ingress: {agentPath: /}, gatewayRoute: {enabled: null}}
   gitlab-pages: {sentry: {enabled: false}, ingress: {annotations: {}}}
 prometheus: {install: true, ingress: {enabled: false}}
+traefik: {install: false, replicas: 1}
 cron: {enabled: false, schedule: daily, retries: 6, persistence: {enabled: false}}
 `
 
@@ -180,6 +181,24 @@ func TestCheckSwitchesWarnsOfSettingsInASectionThatIsOffByDefault(t *testing.T) 
 		{
 			name:   "accepts a bucket that backups read",
 			values: "global: {appConfig: {terraformState: {bucket: ours}}}",
+		},
+		{
+			name:   "warns of a chart that is not installed by default",
+			values: "traefik: {replicas: 2}",
+			want:   []string{"values.traefik"},
+		},
+		{
+			name:   "accepts a chart that is kept for later",
+			values: "traefik: {install: false, replicas: 2}",
+		},
+		{
+			name:    "accepts a chart that unknown values may install",
+			values:  "traefik: {replicas: 2}",
+			unknown: "traefik.install",
+		},
+		{
+			name:   "leaves enabled in place of install to the check of unknown keys",
+			values: "traefik: {enabled: true}",
 		},
 		{
 			name:   "skips a chart that is not installed",

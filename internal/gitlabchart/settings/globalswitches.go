@@ -1,0 +1,172 @@
+package settings
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// globalSwitch is a global value that is true by default, and that the chart combines with the values of its
+// components by "or". A component can then turn the feature on for itself, but not off.
+type globalSwitch struct {
+	global setting
+	// overruled are the components' values that the user has set to false.
+	overruled []setting
+	// dependents are the values of the other components, which have the feature only through the global value.
+	dependents []setting
+	// consequence completes the message, as in "so the chart still creates the ServiceAccount".
+	consequence string
+	// purpose is the condition of the fix, as in "to use an existing ServiceAccount".
+	purpose string
+}
+
+// CheckGlobalSwitches warns once for each global default that overrules a component's false, such as
+// gitlab.webservice.serviceAccount.create. isUnknown is as for CheckSwitches.
+func (r Release) CheckGlobalSwitches(isUnknown func(dottedPaths []string) bool) []finding.Fault {
+	root := r.root()
+
+	var faults []finding.Fault
+	for _, global := range []globalSwitch{accountSwitch(root), httpsSwitch(root), kasSwitch(root)} {
+		if global.winsOverComponent() && !isUnknown([]string{global.global.dottedPath()}) {
+			faults = append(faults, global.report())
+		}
+	}
+	return faults
+}
+
+// ServiceAccountFixes tells how to keep the chart from rendering a ServiceAccount that the user has turned off.
+// It returns nil for any other ServiceAccount of the release.
+func (r Release) ServiceAccountFixes(releaseName, accountName string) []finding.Fix {
+	accounts := accountSwitch(r.root())
+	hasName := func(create setting) bool {
+		component := create.parent().parent()
+		return accountName == cmp.Or(chosenAccountName(create), releaseName+"-"+component.key())
+	}
+
+	if !accounts.winsOverComponent() || !slices.ContainsFunc(accounts.overruled, hasName) {
+		return nil
+	}
+	return []finding.Fix{accounts.fix()}
+}
+
+func (g globalSwitch) winsOverComponent() bool {
+	return len(g.overruled) > 0 && g.global.defaultValue() == true && g.global.value == true
+}
+
+func (g globalSwitch) report() finding.Fault {
+	globalPath := g.global.effectivePath().String()
+	fault := finding.Fault{
+		Severity: finding.Warning,
+		Code:     finding.SettingInvalid,
+		Message:  "false loses to " + globalPath + ", which is true by default, " + g.consequence,
+		Value:    finding.Digest("overruled by " + globalPath),
+	}
+
+	fault = fault.WithFix(g.fix(), finding.Fix{When: "otherwise", Do: "remove this key"})
+	return fault.AndOthers(len(g.overruled) - 1).At(g.overruled[0].origin())
+}
+
+// fix turns the global value off, and keeps the feature for the components that depend on that value.
+func (g globalSwitch) fix() finding.Fix {
+	action := "set " + g.global.effectivePath().String() + " to false"
+	if len(g.dependents) > 0 {
+		paths := make([]string, len(g.dependents))
+		for i, dependent := range g.dependents {
+			paths[i] = dependent.effectivePath().String()
+		}
+		action += ", and " + strings.Join(paths, ", ") + " to true"
+	}
+	return finding.Fix{When: g.purpose, Do: action}
+}
+
+// accountSwitch describes serviceAccount.create of the components that run as a ServiceAccount of their own.
+func accountSwitch(root setting) globalSwitch {
+	accounts := globalSwitch{
+		global:      root.get("global.serviceAccount.create"),
+		consequence: "so the chart still creates the ServiceAccount",
+		purpose:     "to use an existing ServiceAccount",
+	}
+
+	var existingNames []string
+	for _, component := range gitLabComponents(root) {
+		create := component.get("serviceAccount.create")
+		usesAccount := isEnabled(create.parent()) || isEnabled(accounts.global.parent())
+		if !usesAccount || create.defaultValue() != false || isOff(component) {
+			continue
+		}
+
+		// The chart's defaults are false for both keys, so a copy of them asks for no existing account.
+		name := chosenAccountName(create)
+		isCopyOfDefaults := name == "" && isWrittenFalse(create.sibling(switchKey))
+		switch {
+		case isWrittenFalse(create) && !isCopyOfDefaults:
+			accounts.overruled = append(accounts.overruled, create)
+			existingNames = append(existingNames, name)
+		case !create.isTruthy():
+			accounts.dependents = append(accounts.dependents, create)
+		}
+	}
+
+	// A component that shares an existing account must not create it.
+	accounts.dependents = slices.DeleteFunc(accounts.dependents, func(create setting) bool {
+		name := chosenAccountName(create)
+		return name != "" && slices.Contains(existingNames, name)
+	})
+	return accounts
+}
+
+// chosenAccountName returns the name that the values give to a component's ServiceAccount, or "".
+func chosenAccountName(create setting) string {
+	return cmp.Or(create.sibling("name").text(), create.fromRoot("global.serviceAccount.name").text())
+}
+
+// httpsSwitch describes the scheme of the addresses that GitLab shows.
+func httpsSwitch(root setting) globalSwitch {
+	https := globalSwitch{
+		global:      root.get("global.hosts.https"),
+		consequence: "so the address still uses TLS",
+		purpose:     "to use plain HTTP",
+	}
+
+	hosts := []struct{ key, switchPath string }{
+		{key: "gitlab", switchPath: "gitlab.webservice.enabled"},
+		{key: "kas", switchPath: "global.kas.enabled"},
+		{key: "minio", switchPath: "global.minio.enabled"},
+		{key: "openbao", switchPath: "global.openbao.enabled"},
+		{key: "pages", switchPath: "global.pages.enabled"},
+	}
+	for _, host := range hosts {
+		if !root.get(host.switchPath).isTruthy() {
+			continue
+		}
+
+		own := https.global.sibling(host.key).child("https")
+		switch {
+		case own.value == nil:
+			https.dependents = append(https.dependents, own)
+		case isWrittenFalse(own) && host.key != "pages": // Only Pages prefers its own value.
+			https.overruled = append(https.overruled, own)
+		}
+	}
+	return https
+}
+
+// kasSwitch describes whether GitLab is configured to use the agent server.
+func kasSwitch(root setting) globalSwitch {
+	kas := globalSwitch{
+		global:      root.get("global.kas.enabled"),
+		consequence: "so GitLab still uses the agent server (KAS)",
+		purpose:     "to do without KAS",
+	}
+	if own := root.get("global.appConfig.gitlab_kas.enabled"); isWrittenFalse(own) {
+		kas.overruled = []setting{own}
+	}
+	return kas
+}
+
+// isWrittenFalse reports whether the user has set a value to false.
+func isWrittenFalse(s setting) bool {
+	return s.isFalse() && s.isExplicit() && s.hasUserField()
+}
