@@ -212,7 +212,7 @@ func TestTheAdviceOnPlainHTTPGivesEachListenerTheSchemeOfItsAddress(t *testing.T
 		for _, tt := range tests {
 			t.Run(tt.name, func(t *testing.T) {
 				spec := []string{
-					backupStorage, `networking: {gatewayClass: {name: envoy}}`,
+					backupStorage, chartGateway, withChartValue("gatewayApiResources.class.name", "envoy"),
 					withChartValue("global.ingress.enabled", "false"), chartValues(plainHTTP), chartValues(tt.values),
 				}
 				mistaken := reviewCreate(t, reviewer, gitLabCore(t, version, spec...))
@@ -220,6 +220,7 @@ func TestTheAdviceOnPlainHTTPGivesEachListenerTheSchemeOfItsAddress(t *testing.T
 				spec = append(spec, advisedValues(t, onlyFinding(t, mistaken, finding.SettingInvalid))...)
 				corrected := reviewCreate(t, reviewer, gitLabCore(t, version, spec...))
 
+				expectAdmitted(t, corrected)
 				if got := renderedField(t, corrected, "Gateway", protocols); !slices.Equal(got, []string{tt.want}) {
 					t.Errorf("protocols = %q, want %q", got, tt.want)
 				}
