@@ -17,7 +17,7 @@ type mode struct {
 	key string
 	// value selects the mode.
 	value string
-	// fallback is the choice that the templates make if the key has no value.
+	// fallback is the choice that the templates make if the key has no value. Without either, nothing is reported.
 	fallback string
 	// settings are dotted paths within the map that holds the key.
 	settings []string
@@ -30,8 +30,8 @@ type mode struct {
 // modes lists the modes that a user can overlook. The test of modes in test/routes compares them with the render.
 func modes() []mode {
 	return slices.Concat(
-		autoscalerModes("cpu"),
-		autoscalerModes("memory"),
+		autoscalerModes("cpu", ""),
+		autoscalerModes("memory", "Utilization"), // The chart has no defaults for memory.
 		[]mode{
 			{
 				components: []string{"gitlab.webservice"},
@@ -84,7 +84,7 @@ func modes() []mode {
 }
 
 // autoscalerModes returns the two kinds of target for a resource, such as "cpu".
-func autoscalerModes(resource string) []mode {
+func autoscalerModes(resource, fallback string) []mode {
 	utilization := mode{
 		components: []string{
 			"gitlab.gitlab-pages",
@@ -97,7 +97,7 @@ func autoscalerModes(resource string) []mode {
 		},
 		key:        "hpa." + resource + ".targetType",
 		value:      "Utilization",
-		fallback:   "Utilization",
+		fallback:   fallback,
 		settings:   []string{"targetAverageUtilization"},
 		replacedBy: []string{"hpa.customMetrics", "keda.triggers"},
 	}
