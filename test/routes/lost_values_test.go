@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -33,7 +34,7 @@ func TestTheAdviceOnAnExistingAccountCreatesExactlyTheOtherAccounts(t *testing.T
 				spec := []string{nginxIngress, sshLoadBalancer, backupStorage, registryWithStorage}
 				spec = append(
 					spec,
-					withChartValue("global.serviceAccount.enabled", fmt.Sprint(seed >= seeds/2)),
+					withChartValue("global.serviceAccount.enabled", strconv.FormatBool(seed >= seeds/2)),
 					withChartValue(
 						components[order[0]]+".serviceAccount",
 						"{enabled: true, create: false, name: mine}",
@@ -154,7 +155,7 @@ global:
 				spec = append(spec, "chart:\n  values:"+strings.ReplaceAll(mailbox, "\n", "\n    "))
 				var marks []*regexp.Regexp
 				for path, value := range settings {
-					mark := fmt.Sprint(1871 + len(marks))
+					mark := strconv.Itoa(1871 + len(marks))
 					spec = append(spec, withChartValue(path, strings.ReplaceAll(value, "MARK", mark)))
 					marks = append(marks, regexp.MustCompile(`[\s:"'-][a-z3]?`+mark+`(Mi|ms?)?\b`))
 				}
