@@ -3,6 +3,7 @@
 package cli_test
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -66,6 +67,8 @@ func TestAFileOrStandardInputIsTheBase(t *testing.T) {
 	waitsForWindow := strings.Replace(runningCore, "Running, version: 10.4.1", "Running, version: 10.3.0", 1)
 	followsLatest := strings.Replace(runningCore, "{type: Static, version: 10.4.1}", "{type: Latest}", 1)
 	const configMap = "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: notes}}\n"
+	const project = "apiVersion: harbor.harbor-operator.io/v1alpha1\nkind: Project\n" +
+		"metadata: {name: apps, namespace: prod%s}\nspec: {harborConnectionRef: {name: harbor%s}}\n"
 
 	tests := []struct {
 		name     string
@@ -117,6 +120,52 @@ func TestAFileOrStandardInputIsTheBase(t *testing.T) {
 			want: `(?s)ConfigMap notes counts as new.*kubectl get -f gitlab\.yaml -o yaml.*added ConfigMap`,
 		},
 		{
+			name: "the objects are in the namespace of the export", args: "diff --base -",
+			base: runningCore, edited: otherClass,
+			want: `changed Ingress prod/`,
+		},
+		{
+			name: "an object that the file does not declare is not removed",
+			args: "validate --base -",
+			base: runningCore + "---\n" + strings.Replace(
+				runningCore,
+				"  name: gitlab\n",
+				"  name: other\n",
+				1,
+			),
+			edited:   otherClass,
+			want:     `skipped GitLabCore other`,
+			unwanted: `error:`,
+		},
+		{
+			name: "an export of other resources does not pass", args: "validate --base -",
+			base: runningCore, edited: configMap,
+			wantCode: cli.ExitFailure, want: `stdin has no resource of gitlab\.yaml`,
+		},
+		{
+			name: "a spec that waits is named", args: "diff --base -",
+			base: strings.Replace(waitsForWindow, "phase: Running", "targetVersion: 10.4.1", 1), edited: writtenCore,
+			want: `GitLabCore gitlab has not applied all of its spec`,
+		},
+		{
+			name: "removing values that only the cluster has is shown",
+			args: "diff --base -",
+			base: strings.Replace(
+				runningCore,
+				"  chart:\n",
+				"  chart:\n    valuesFrom: [{kind: ConfigMap, name: more}]\n",
+				1,
+			),
+			edited: writtenCore,
+			want:   `spec\.chart\.valuesFrom`,
+		},
+		{
+			name: "a default of Harbor's CRD is no change", args: "diff --base -",
+			base:   fmt.Sprintf(project, ", uid: u", ", kind: HarborConnection"),
+			edited: fmt.Sprintf(project, "", ""),
+			want:   `^No changes`,
+		},
+		{
 			name: "a failed kubectl does not pass", args: "validate --base -",
 			edited: writtenCore, wantCode: cli.ExitFailure, want: `read stdin: it is empty`,
 		},
@@ -138,7 +187,11 @@ func TestAFileOrStandardInputIsTheBase(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			output, code := runWithBase(t, tt.base, tt.edited, tt.args+" --charts "+chartsDir+" gitlab.yaml")
+			output, code := runWithBase(
+				t,
+				repoFiles{"base.yaml": tt.base, "gitlab.yaml": tt.edited},
+				tt.args+" --charts "+chartsDir+" gitlab.yaml",
+			)
 
 			if code != tt.wantCode {
 				t.Errorf("exit code = %d, want %d; output:\n%s", code, tt.wantCode, output)
@@ -153,16 +206,33 @@ func TestAFileOrStandardInputIsTheBase(t *testing.T) {
 	}
 }
 
-// runWithBase runs a command line beside the edited gitlab.yaml. The base is both base.yaml and standard input.
-func runWithBase(t *testing.T, base, edited, args string) (output string, exitCode int) {
+func TestAnExportIsNoBaseForAFileThatSeveralOverlaysBuild(t *testing.T) {
+	files := repoFiles{
+		".git/HEAD":                  "ref: refs/heads/main\n",
+		"base.yaml":                  runningCore,
+		"shared/gitlab.yaml":         writtenCore,
+		"shared/kustomization.yaml":  "resources: [gitlab.yaml]\n",
+		"prod/kustomization.yaml":    "namespace: prod\nresources: [../shared]\n",
+		"staging/kustomization.yaml": "namespace: staging\nresources: [../shared]\n",
+	}
+
+	output, code := runWithBase(t, files, "diff --base - shared/gitlab.yaml")
+
+	if want := "several overlays build shared/gitlab.yaml"; code != cli.ExitFailure || !strings.Contains(output, want) {
+		t.Errorf("exit code = %d, output = %s\nwant %d and %q", code, output, cli.ExitFailure, want)
+	}
+}
+
+// runWithBase runs a command line among files. The file base.yaml is standard input too.
+func runWithBase(t *testing.T, files repoFiles, args string) (output string, exitCode int) {
 	t.Helper()
 	dir := t.TempDir()
-	repoFiles{"base.yaml": base, "gitlab.yaml": edited}.writeTo(t, dir)
+	files.writeTo(t, dir)
 
 	var printed strings.Builder
 	exitCode = cli.Run(t.Context(), cli.Env{
 		Name:       "portcullis",
-		Stdin:      strings.NewReader(base),
+		Stdin:      strings.NewReader(files["base.yaml"]),
 		Stdout:     &printed,
 		Stderr:     &printed,
 		WorkingDir: dir,

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/config/crd"
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
@@ -55,6 +57,21 @@ func (c harborChecker) Check(ctx context.Context, req lint.Request) ([]lint.Outc
 	outcome.Faults = rules.WithReferences(req.Object, outcome.Faults, findResource)
 	outcome.Faults = append(outcome.Faults, rules.MisspelledReferences(req.Object, listNames)...)
 	return outcomes, nil
+}
+
+// WithDefaults returns a copy of a Harbor resource with the defaults of its CRD. It returns any other resource as it is.
+func (c harborChecker) WithDefaults(resource *unstructured.Unstructured) *unstructured.Unstructured {
+	if resource.GroupVersionKind().Group != v1alpha1.GroupName {
+		return resource
+	}
+
+	reviewer, err := c.reviewer()
+	if err != nil {
+		return resource // Checking the resource reports this error.
+	}
+
+	stored, _ := reviewer.Stored(resource) // A resource that does not fit its CRD comes back unchanged.
+	return stored
 }
 
 // namesInHarbor maps the metadata.name of each resource of a kind to its spec.name, which is empty if it is not set.

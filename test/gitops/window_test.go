@@ -34,6 +34,7 @@ func TestTheHealthCheckForFluxAcceptsOnlyAWaitForAWindowOrApproval(t *testing.T)
 		{name: "waits for its window", ends: outcome.Wait{Reason: "WaitingForWindow"}, wantCurrent: true},
 		{name: "waits for approval", ends: outcome.Wait{Reason: "WaitingForApproval"}, wantCurrent: true},
 		{name: "is down during the wait", ends: outcome.Wait{Reason: "WaitingForWindow"}, unavailable: true},
+		{name: "has no status yet", unavailable: true},
 		{name: "upgrades", ends: outcome.Wait{Reason: "Upgrading"}},
 		{name: "is stalled", ends: outcome.Refuse{Reason: "RenderFailed"}, wantFailed: true},
 	}

@@ -1,7 +1,6 @@
 package monitoring_test
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,22 +19,46 @@ func TestAnotherClusterSilencesNoAlert(t *testing.T) {
 	if !promtool.Installed() {
 		t.Skip(promtool.Missing)
 	}
-	testfile.Text(t, promtool.Rules()) // Go's test cache sees only the files that this process opens.
 
 	const groupStart = "\n  - name: "
 	_, cases, _ := strings.Cut(testfile.Text(t, "alerts_test.yaml"), groupStart)
 	cases = regexp.MustCompile(`series: '\w+\{`).ReplaceAllString(cases, `${0}cluster="production", `)
 	cases = strings.ReplaceAll(cases, "exp_labels: {", "exp_labels: {cluster: production, ")
 
-	var text bytes.Buffer
+	var text strings.Builder
 	fmt.Fprintf(&text, "rule_files: [%q]\nevaluation_interval: 5m\ntests:", promtool.Rules())
 	for group := range strings.SplitSeq(cases, groupStart) {
 		text.WriteString(groupStart)
 		text.WriteString(strings.Replace(group, "input_series:\n", "input_series:\n"+silencingSeries(group), 1))
 	}
 
-	file := filepath.Join(t.TempDir(), "clusters_test.yaml")
-	if err := os.WriteFile(file, text.Bytes(), 0o600); err != nil {
+	checkRules(t, text.String())
+}
+
+func TestAClusterThatGetsItsLabelKeepsItsLeader(t *testing.T) {
+	if !promtool.Installed() {
+		t.Skip(promtool.Missing)
+	}
+
+	checkRules(t, fmt.Sprintf(`
+rule_files: [%q]
+evaluation_interval: 5m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'leader_election_master_status{name="portcullis.portcullis.dev"}', values: 1x20 stale}
+      - {series: 'leader_election_master_status{name="portcullis.portcullis.dev", cluster="a"}', values: _x21 1x60}
+    alert_rule_test: [{alertname: PortcullisNoLeader, eval_time: 60m}]
+`, promtool.Rules()))
+}
+
+// checkRules runs a test file of promtool.
+func checkRules(t *testing.T, text string) {
+	t.Helper()
+	testfile.Text(t, promtool.Rules()) // Go's test cache sees only the files that this process opens.
+
+	file := filepath.Join(t.TempDir(), "test.yaml")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := promtool.Run(t.Context(), "test", "rules", file); err != nil {

@@ -39,11 +39,10 @@ groups:
       - alert: PortcullisNoLeader
         # Only its earlier series show that a cluster exists, so a cluster that is silent for a day is forgotten.
         expr: |-
-          max by (cluster) (
-            max_over_time(leader_election_master_status{name="portcullis.portcullis.dev"}[1d])
-            or absent_over_time(leader_election_master_status{name="portcullis.portcullis.dev"}[1d])
-          )
+          max by (cluster) (max_over_time(leader_election_master_status{name="portcullis.portcullis.dev", cluster!=""}[1d]))
           unless on (cluster) leader_election_master_status{name="portcullis.portcullis.dev"} == 1
+          or absent(leader_election_master_status{name="portcullis.portcullis.dev"} == 1)
+          unless on () max_over_time(leader_election_master_status{name="portcullis.portcullis.dev", cluster!=""}[1d])
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -69,7 +69,8 @@ func (e *Engine) sendAppliedEvent(inst Instance, updated plan.Object, evidence E
 	}
 
 	e.Memory.unreported.Delete(inst.UID())
-	if e.Reader().PostponesWorkloads(inst) {
+	hasPostponed := e.Reader().PostponesWorkloads(inst)
+	if hasPostponed {
 		// These workloads restart when their Secret arrives, which gets an event of its own.
 		e.Memory.unreported.Store(inst.UID(), &unreportedChange{})
 	}
@@ -81,6 +82,10 @@ func (e *Engine) sendAppliedEvent(inst Instance, updated plan.Object, evidence E
 	restarts := "no workload restarts"
 	if len(unreported.restarts) > 0 {
 		restarts = "restarts " + evidence.Secrets().Clean(finding.List(unreported.restarts, maxNamedRestarts))
+	}
+
+	if hasPostponed {
+		restarts += " now, and some wait for a missing Secret or ConfigMap"
 	}
 
 	message := fmt.Sprintf(

@@ -28,6 +28,8 @@ type Inspection struct {
 	secretsUnchanged bool
 	// adopted is the new Adopted condition, or nil to leave it unchanged.
 	adopted *metav1.Condition
+	// claimsAtRisk names the PVCs that are deleted or lost.
+	claimsAtRisk []string
 }
 
 // Inspect reads the facts that the status needs, regardless of how the reconcile has ended.
@@ -50,6 +52,7 @@ func (r Reader) Inspect(ctx context.Context, inst Instance, result Result, claim
 		running:          running,
 		secretsUnchanged: result.Applied.rollout.secretsUnchanged,
 		adopted:          r.checkAdoption(ctx, inst, result.Stage),
+		claimsAtRisk:     claimsAtRisk,
 	}
 }
 

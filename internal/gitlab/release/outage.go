@@ -2,6 +2,7 @@ package release
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,7 +13,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
-	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 const (
@@ -73,13 +73,24 @@ func describeOutage(down health.Report, evidence Evidence) string {
 	}
 
 	worst := slices.MinFunc(down, func(a, b health.Row) int { return readiness.CompareFindings(a.Finding, b.Finding) })
-	message := worst.Name + " is down"
-
-	// The message of Available starts with the root cause, and has no advice that could damage data.
-	if wait, isWait := evidence.rollout().Available.(outcome.Wait); isWait {
-		message += ": " + wait.Message
-	}
+	message := worst.Name + " is down: " + describeCause(worst, evidence.Inspection.claimsAtRisk)
 	return condition.Headline(evidence.Secrets().Clean(message))
+}
+
+// describeCause says why one workload is down. Other workloads may fail for reasons that harm no user.
+func describeCause(workload health.Row, claimsAtRisk []string) string {
+	switch {
+	case len(claimsAtRisk) > 0: // Any other text may advise replacing a pod, which would destroy its volume.
+		return "first restore PersistentVolumeClaim " + strings.Join(claimsAtRisk, ", ")
+	case workload.Live == nil:
+		return "it does not exist"
+	case readiness.Replicas(workload.Live) == 0:
+		return "it is scaled to zero replicas"
+	case workload.Stuck && workload.Cause != "":
+		return workload.Cause
+	default:
+		return workload.Message
+	}
 }
 
 // outageOf returns the outage that a status reports, or "".

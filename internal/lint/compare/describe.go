@@ -225,6 +225,9 @@ func (c *Comparison) isShownByRelease(resource *Node, field diff.Field) bool {
 		if upgrade == nil || c.mayHaveUnrenderedEffect(upgrade) {
 			return false
 		}
+		if upgrade.hasUnreadValuesFrom() && slices.Contains(field.Path, "valuesFrom") {
+			return false
+		}
 		chartChanged = chartChanged || upgrade.ChartChanged()
 	}
 
@@ -245,6 +248,11 @@ func (c *Comparison) mayHaveUnrenderedEffect(upgrade *Upgrade) bool {
 	isPartOfUpgrade := func(change *Change) bool { return c.UpgradeOf(change.node()) == upgrade }
 
 	return len(upgrade.After.Missing) > 0 && !slices.ContainsFunc(c.Changes, isPartOfUpgrade)
+}
+
+// hasUnreadValuesFrom reports whether a GitLabCore takes values from an object that only the cluster has.
+func (u *Upgrade) hasUnreadValuesFrom() bool {
+	return u.After.GitOps == nil && len(u.Before.Check.UnknownSources)+len(u.After.Check.UnknownSources) > 0
 }
 
 // sectionOf returns the heading and the cluster under which the diff lists an object.

@@ -7,16 +7,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 )
 
+// maxRenameCandidates bounds the search for the old name of one Job. Both revisions list their Jobs in the same order,
+// so the old name is among the first that are not paired yet.
+const maxRenameCandidates = 32
+
 // findRenamedJobs pairs the hooks and Jobs that only get a new name. Charts put a hash of their values into such a
 // name, so that the Job runs again after every edit. The result maps each of the two objects to the other.
 func (c *Comparison) findRenamedJobs() map[*Node]*Node {
 	type group struct {
 		section diffSection
 		kind    string
-		stem    string
 	}
 	groupOf := func(n *Node) group {
-		return group{section: c.sectionOf(n), kind: kindAndHook(n), stem: nameStem(n.ID.Name)}
+		return group{section: c.sectionOf(n), kind: kindAndHook(n)}
 	}
 
 	removed := map[group][]*Node{}
@@ -34,11 +37,14 @@ func (c *Comparison) findRenamedJobs() map[*Node]*Node {
 		}
 
 		added := change.After
-		for _, before := range removed[groupOf(added)] {
-			if partners[before] == nil && differOnlyInName(before, added) {
-				partners[before], partners[added] = added, before
-				break
-			}
+		key := groupOf(added)
+		candidates := removed[key][:min(len(removed[key]), maxRenameCandidates)]
+		if i := slices.IndexFunc(
+			candidates,
+			func(before *Node) bool { return differOnlyInName(before, added) },
+		); i >= 0 {
+			partners[candidates[i]], partners[added] = added, candidates[i]
+			removed[key] = slices.Delete(removed[key], i, i+1)
 		}
 	}
 	return partners

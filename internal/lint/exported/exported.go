@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -31,7 +32,7 @@ func FindManifest(live *unstructured.Unstructured, manifests []*unstructured.Uns
 	})
 }
 
-// Edit is the new manifest of a live object. The zero value stands for an object that no manifest declares.
+// Edit is the new manifest of a live object.
 type Edit struct {
 	// Manifest is the object as the user has written it.
 	Manifest map[string]any
@@ -50,7 +51,7 @@ func AsApplied(live *unstructured.Unstructured, edit Edit) *unstructured.Unstruc
 			unstructured.RemoveNestedField(applied.Object, path...)
 		}
 	}
-	if edit.Manifest != nil && values.StringAt(edit.Manifest, "metadata", "namespace") == "" {
+	if values.StringAt(edit.Manifest, "metadata", "namespace") == "" {
 		applied.SetNamespace("")
 	}
 	if len(applied.GetLabels()) == 0 {
@@ -60,7 +61,9 @@ func AsApplied(live *unstructured.Unstructured, edit Edit) *unstructured.Unstruc
 		applied.SetAnnotations(nil)
 	}
 
-	removeDefaults(applied.Object, edit.Manifest, edit.Defaulted)
+	// The result can share values with the manifest, which the next steps must not change.
+	asWritten := runtime.DeepCopyJSONValue(undoDefaults(applied.Object, edit.Manifest, edit.Defaulted))
+	applied.Object, _ = asWritten.(map[string]any)
 
 	// Server-side apply and Flux leave no such record, so every other field then counts as the user's.
 	var lastApplied map[string]any
@@ -118,18 +121,22 @@ func restoreStringData(secret *unstructured.Unstructured, manifest map[string]an
 	}
 }
 
-// removeDefaults deletes the fields of a live value that the manifest leaves out, and that have their default.
-func removeDefaults(live, written, defaulted any) {
+// undoDefaults returns a live value in the form of the manifest, wherever storing the manifest gives that live value.
+// So a default goes, and the quantity "500m" is "0.5" again. It may change the live value.
+func undoDefaults(live, written, defaulted any) any {
+	if reflect.DeepEqual(live, defaulted) {
+		return written
+	}
+
 	switch live := live.(type) {
 	case map[string]any:
 		writtenFields, _ := written.(map[string]any)
 		defaultedFields, _ := defaulted.(map[string]any)
 		for key, value := range live {
-			_, isWritten := writtenFields[key]
-			if !isWritten && reflect.DeepEqual(value, defaultedFields[key]) {
+			writtenValue, isWritten := writtenFields[key]
+			live[key] = undoDefaults(value, writtenValue, defaultedFields[key])
+			if !isWritten && live[key] == nil {
 				delete(live, key)
-			} else {
-				removeDefaults(value, writtenFields[key], defaultedFields[key])
 			}
 		}
 
@@ -137,9 +144,10 @@ func removeDefaults(live, written, defaulted any) {
 		writtenItems, _ := written.([]any)
 		defaultedItems, _ := defaulted.([]any)
 		for i := range min(len(live), len(writtenItems), len(defaultedItems)) {
-			removeDefaults(live[i], writtenItems[i], defaultedItems[i])
+			live[i] = undoDefaults(live[i], writtenItems[i], defaultedItems[i])
 		}
 	}
+	return live
 }
 
 // removeUnmanaged deletes the fields that neither the manifest nor the last apply has. kubectl apply keeps them.
@@ -175,4 +183,21 @@ func setRunningVersion(applied, live *unstructured.Unstructured, manifest map[st
 	if !reflect.DeepEqual(spec["version"], values.At(manifest, "spec", "version")) {
 		spec["version"] = map[string]any{"type": "Static", "version": running}
 	}
+}
+
+// HasPendingChange reports whether a GitLab resource runs something other than its spec, as while an upgrade waits.
+func HasPendingChange(live *unstructured.Unstructured) bool {
+	if live.GroupVersionKind().Group != repo.GroupApps {
+		return false
+	}
+
+	isInitialized := func(condition map[string]any) bool {
+		return condition["type"] == "Initialized" && condition["status"] == "True"
+	}
+	conditions := values.MapsAt(live.Object, "status", "conditions")
+	isBlocked := len(conditions) > 0 && !slices.ContainsFunc(conditions, isInitialized)
+
+	running := values.StringAt(live.Object, "status", "version")
+	target := cmp.Or(values.StringAt(live.Object, "status", "targetVersion"), running)
+	return running != "" && (running != target || isBlocked || values.At(live.Object, "spec", "suspend") == true)
 }

@@ -39,6 +39,13 @@ func TestAsAppliedKeepsOnlyWhatTheEditCanChange(t *testing.T) {
 			want:      `{spec: {mode: Restart, ports: [{port: 80}]}}`,
 		},
 		{
+			name:      "the canonical form of a quantity",
+			live:      `{spec: {cpu: 500m, memory: 1Gi}}`,
+			manifest:  `{spec: {cpu: "0.5", memory: 2048Mi}}`,
+			defaulted: `{spec: {cpu: 500m, memory: 2Gi}}`,
+			want:      `{spec: {cpu: "0.5", memory: 1Gi}}`,
+		},
+		{
 			name:     "the keys of a Secret that are written as stringData",
 			live:     `{kind: Secret, data: {password: b2xk, other: b2xk}}`,
 			manifest: `{kind: Secret, stringData: {password: new, added: new}}`,

@@ -64,7 +64,7 @@ func (w *Workspace) Review(ctx context.Context, paths []string) (result *lint.Re
 	err = w.withComparison(ctx, paths, func(comparison *compare.Comparison) error {
 		result = comparison.Result
 		diff, err = comparison.Diff(ctx)
-		if w.baseIsExport {
+		if w.export != nil {
 			forgetRemovedLines(diff)
 		}
 		return err
@@ -121,6 +121,11 @@ func (w *Workspace) withComparison(
 	}
 	if err := w.keepFormerRoots(ctx, &head, base); err != nil {
 		return err
+	}
+	if w.export != nil {
+		if err := w.export.prepare(base.Snapshot, head.Snapshot); err != nil {
+			return err
+		}
 	}
 
 	earlier := history{workspace: w, base: baseCommit, location: head.Snapshot.Location, paths: paths}

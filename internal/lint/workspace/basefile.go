@@ -7,16 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
-	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
-	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/lint/exported"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -50,7 +45,6 @@ func (w *Workspace) openBaseFile(paths []string) (fs.FS, error) {
 	}
 
 	if slices.ContainsFunc(resources, exported.Is) {
-		w.baseIsExport = true
 		if text, err = w.asApplied(resources, paths[0]); err != nil {
 			return nil, err
 		}
@@ -119,97 +113,4 @@ func parseBaseFile(text []byte, name string) ([]*unstructured.Unstructured, erro
 		return nil, fmt.Errorf("%s has no resource; pass the output of kubectl get with -o yaml", name)
 	}
 	return resources, nil
-}
-
-// asApplied returns the text that an edited file would have if it declared the objects that run.
-func (w *Workspace) asApplied(running []*unstructured.Unstructured, file string) ([]byte, error) {
-	documents, err := w.Read([]string{file})
-	if err != nil {
-		return nil, err
-	}
-
-	manifests := make([]*unstructured.Unstructured, len(documents))
-	for i, document := range documents {
-		manifests[i] = &document.Unstructured
-	}
-
-	// An object takes the place of its manifest. The objects that no manifest declares come last.
-	applied := make([]*unstructured.Unstructured, len(manifests))
-	var undeclared []*unstructured.Unstructured
-	for _, live := range running {
-		i := exported.FindManifest(live, manifests)
-		if i < 0 {
-			undeclared = append(undeclared, exported.AsApplied(live, exported.Edit{}))
-			continue
-		}
-		if applied[i] != nil {
-			return nil, fmt.Errorf("%s has %s %s more than once; export only one namespace",
-				displayName(w.Base), live.GetKind(), live.GetName())
-		}
-
-		edit := exported.Edit{Manifest: manifests[i].Object, Defaulted: w.withDefaults(manifests[i]).Object}
-		applied[i] = exported.AsApplied(live, edit)
-	}
-
-	applied = slices.Concat(applied, undeclared)
-	if reflect.DeepEqual(applied, manifests) {
-		return w.readArgument(file, maxBaseFileSize) // Any other text would count as an edit of the file.
-	}
-	if i := slices.Index(applied, nil); i >= 0 && manifests[i].GetKind() != "" {
-		w.Logf("%s %s counts as new, because %s does not have it; to compare all resources, pass: %s",
-			manifests[i].GetKind(), manifests[i].GetName(), displayName(w.Base),
-			"kubectl get -f "+deploy.ShellQuote(file)+" -o yaml")
-	}
-	return marshalDocuments(applied)
-}
-
-// marshalDocuments returns the objects as one YAML file. It skips nil.
-func marshalDocuments(objects []*unstructured.Unstructured) ([]byte, error) {
-	var text bytes.Buffer
-	for _, obj := range objects {
-		if obj == nil {
-			continue
-		}
-
-		document, err := yaml.Marshal(obj.Object)
-		if err != nil {
-			return nil, fmt.Errorf("write %s %s as YAML: %w", obj.GetKind(), obj.GetName(), err)
-		}
-		text.WriteString("---\n")
-		text.Write(document)
-	}
-	return text.Bytes(), nil
-}
-
-// defaulter is a checker whose kinds get defaults when they are stored.
-type defaulter interface {
-	// WithDefaults returns a copy of a resource with those defaults. It adds none to a resource of another kind.
-	WithDefaults(resource *unstructured.Unstructured) *unstructured.Unstructured
-}
-
-// withDefaults returns a manifest with the defaults that Kubernetes or the operator's webhook would store.
-func (w *Workspace) withDefaults(manifest *unstructured.Unstructured) *unstructured.Unstructured {
-	defaulted, _ := apiserver.Default(manifest) // A custom resource comes back unchanged.
-	for _, checker := range w.operators(w) {
-		if kinds, hasDefaults := checker.(defaulter); hasDefaults {
-			defaulted = kinds.WithDefaults(defaulted)
-		}
-	}
-	return defaulted
-}
-
-// forgetRemovedLines points each removed line of a diff at the start of its file. The base of an export is a text that
-// the user has never seen.
-func forgetRemovedLines(diff *compare.Diff) {
-	for _, release := range diff.Releases {
-		for _, object := range release.Objects {
-			for _, field := range object.Fields {
-				for i, cause := range field.Causes {
-					if cause.Removed {
-						field.Causes[i].Line = 1
-					}
-				}
-			}
-		}
-	}
 }

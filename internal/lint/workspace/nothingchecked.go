@@ -80,8 +80,8 @@ func (p namedPaths) explainNothingChecked(result *lint.Result) string {
 		if slices.ContainsFunc(result.Entries, isChanged) {
 			return "" // A removed resource was compared, and has no entry.
 		}
-		if p.workspace.baseIsExport {
-			return "no release or resource differs from what runs"
+		if p.workspace.export != nil {
+			return "no release or resource differs from the exported resources"
 		}
 		return fmt.Sprintf("no release or resource differs from %s; if that is the current revision, "+
 			"name an earlier one, or leave out --base", displayName(p.workspace.Base))

@@ -107,8 +107,8 @@ type Workspace struct {
 	copiedRoots []string
 	// baseBranch is the branch that Base names. The work tree stands for this branch after the merge.
 	baseBranch string
-	// baseIsExport is true if Base is the output of "kubectl get".
-	baseIsExport bool
+	// export is set if Base is the output of "kubectl get".
+	export *exportedBase
 	// change holds the files of both revisions during a comparison.
 	change *remote.Change
 

@@ -61,6 +61,18 @@ var _ = Describe("An instance that stops serving", func() {
 		Expect(gitlab.outageAfter(ctx, time.Minute)).To(ContainSubstring("Unschedulable"))
 	})
 
+	It("names the cause of the workload that is down, not that of another", func(ctx context.Context) {
+		gitlab := servingWithStorage(ctx)
+		mustPatch(ctx, gitlab.webservice(ctx), "spec: {replicas: 0}")
+		gitlab.reconcile(ctx)
+		gitlab.finishRollouts(ctx)
+		gitlab.makePodsUnavailable(ctx, "toolbox")
+		gitlab.reconcile(ctx)
+
+		want := "Deployment " + webservice + " is down: it is scaled to zero replicas"
+		Expect(gitlab.outageAfter(ctx, time.Minute)).To(Equal(want))
+	})
+
 	It("has no outage before it has served", func(ctx context.Context) {
 		gitlab := newInstance(ctx, "10.3.0")
 		gitlab.setStorageVolumes(ctx, emptyVolume)
