@@ -26,7 +26,7 @@ func checkBundledNGINXClass(r *review) []finding.Fault {
 	if !namesOtherController(class) || !slices.ContainsFunc(r.Rendered.Objects, isTakenByNGINX) {
 		return nil
 	}
-	if r.hasUnknownSwitch([]string{classPath, nginxSwitch}) {
+	if r.isSetByUser(nginxSwitch) || r.hasUnknownSwitch([]string{classPath, nginxSwitch}) {
 		return nil
 	}
 
@@ -43,7 +43,7 @@ func checkBundledNGINXClass(r *review) []finding.Fault {
 }
 
 // namesOtherController reports whether the name of an IngressClass has a word for a controller other than NGINX, as
-// "traefik-internal" does. A name such as "public" does not count, because it suits the bundled NGINX too.
+// "traefik-internal" does. A name such as "public" or "gitlab-azure" does not count, since it suits the bundled NGINX.
 func namesOtherController(class string) bool {
 	controllers := []string{
 		"alb", "apisix", "azure", "caddy", "cilium", "cloudflare", "contour", "gce",
@@ -52,5 +52,6 @@ func namesOtherController(class string) bool {
 
 	words := strings.FieldsFunc(class, func(char rune) bool { return char == '-' || char == '.' })
 	isController := func(word string) bool { return slices.Contains(controllers, word) }
-	return slices.ContainsFunc(words, isController) && !strings.Contains(class, "nginx")
+	suitsBundledNGINX := strings.Contains(class, "nginx") || strings.Contains(class, "gitlab")
+	return slices.ContainsFunc(words, isController) && !suitsBundledNGINX
 }

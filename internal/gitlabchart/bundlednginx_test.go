@@ -13,6 +13,7 @@ func TestOnlyAClassWithAnotherControllersNameCountsAsForeign(t *testing.T) {
 		{class: "public"},
 		{class: "nginx"},
 		{class: "azure-nginx"},
+		{class: "gitlab-azure"},
 		{class: "metalb"},
 	}
 	for _, tt := range tests {

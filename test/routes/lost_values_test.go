@@ -72,14 +72,18 @@ func TestTheAdviceOnAnExistingAccountCreatesExactlyTheOtherAccounts(t *testing.T
 	})
 }
 
-func TestTheAdviceOnAnOverruledFalseChangesOnlyThatComponent(t *testing.T) {
+func TestTheAdviceOnAnOverruledFalseGivesItItsEffect(t *testing.T) {
 	tests := []struct {
 		path     string
 		wantGone string
 		wantKept string
 	}{
-		{path: "global.hosts.gitlab.https", wantGone: "https://gitlab.example.com", wantKept: "wss://kas.example.com"},
-		{path: "global.hosts.kas.https", wantGone: "wss://kas.example.com", wantKept: "https://gitlab.example.com"},
+		{
+			path:     "global.hosts.gitlab.https",
+			wantGone: "https://gitlab.example.com",
+			wantKept: "http://gitlab.example.com",
+		},
+		{path: "global.hosts.kas.https", wantGone: "wss://kas.example.com", wantKept: "ws://kas.example.com"},
 		{path: "global.appConfig.gitlab_kas.enabled", wantGone: "gitlab_kas:", wantKept: "https://gitlab.example.com"},
 	}
 	onBothMajorCharts(t, func(t *testing.T, reviewer *admit.Reviewer, version string) {
@@ -232,12 +236,15 @@ func TestTheAdviceOnPlainHTTPGivesEachListenerTheSchemeOfItsAddress(t *testing.T
 	})
 }
 
-// advisedValues returns the edits of a finding's first fix, as parts of a spec.
+// advisedValues returns the edits of a finding's first fix that sets a value, as parts of a spec.
 func advisedValues(t *testing.T, fault finding.Fault) []string {
 	t.Helper()
 
+	fixes := fault.AllFixes()
+	first := max(0, slices.IndexFunc(fixes, func(fix finding.Fix) bool { return advisedEdit.MatchString(fix.Do) }))
+
 	var parts []string
-	for _, edit := range advisedEdit.FindAllStringSubmatch(fault.AllFixes()[0].Do, -1) {
+	for _, edit := range advisedEdit.FindAllStringSubmatch(fixes[first].Do, -1) {
 		for path := range strings.SplitSeq(edit[1], ", ") {
 			parts = append(parts, withChartValue(path, edit[2]))
 		}

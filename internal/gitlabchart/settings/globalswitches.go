@@ -20,6 +20,9 @@ type globalSwitch struct {
 	consequence string
 	// purpose is the condition of the fix, as in "to use an existing ServiceAccount".
 	purpose string
+	// keepPurpose, if set, is the condition under which the false is the mistake, as in "to keep TLS". That advice
+	// then comes first, because the release probably works as it is.
+	keepPurpose string
 }
 
 // CheckGlobalSwitches warns once for each global default that overrules a component's false, such as
@@ -57,15 +60,24 @@ func (g globalSwitch) winsOverComponent() bool {
 
 func (g globalSwitch) report() finding.Fault {
 	globalPath := g.global.effectivePath().String()
+	state := "true by default"
+	if g.global.isExplicit() && g.global.hasUserField() {
+		state = "true"
+	}
+
 	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.SettingInvalid,
-		Message:  "false loses to " + globalPath + ", which is true by default, " + g.consequence,
+		Message:  "false loses to " + globalPath + ", which is " + state + ", " + g.consequence,
 		Value:    finding.Digest("overruled by " + globalPath),
 	}
 
-	fault = fault.WithFix(g.fix(), finding.Fix{When: "otherwise", Do: "remove this key"})
-	return fault.AndOthers(len(g.overruled) - 1).At(g.overruled[0].origin())
+	const removeKey = "remove this key"
+	fixes := []finding.Fix{g.fix(), {When: "otherwise", Do: removeKey}}
+	if g.keepPurpose != "" {
+		fixes = []finding.Fix{{When: g.keepPurpose, Do: removeKey}, g.fix()}
+	}
+	return fault.WithFix(fixes...).AndOthers(len(g.overruled) - 1).At(g.overruled[0].origin())
 }
 
 // fix turns the global value off, and keeps the feature for the components that depend on that value.
@@ -76,7 +88,7 @@ func (g globalSwitch) fix() finding.Fix {
 		for i, dependent := range g.dependents {
 			paths[i] = dependent.effectivePath().String()
 		}
-		action += ", and " + strings.Join(paths, ", ") + " to true"
+		action += ", and " + strings.Join(paths, ", ") + " to true, as for any component that you turn on later"
 	}
 	return finding.Fix{When: g.purpose, Do: action}
 }
@@ -109,12 +121,24 @@ func accountSwitch(root setting) globalSwitch {
 		}
 	}
 
-	// A component that shares an existing account must not create it.
+	// A component that shares an existing account must not create it. The chart never creates the global account.
+	existingNames = append(existingNames, accounts.global.sibling("name").text())
 	accounts.dependents = slices.DeleteFunc(accounts.dependents, func(create setting) bool {
 		name := chosenAccountName(create)
 		return name != "" && slices.Contains(existingNames, name)
 	})
+
+	if slices.ContainsFunc(accounts.overruled, reliesOnCreatedAccount) {
+		accounts.keepPurpose = "to keep the ServiceAccount that the chart creates"
+	}
 	return accounts
+}
+
+// reliesOnCreatedAccount reports whether a component names no account, or has annotations such as a cloud role, which
+// only an account of the chart gets.
+func reliesOnCreatedAccount(create setting) bool {
+	annotations, _ := create.sibling("annotations").value.(map[string]any)
+	return chosenAccountName(create) == "" || len(annotations) > 0
 }
 
 // chosenAccountName returns the name that the values give to a component's ServiceAccount, or "".
@@ -122,12 +146,13 @@ func chosenAccountName(create setting) string {
 	return cmp.Or(create.sibling("name").text(), create.fromRoot("global.serviceAccount.name").text())
 }
 
-// httpsSwitch describes the scheme of the addresses that GitLab shows.
+// httpsSwitch describes the scheme of the addresses that GitLab shows. Pages is left out, as it prefers its own value.
 func httpsSwitch(root setting) globalSwitch {
 	https := globalSwitch{
 		global:      root.get("global.hosts.https"),
 		consequence: "so the address still uses TLS",
-		purpose:     "to use plain HTTP",
+		purpose:     "to use plain HTTP for every host",
+		keepPurpose: "to keep TLS",
 	}
 
 	hosts := []struct{ key, switchPath string }{
@@ -135,18 +160,10 @@ func httpsSwitch(root setting) globalSwitch {
 		{key: "kas", switchPath: "global.kas.enabled"},
 		{key: "minio", switchPath: "global.minio.enabled"},
 		{key: "openbao", switchPath: "global.openbao.enabled"},
-		{key: "pages", switchPath: "global.pages.enabled"},
 	}
 	for _, host := range hosts {
-		if !root.get(host.switchPath).isTruthy() {
-			continue
-		}
-
 		own := https.global.sibling(host.key).child("https")
-		switch {
-		case own.value == nil:
-			https.dependents = append(https.dependents, own)
-		case isWrittenFalse(own) && host.key != "pages": // Only Pages prefers its own value.
+		if root.get(host.switchPath).isTruthy() && isWrittenFalse(own) {
 			https.overruled = append(https.overruled, own)
 		}
 	}

@@ -21,6 +21,7 @@ const existingAccount = "gitlab: {webservice: {serviceAccount: {enabled: true, c
 
 func TestCheckGlobalSwitchesNamesTheValuesThatGiveAFalseItsEffect(t *testing.T) {
 	const onlyGlobal = "set global.serviceAccount.create to false"
+	const forLaterComponents = ", as for any component that you turn on later"
 	tests := []struct {
 		name    string
 		values  string
@@ -35,7 +36,7 @@ func TestCheckGlobalSwitchesNamesTheValuesThatGiveAFalseItsEffect(t *testing.T) 
 		{
 			name:   "another component needs its account created",
 			values: existingAccount + "global: {serviceAccount: {enabled: true}}",
-			want:   []string{onlyGlobal + ", and gitlab.sidekiq.serviceAccount.create to true"},
+			want:   []string{onlyGlobal + ", and gitlab.sidekiq.serviceAccount.create to true" + forLaterComponents},
 		},
 		{
 			name: "another component shares the existing account",
@@ -44,6 +45,21 @@ gitlab:
   sidekiq: {serviceAccount: {enabled: true, name: storage}}
   webservice: {serviceAccount: {enabled: true, create: false, name: storage}}`,
 			want: []string{onlyGlobal},
+		},
+		{
+			name:   "the other components use the global account",
+			values: existingAccount + "global: {serviceAccount: {enabled: true, name: shared}}",
+			want:   []string{onlyGlobal},
+		},
+		{
+			name:   "no account is named",
+			values: "gitlab: {webservice: {serviceAccount: {enabled: true, create: false}}}",
+			want:   []string{"remove this key"},
+		},
+		{
+			name:   "the account that the chart creates has a role",
+			values: "gitlab: {webservice: {serviceAccount: {enabled: true, create: false, name: a, annotations: {role: b}}}}",
+			want:   []string{"remove this key"},
 		},
 		{
 			name:   "the global value is off too",
@@ -71,7 +87,7 @@ gitlab: {webservice: {serviceAccount: {enabled: false, create: false}}}`,
 		{
 			name:   "one host without TLS",
 			values: "global: {hosts: {kas: {https: false}}}",
-			want:   []string{"set global.hosts.https to false, and global.hosts.gitlab.https to true"},
+			want:   []string{"remove this key"},
 		},
 		{
 			name:   "Pages without TLS",
