@@ -48,7 +48,7 @@ func (r Release) removalNotices(notes string) []finding.Fault {
 			continue
 		}
 
-		message := fmt.Sprintf("chart %s says: %s", r.Chart.Ref, truncateNotice(notice))
+		message := fmt.Sprintf("chart %s says: %s", r.Chart.Ref, finding.Shorten(notice, maxNoticeBytes, "..."))
 		warnings = append(warnings, Fault(finding.Warning, finding.ValueDeprecated, "", message).At(origin))
 		if len(warnings) == maxNotices {
 			break
@@ -128,13 +128,4 @@ func cleanNotice(paragraph string) string {
 	text := warningHeading.ReplaceAllString(paragraph, "")
 	text = successLine.ReplaceAllString(text, "")
 	return strings.Join(strings.Fields(text), " ")
-}
-
-func truncateNotice(notice string) string {
-	if len(notice) <= maxNoticeBytes {
-		return notice
-	}
-
-	// The cut may split a character.
-	return strings.ToValidUTF8(notice[:maxNoticeBytes], "") + "..."
 }

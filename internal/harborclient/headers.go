@@ -7,10 +7,9 @@ import (
 	"strings"
 
 	"golang.org/x/net/http/httpguts"
-)
 
-// byteOrderMark is written at the start of a text file by some editors.
-const byteOrderMark = "\ufeff"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
 
 // WithHeaders returns a transport that adds headers and a bearer token to every request, for example for a proxy in
 // front of Harbor. Each line of headerLines has the form "Name: value". Both arguments may be empty.
@@ -37,7 +36,7 @@ func WithHeaders(next http.RoundTripper, headerLines, bearerToken string) (http.
 
 // parseHeaders parses lines of the form "Name: value", and skips blank lines.
 func parseHeaders(text string) (http.Header, error) {
-	text = strings.TrimPrefix(text, byteOrderMark)
+	text = strings.TrimPrefix(text, values.ByteOrderMark)
 
 	header := http.Header{}
 	for i, line := range strings.Split(text, "\n") {

@@ -64,3 +64,14 @@ func isImageField(parentKey, key, value string) bool {
 	isCephDisk := parentKey == "rbd"
 	return hasImageKey && !isCephDisk && imageReference.MatchString(value)
 }
+
+// SplitImage splits a reference such as "registry:5000/web:v1@sha256:abc". It accepts any text, because a rendered
+// image may hold a placeholder. A missing tag or digest is empty.
+func SplitImage(reference string) (repository, tag, digest string) {
+	// A colon before the last slash belongs to the registry's port.
+	nameStart := strings.LastIndexByte(reference, '/') + 1
+	nameAndTag, digest, _ := strings.Cut(reference[nameStart:], "@")
+	name, tag, _ := strings.Cut(nameAndTag, ":")
+
+	return reference[:nameStart] + name, tag, digest
+}

@@ -123,13 +123,14 @@ func (p *documentProbe) UnmarshalYAML(func(any) error) error {
 	return nil
 }
 
+// ByteOrderMark starts the UTF-8 files and pipes of some Windows programs.
+const ByteOrderMark = "\ufeff"
+
 // findUnreadCause takes the lines of a text up to and including the first unread line.
 func findUnreadCause(lines [][]byte) unreadCause {
-	const byteOrderMark = "\ufeff"
-
 	var content [][]byte
 	for _, line := range lines {
-		line = bytes.TrimPrefix(line, []byte(byteOrderMark))
+		line = bytes.TrimPrefix(line, []byte(ByteOrderMark))
 		if trimmed := bytes.TrimSpace(line); len(trimmed) > 0 && trimmed[0] != '#' {
 			content = append(content, line)
 		}

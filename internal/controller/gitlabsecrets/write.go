@@ -2,6 +2,7 @@ package gitlabsecrets
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -139,19 +141,21 @@ func (p *pass) ofSet(c change) bool {
 
 // writeWithRetry puts a change of the certificate set until it is written, the API server refuses it, or another writer set the value.
 func (r *Reconciler) writeWithRetry(ctx context.Context, p *pass, c change) error {
-	for attempt := 0; ; attempt++ {
-		err := r.writeSecret(ctx, p, c)
-		if err == nil || classOf(c, err) == refused {
-			return err
+	var writeErr error
+	backoff := wait.Backoff{Steps: setAttempts, Duration: setPause, Factor: 2}
+	waitErr := wait.ExponentialBackoffWithContext(ctx, backoff, func(ctx context.Context) (done bool, _ error) {
+		writeErr = r.writeSecret(ctx, p, c)
+		if writeErr == nil || classOf(c, writeErr) == refused {
+			return true, nil
 		}
 		if held(p.live[c.name], c) == foreign {
-			return &takenError{secret: c.name}
-		}
-		if attempt == setAttempts-1 || !pause(ctx, setPause<<attempt) {
-			return err
+			writeErr = &takenError{secret: c.name}
+			return true, nil
 		}
 		c.create = p.live[c.name] == nil
-	}
+		return false, nil
+	})
+	return cmp.Or(writeErr, waitErr)
 }
 
 // writeSecret makes a change and remembers what the API server answered as the state of the Secret. Where the answer is an error
@@ -255,18 +259,6 @@ func patch(secret *corev1.Secret, c change) ([]byte, error) {
 		return nil, fmt.Errorf("encode it: %w", err)
 	}
 	return text, nil
-}
-
-// pause waits, and reports whether there is time to go on.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-timer.C:
-		return true
-	}
 }
 
 // named lists keys for a sentence.

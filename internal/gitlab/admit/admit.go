@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -189,10 +188,7 @@ func capped(v finding.Verdict) finding.Verdict {
 
 // clip shortens a text to maxText bytes.
 func clip(text string) string {
-	if len(text) <= maxText {
-		return text
-	}
-	return strings.ToValidUTF8(text[:maxText], "") + "..."
+	return finding.Shorten(text, maxText, "...")
 }
 
 // Handles reports whether the check knows a kind.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
@@ -92,11 +93,7 @@ func (d decider) describeComponents(components []Component) string {
 
 // componentMessage shortens the message of a component. For a failed Job, it adds the command that runs the Job again.
 func (d decider) componentMessage(component Component) string {
-	message := component.Message
-	if len(message) > maxComponentBytes {
-		// The cut may split a multi-byte character.
-		message = strings.ToValidUTF8(message[:maxComponentBytes], "") + "..."
-	}
+	message := finding.Shorten(component.Message, maxComponentBytes, "...")
 
 	if component.FailedJob != "" {
 		return readiness.WithRerun(message, d.Core.Namespace, component.FailedJob)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -136,10 +137,8 @@ func firstContainerName(workload *unstructured.Unstructured) string {
 
 // imageBaseName strips the registry, path, tag and digest: "docker.io/library/postgres:16" becomes "postgres".
 func imageBaseName(image string) string {
-	name := image[strings.LastIndex(image, "/")+1:]
-	name, _, _ = strings.Cut(name, "@")
-	name, _, _ = strings.Cut(name, ":")
-	return name
+	repository, _, _ := object.SplitImage(image)
+	return repository[strings.LastIndex(repository, "/")+1:]
 }
 
 // HasClaimTemplates reports whether an object is a StatefulSet with volume claim templates.

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -154,8 +155,8 @@ type databaseImage struct {
 // parseDatabaseImage recognizes an image such as "mysql:8.4".
 // It returns false if the image is not a known database, or if its tag has no version.
 func parseDatabaseImage(reference string) (databaseImage, bool) {
-	withoutDigest, _, _ := strings.Cut(reference, "@")
-	name, tag, _ := strings.Cut(path.Base(withoutDigest), ":")
+	repository, tag, _ := object.SplitImage(reference)
+	name := path.Base(repository)
 
 	for _, db := range knownDatabases() {
 		if slices.Contains(db.images, name) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/go-openapi/jsonpointer"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -105,11 +106,9 @@ func (p fieldPattern) matches(field diff.Field) bool {
 
 // parseJSONPointer parses a pointer of RFC 6901, such as /spec/replicas.
 func parseJSONPointer(pointer string) fieldPattern {
-	unescaper := strings.NewReplacer("~1", "/", "~0", "~")
-
 	keys := strings.Split(pointer, "/")[1:]
 	for i, key := range keys {
-		keys[i] = unescaper.Replace(key)
+		keys[i] = jsonpointer.Unescape(key)
 	}
 
 	return fieldPattern{keys: keys}

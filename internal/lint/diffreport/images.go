@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // minDistinctTagLength is the length of an abbreviated commit hash. A shorter tag may equal an unrelated value
@@ -75,15 +76,8 @@ func findTagChange(image compare.Image) (repository string, tags tagChange, only
 
 // splitImage splits "registry:5000/web:v1" into "registry:5000/web" and "v1". A digest counts as part of the tag.
 func splitImage(image string) (repository, tag string) {
-	// A colon before the last slash belongs to the registry's port.
-	nameStart := strings.LastIndexByte(image, '/') + 1
-	nameLength := strings.IndexAny(image[nameStart:], ":@")
-	if nameLength < 0 {
-		return image, ""
-	}
-
-	separator := nameStart + nameLength
-	return image[:separator], image[separator+1:]
+	repository, tag, digest := object.SplitImage(image)
+	return repository, strings.Trim(tag+"@"+digest, "@")
 }
 
 // changesOnlyByTag reports whether one of the listed tag changes fully explains the change of a single-line field.

@@ -24,8 +24,7 @@ var (
 // Each line ends at its first secret: "url: postgres://app:hunter2@db" becomes "url: postgres://app:[masked]".
 // If allValuesSecret is set, only keys are shown. Lines with nothing safe to show are left out.
 func printableLines(text string, secrets values.Redactor, allValuesSecret bool) map[int]string {
-	const byteOrderMark = "\ufeff"
-	text = strings.TrimPrefix(text, byteOrderMark)
+	text = strings.TrimPrefix(text, values.ByteOrderMark)
 	text = strings.ReplaceAll(text, "\r\n", "\n")
 
 	// The YAML parser counts these characters as line breaks, so its line numbers would differ from ours.

@@ -14,6 +14,8 @@ import (
 	"sigs.k8s.io/kustomize/api/resmap"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // errBuild is behind every error of Kustomize.
@@ -199,8 +201,5 @@ func sentence(message string) string {
 	message, _, _ = strings.Cut(message, "\n")
 	message, _, _ = strings.Cut(message, `{"apiVersion":`)
 	message = strings.TrimRight(message, `". `)
-	if len(message) > 300 {
-		message = message[:300] + "..."
-	}
-	return message
+	return finding.Shorten(message, 300, "...")
 }

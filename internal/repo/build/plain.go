@@ -3,9 +3,11 @@ package build
 import (
 	"bytes"
 	"strings"
+	"unicode/utf8"
 
 	nodes "go.yaml.in/yaml/v3"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // addFile adds the resources of a file that is applied as it is, without Kustomize.
@@ -75,25 +77,20 @@ func selectDocuments(documents []*nodes.Node, wanted kindFilter) []*nodes.Node {
 	return selected
 }
 
-// These byte order marks announce the encoding of a file.
-const (
-	bomUTF8              = "\xef\xbb\xbf"
-	bomUTF16LittleEndian = "\xff\xfe"
-	bomUTF16BigEndian    = "\xfe\xff"
-)
-
 // UTF8 converts the content of a file to UTF-8 without a byte order mark, as kubectl and Argo CD do.
 func UTF8(text []byte) []byte {
-	if isUTF16(text) {
-		// The byte order mark overrides the endianness that is given here.
-		decoder := unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder()
-		if decoded, err := decoder.Bytes(text); err == nil {
-			return decoded
-		}
+	// Every byte order mark starts outside ASCII, so most files need no copy.
+	if len(text) == 0 || text[0] < utf8.RuneSelf {
+		return text
 	}
-	return bytes.TrimPrefix(text, []byte(bomUTF8))
+
+	decoded, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), text)
+	if err != nil {
+		return text
+	}
+	return decoded
 }
 
 func isUTF16(text []byte) bool {
-	return bytes.HasPrefix(text, []byte(bomUTF16LittleEndian)) || bytes.HasPrefix(text, []byte(bomUTF16BigEndian))
+	return bytes.HasPrefix(text, []byte("\xff\xfe")) || bytes.HasPrefix(text, []byte("\xfe\xff"))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Attributes reads the .gitattributes files of a revision. It runs no Git, because the revision may be a plain folder.
@@ -56,7 +57,7 @@ func (a *Attributes) Encrypts(name string) bool {
 func (a *Attributes) rulesIn(folder string) []filterRule {
 	return a.rulesByFolder.Get(folder, func() []filterRule {
 		text := readText(a.files, path.Join(folder, ".gitattributes"))
-		text = strings.TrimPrefix(text, byteOrderMark)
+		text = strings.TrimPrefix(text, values.ByteOrderMark)
 
 		// Only the top file defines macros, and a line can use a macro that is defined below it.
 		if folder == "." {

@@ -7,10 +7,9 @@ import (
 
 	"github.com/fluxcd/pkg/sourceignore"
 	"github.com/fluxcd/pkg/sourceignore/gitignore"
-)
 
-// byteOrderMark may start a .gitignore file. Git skips it.
-const byteOrderMark = "\ufeff"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
 
 // IgnoredByGit reports whether the .gitignore files of a revision match a path that the revision does not have.
 // Such a path may be missing on purpose, because a script writes it. For example, "*.env" matches apps/a.env.
@@ -38,7 +37,7 @@ func IgnoredByGit(files fs.FS, name string) bool {
 func readGitignore(files fs.FS, folderSegments []string) []gitignore.Pattern {
 	folder := path.Join(folderSegments...)
 	text := readText(files, path.Join(folder, ".gitignore"))
-	text = strings.TrimPrefix(text, byteOrderMark)
+	text = strings.TrimPrefix(text, values.ByteOrderMark)
 
 	return sourceignore.ReadPatterns(strings.NewReader(text), folderSegments)
 }

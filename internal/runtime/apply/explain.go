@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
@@ -80,10 +81,10 @@ func replaceHint(ref object.Ref) string {
 func describe(err error) string {
 	status, ok := statusOf(err)
 	if !ok {
-		return shorten(err.Error(), maxText)
+		return finding.Shorten(err.Error(), maxText, "…")
 	}
 	if status.Details == nil || len(status.Details.Causes) == 0 || status.Reason != metav1.StatusReasonInvalid {
-		return shorten(plain(status.Message), maxText)
+		return finding.Shorten(plain(status.Message), maxText, "…")
 	}
 	// The API server's remark that it looked no further names no field and helps nobody.
 	causes := slices.DeleteFunc(slices.Clone(status.Details.Causes), func(c metav1.StatusCause) bool { return c.Field == "<nil>" })
@@ -95,7 +96,7 @@ func describe(err error) string {
 		}
 		said = append(said, strings.TrimPrefix(cause.Field+": "+withoutDump(cause.Message), ": "))
 	}
-	return shorten(plain(strings.Join(said, "; ")), maxText)
+	return finding.Shorten(plain(strings.Join(said, "; ")), maxText, "…")
 }
 
 var (
@@ -130,15 +131,7 @@ func withoutDump(message string) string {
 			return value[i+len(end):]
 		}
 	}
-	return shorten(message, maxQuoted)
-}
-
-// shorten cuts text at a bound without cutting a character in two.
-func shorten(text string, bound int) string {
-	if len(text) <= bound {
-		return text
-	}
-	return strings.ToValidUTF8(text[:bound], "") + "…"
+	return finding.Shorten(message, maxQuoted, "…")
 }
 
 // describeSecret says what the API server objected to without its words, which may quote a key's content.
@@ -146,7 +139,7 @@ func describeSecret(err error) string {
 	status, ok := statusOf(err)
 	if !ok {
 		if harmless(err) {
-			return shorten(err.Error(), maxText)
+			return finding.Shorten(err.Error(), maxText, "…")
 		}
 		return "the request failed; the cause is not shown because it may quote the Secret"
 	}
