@@ -43,22 +43,35 @@ func documents(files map[string]string, limit int, read fileReader) ([]document,
 
 // readFile reads the objects of one file. Lists are taken apart, as kubectl does.
 func readFile(name, text string, helm4 bool) ([]document, error) {
+	return readParts(name, manifest(text, helm4), readPart)
+}
+
+// readParts reads the objects in the YAML documents of one file.
+func readParts(name string, parts []string, read fileReader) ([]document, error) {
 	var out []document
-	parts := manifest(text, helm4)
 	for i, part := range parts {
-		content, duplicates, err := decodeDocument(part)
-		if err == nil && content != nil {
-			var items []map[string]any
-			items, err = flatten(content)
-			for _, item := range items {
-				out = append(out, document{template: name, content: item, duplicates: duplicates})
-			}
-		}
+		docs, err := read(name, part)
 		if err != nil {
 			return nil, &Error{Kind: Template, Template: name, Text: within(i, len(parts)) + err.Error()}
 		}
+		out = append(out, docs...)
 	}
 	return out, nil
+}
+
+// readPart reads the objects of one YAML document.
+func readPart(name, part string) ([]document, error) {
+	content, duplicates, err := decodeDocument(part)
+	if err != nil || content == nil {
+		return nil, err
+	}
+
+	items, err := flatten(content)
+	docs := make([]document, len(items))
+	for i, item := range items {
+		docs[i] = document{template: name, content: item, duplicates: duplicates}
+	}
+	return docs, err
 }
 
 // within names the document a fault is in, where a file has several.

@@ -28,7 +28,7 @@ func checkMisreadNumbers(ctx context.Context, cluster *lint.Cluster) error {
 		if entry.Release.Tools.Schemas == nil {
 			return
 		}
-		for _, leaf := range entry.Release.Effective.Leaves() {
+		for _, leaf := range findNumbersForStrings(cluster.Cache, entry.Release) {
 			reportMisreadNumber(cluster, entry, leaf)
 		}
 	})
@@ -37,16 +37,7 @@ func checkMisreadNumbers(ctx context.Context, cluster *lint.Cluster) error {
 // reportMisreadNumber adds a warning if one value of a release is printed differently from how it is written.
 func reportMisreadNumber(cluster *lint.Cluster, entry *lint.Entry, leaf values.Leaf) {
 	release := entry.Release
-	number, isNumber := leaf.Value.(float64)
-	if !isNumber || leaf.Origin.Field == "" {
-		return
-	}
-
-	// The message quotes the number, so it would reveal a masked value.
-	isMasked := strings.HasPrefix(leaf.Text(), "[")
-	if isMasked || !expectsString(cluster.Cache, release, leaf.Path) {
-		return
-	}
+	number, _ := leaf.Value.(float64)
 
 	position := entry.Locate(finding.Fault{}.At(leaf.Origin))
 	key := leaf.Path[len(leaf.Path)-1]
@@ -70,21 +61,65 @@ func reportMisreadNumber(cluster *lint.Cluster, entry *lint.Entry, leaf values.L
 	entry.Add(fault.At(leaf.Origin))
 }
 
-// expectsString reports whether a key is named like a tag or a version, or has a string as its default in the chart.
-func expectsString(cache *memo.Cache, release *lint.Release, path values.Path) bool {
-	key := strings.ToLower(path[len(path)-1])
-	if strings.HasSuffix(key, "tag") || strings.HasSuffix(key, "version") {
-		return true
-	}
-	if strings.Contains(key, "cpu") {
-		return false // A CPU quantity means the same in any notation.
+// findNumbersForStrings returns the numbers that the user sets where the chart expects a string. That is so for a key
+// such as imageTag or version, and for a key whose default is a string.
+func findNumbersForStrings(cache *memo.Cache, release *lint.Release) []values.Leaf {
+	var numbers []values.Leaf
+	var undecided []values.Path
+	for _, leaf := range release.Effective.Leaves() {
+		if !mayBeMisread(leaf) {
+			continue
+		}
+
+		numbers = append(numbers, leaf)
+		if !isTagOrVersion(leaf.Path) {
+			undecided = append(undecided, leaf.Path)
+		}
 	}
 
-	cacheKey := memo.Sum("default is a string", release.Chart.Digest, path)
-	return memo.Value(cache, cacheKey, func() (isString, repeatable bool) {
-		// An error only means that the default has another type.
-		_, isString, _ = unstructured.NestedString(release.Tools.Schemas.Known(release.Chart), path...)
-		return isString, true
+	hasStringDefault := findStringDefaults(cache, release, undecided)
+	return slices.DeleteFunc(numbers, func(leaf values.Leaf) bool {
+		return !isTagOrVersion(leaf.Path) && !hasStringDefault[leaf.Path.String()]
+	})
+}
+
+// mayBeMisread reports whether a value is a number of the user's whose notation can matter, and can be shown.
+func mayBeMisread(leaf values.Leaf) bool {
+	if _, isNumber := leaf.Value.(float64); !isNumber || leaf.Origin.Field == "" {
+		return false
+	}
+
+	// The message quotes the number, so it would reveal a masked value.
+	isMasked := strings.HasPrefix(leaf.Text(), "[")
+	// A CPU quantity means the same in any notation.
+	isCPU := strings.Contains(strings.ToLower(leaf.Path[len(leaf.Path)-1]), "cpu") && !isTagOrVersion(leaf.Path)
+	return !isMasked && !isCPU
+}
+
+func isTagOrVersion(path values.Path) bool {
+	key := strings.ToLower(path[len(path)-1])
+	return strings.HasSuffix(key, "tag") || strings.HasSuffix(key, "version")
+}
+
+// findStringDefaults returns the set of the paths whose default is a string. They share one entry of the cache,
+// because each entry is a file.
+func findStringDefaults(cache *memo.Cache, release *lint.Release, paths []values.Path) map[string]bool {
+	if len(paths) == 0 {
+		return nil
+	}
+
+	cacheKey := memo.Sum("defaults that are strings", release.Chart.Digest, paths)
+	return memo.Value(cache, cacheKey, func() (found map[string]bool, repeatable bool) {
+		defaults := release.Tools.Schemas.Known(release.Chart)
+
+		found = map[string]bool{}
+		for _, path := range paths {
+			// An error only means that the default has another type.
+			if _, isString, _ := unstructured.NestedString(defaults, path...); isString {
+				found[path.String()] = true
+			}
+		}
+		return found, true
 	})
 }
 
@@ -130,8 +165,8 @@ func isPartOfImage(release *lint.Release, number string) bool {
 
 	for _, rendered := range release.Manifest().Objects {
 		for _, image := range object.Images(rendered.Object) {
-			lastSegment := image[strings.LastIndex(image, "/")+1:]
-			nameAndTag, _, _ := strings.Cut(lastSegment, "@")
+			repository, tag, _ := object.SplitImage(image)
+			nameAndTag := repository[strings.LastIndex(repository, "/")+1:] + ":" + tag
 			if slices.Contains(strings.FieldsFunc(nameAndTag, isSeparator), number) {
 				return true
 			}

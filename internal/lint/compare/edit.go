@@ -27,8 +27,8 @@ type Edit struct {
 	Origin values.Origin
 	// InChart is true for an edit of a chart, which other releases may share.
 	InChart bool
-	// valuePath is the Helm value that the line sets. It is nil for a boolean, which cannot be a secret.
-	valuePath values.Path
+	// namesCredential is true if the line sets a Helm value that is named like a credential, and is no boolean.
+	namesCredential bool
 }
 
 // EditAt returns the edit of one line. If removed is true, the position refers to the base revision.
@@ -52,7 +52,7 @@ func (e Edit) withCause(other Edit) Edit {
 }
 
 // setsSecret reports whether the edited value comes from a sensitive source, or is named like a credential.
-func (e Edit) setsSecret() bool { return e.Origin.Sensitive || values.NamesCredential(e.valuePath) }
+func (e Edit) setsSecret() bool { return e.Origin.Sensitive || e.namesCredential }
 
 // FieldEdit returns the edit of a field, such as "spec.postRenderers", in the resource that declares the release.
 func (r *ReleaseNode) FieldEdit(field string) Edit {

@@ -50,9 +50,20 @@ func (b *diffBuilder) addField(section diffSection, subject Object, field Field)
 	item := b.add(section, &diffItem{object: &subject})
 
 	stored := &item.object.Fields[0]
-	for _, cause := range field.Causes {
-		stored.Causes = appendDistinct(stored.Causes, cause)
+	stored.Causes = withoutRepeats(slices.Concat(stored.Causes, field.Causes))
+}
+
+// withoutRepeats drops empty and repeated causes. A field has hundreds, if as many values change in the same way.
+func withoutRepeats(causes []Cause) []Cause {
+	var distinct []Cause
+	isListed := make(map[Cause]bool, len(causes))
+	for _, cause := range causes {
+		if cause != (Cause{}) && !isListed[cause] {
+			isListed[cause] = true
+			distinct = append(distinct, cause)
+		}
 	}
+	return distinct
 }
 
 // addImage records that a container of a workload gets another image.

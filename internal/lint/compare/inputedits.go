@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
+	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
@@ -18,21 +20,41 @@ func (u *Upgrade) inputEdits(input Input, affected diff.Field) []Edit {
 	}
 
 	appearsInField := appearsIn(affected)
-	parts := FilterOrAll(changedParts(input), func(part diff.Field) bool {
-		return appearsInField(Input{Before: part.Before, After: part.After})
-	})
+	parts := FilterOrAll(u.partsOf(input), func(part editedPart) bool { return appearsInField(part.value) })
 
 	edits := make([]Edit, len(parts))
 	for i, part := range parts {
-		part = narrowToChangedItem(part)
-		if input.isDefault {
-			edits[i] = u.defaultEdit(part)
-		} else {
-			edits[i] = u.userValueEdit(part)
-		}
+		edits[i] = part.edit()
 	}
 
 	return edits
+}
+
+// editedPart is one result of changedParts.
+type editedPart struct {
+	// value has the old and the new content of the part.
+	value Input
+	// edit finds the edited line on its first call.
+	edit func() Edit
+}
+
+// partsOf returns the parts of a changed value. It keeps them, because the value may be a cause of many fields.
+func (u *Upgrade) partsOf(input Input) []editedPart {
+	return u.parts.Get(strings.Join(input.Path, "\x00"), func() []editedPart {
+		findEdit := u.userValueEdit
+		if input.isDefault {
+			findEdit = u.defaultEdit
+		}
+
+		var parts []editedPart
+		for _, part := range changedParts(input) {
+			parts = append(parts, editedPart{
+				value: Input{Before: part.Before, After: part.After},
+				edit:  sync.OnceValue(func() Edit { return findEdit(narrowToChangedItem(part)) }),
+			})
+		}
+		return parts
+	})
 }
 
 // changedParts splits a changed value, such as a list of environment variables, into the parts that differ.
@@ -72,7 +94,7 @@ func (u *Upgrade) userValueEdit(value diff.Field) Edit {
 	edit.Origin = newOrigin
 	edit.Origin.Sensitive = oldOrigin.Sensitive || newOrigin.Sensitive
 	if _, isBool := value.After.(bool); !isBool {
-		edit.valuePath = value.Path
+		edit.namesCredential = values.NamesCredential(value.Path)
 	}
 
 	return edit

@@ -33,6 +33,8 @@ type ReleaseNode struct {
 	Upgrade *HelmUpgrade
 
 	signature signature
+	// selfInstaller holds the result of findSelfInstaller, which the check of each object needs.
+	selfInstaller *Node
 }
 
 // OnlyRelease returns the release of a resource that declares exactly one, and nil otherwise.

@@ -135,11 +135,22 @@ func (n *Node) selfManagingApplication() *Node {
 	}
 
 	for _, release := range n.Releases {
-		for _, child := range release.Objects {
-			installsChart := child.ID == n.ID || child.sourcePath() == n.Entry.Document.ChartFolder
-			if child.Kind == argocd.KindApplication && installsChart {
-				return child
-			}
+		if release.selfInstaller != nil {
+			return release.selfInstaller
+		}
+	}
+
+	return nil
+}
+
+// findSelfInstaller returns the rendered Application that installs the release's own chart, or nil.
+func (r *ReleaseNode) findSelfInstaller() *Node {
+	for _, child := range r.Objects {
+		if child.Kind != argocd.KindApplication {
+			continue
+		}
+		if child.ID == r.Resource.ID || child.sourcePath() == r.Resource.Entry.Document.ChartFolder {
+			return child
 		}
 	}
 

@@ -181,6 +181,7 @@ func (s *Side) addRelease(entry *lint.Entry, resource *Node) *ReleaseNode {
 			s.registerOwner(n, s.owners.DeclaredByObject(rendered))
 		}
 	}
+	release.selfInstaller = release.findSelfInstaller()
 
 	return release
 }

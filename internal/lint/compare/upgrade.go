@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -31,6 +32,9 @@ type Upgrade struct {
 	// settings are the changed fields of the release's resource that affect the render, such as spec.postRenderers.
 	// They are set together with the probes.
 	settings []diff.Field
+
+	// parts holds the results of partsOf by the path of the value.
+	parts memo.Map[string, []editedPart]
 
 	bumpOnce sync.Once
 	bumps    []ChartBump

@@ -164,6 +164,7 @@ func (r *ReleaseNode) renderAsUpgrade(ctx context.Context, moment chartcheck.Mom
 	if r.Upgrade.Installed != nil {
 		r.mergeInstalled(installedNodes)
 	}
+	r.selfInstaller = r.findSelfInstaller()
 
 	return true
 }
