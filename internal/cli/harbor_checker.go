@@ -55,7 +55,7 @@ func (c harborChecker) Check(ctx context.Context, req lint.Request) ([]lint.Outc
 
 	outcome := &outcomes[0]
 	outcome.Faults = rules.WithReferences(req.Object, outcome.Faults, findResource)
-	outcome.Faults = append(outcome.Faults, rules.MisspelledReferences(req.Object, listNames)...)
+	outcome.Faults = append(outcome.Faults, rules.MisspelledReferences(req.Object, findResource, listNames)...)
 	return outcomes, nil
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -104,6 +105,7 @@ func NewAdmissionChecker(
 		reviewer:           sync.OnceValues(newReviewer),
 		readCRDs:           readCRDs,
 		clusterScopedKinds: clusterScopedKinds,
+		faults:             &memo.Results[memo.Digest, []finding.Fault]{},
 	}
 }
 
@@ -113,6 +115,8 @@ type admissionChecker struct {
 	reviewer           func() (*definition.Reviewer, error)
 	readCRDs           func() ([][]byte, error)
 	clusterScopedKinds []string
+	// faults holds the results by the content of the resource, which revisions and clusters often share.
+	faults *memo.Results[memo.Digest, []finding.Fault]
 }
 
 func (a admissionChecker) Kinds() []schema.GroupVersionKind { return a.kinds }
@@ -128,13 +132,15 @@ func (a admissionChecker) Check(ctx context.Context, req Request) ([]Outcome, er
 		return nil, err
 	}
 
-	verdict, err := reviewer.Verdict(ctx, req.Object, nil)
+	faults, err := a.faults.Get(memo.Sum(req.Object.Object), func() ([]finding.Fault, error) {
+		verdict, err := reviewer.Verdict(ctx, req.Object, nil)
+		return append(verdict.Faults, reviewer.Unknown(req.Object)...), err
+	})
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
 
-	unknownFields := reviewer.Unknown(req.Object)
-	return []Outcome{{Faults: append(verdict.Faults, unknownFields...)}}, nil
+	return []Outcome{{Faults: slices.Clone(faults)}}, nil
 }
 
 func (a admissionChecker) Schema(_ context.Context, req Request) (map[string]any, error) {

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -26,9 +27,15 @@ type Names func(kind, namespace string) map[string]string
 
 // MisspelledReferences warns about references to a missing resource when a resource with a similar name exists.
 // Other missing resources are not reported, because they may be defined outside the checked manifests.
-func MisspelledReferences(resource *unstructured.Unstructured, listNames Names) []finding.Fault {
+func MisspelledReferences(resource *unstructured.Unstructured, lookup Lookup, listNames Names) []finding.Fault {
 	var findings []finding.Fault
 	for _, ref := range referencesOf(resource) {
+		// Listing all names for each reference would take quadratic time. Other APIs have a Project or a User too.
+		target := unstructured.Unstructured{Object: lookup(ref.target.kind, ref.target.namespace, ref.target.name)}
+		if target.GroupVersionKind().Group == v1alpha1.GroupName {
+			continue
+		}
+
 		suggestion := Meant(ref.target.name, listNames(ref.target.kind, ref.target.namespace))
 		if suggestion == "" {
 			continue

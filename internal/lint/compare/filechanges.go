@@ -32,10 +32,14 @@ type fileChanges struct {
 
 	// lockedEdits returns the changed files that git-crypt locks in either revision.
 	lockedEdits func() []string
+	// baseManifests and headManifests return the results of findManifests.
+	baseManifests, headManifests func() map[string]bool
 	// fileCache has the results of isChanged.
 	fileCache memo.Map[string, bool]
 	// folderCache has the results of changesUnder.
 	folderCache memo.Map[string, folderChange]
+	// secretFileCache tells for a displayed path whether Git encrypts the file in either revision.
+	secretFileCache memo.Map[string, bool]
 	// otherToolCache has the results of readByOtherTool.
 	otherToolCache memo.Map[string, []string]
 	// appOfAppsCache tells for a chart folder whether its templates declare releases.
@@ -58,6 +62,8 @@ func newFileChanges(base, head Revision) *fileChanges {
 		onlyFile:    base.OnlyDiffersIn,
 	}
 	changes.lockedEdits = sync.OnceValue(changes.findLockedEdits)
+	changes.baseManifests = sync.OnceValue(func() map[string]bool { return findManifests(base.Snapshot) })
+	changes.headManifests = sync.OnceValue(func() map[string]bool { return findManifests(head.Snapshot) })
 
 	return changes
 }

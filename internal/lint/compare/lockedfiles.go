@@ -109,5 +109,7 @@ func (n *Node) isInSecretFile() bool {
 func (c *Comparison) revealsSecret(edit Edit) bool {
 	file := edit.Cause.File
 
-	return edit.setsSecret() || c.Head.Snapshot.IsSecretFile(file) || c.Base.Snapshot.IsSecretFile(file)
+	return edit.setsSecret() || c.Head.files.secretFileCache.Get(file, func() bool {
+		return c.Head.Snapshot.IsSecretFile(file) || c.Base.Snapshot.IsSecretFile(file)
+	})
 }

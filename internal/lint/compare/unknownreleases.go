@@ -7,6 +7,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
@@ -77,10 +78,30 @@ func (s *Side) addInputsOfKnownReleases(inputs map[string]bool) {
 	}
 }
 
+// findManifests returns the files in which a snapshot has read a resource without a build.
+func findManifests(snapshot *repo.Snapshot) map[string]bool {
+	manifests := map[string]bool{}
+	for _, document := range snapshot.Documents {
+		isWrittenAsIs := document.Built == nil && document.Problem == nil && document.ChartFolder == ""
+		if !isWrittenAsIs || document.GetAPIVersion() == "" {
+			continue
+		}
+		if name, inside := snapshot.Inside(document.File); inside {
+			manifests[name] = true
+		}
+	}
+	return manifests
+}
+
 // mayBeValues reports whether a changed file may hold Helm values that differ between the revisions.
 func (f *fileChanges) mayBeValues(name string) bool {
-	if f.head.ReadByBuild(name) || f.base.ReadByBuild(name) || f.head.IsExcluded(name) ||
-		f.differsOnlyInComments(name) {
+	if f.head.ReadByBuild(name) || f.base.ReadByBuild(name) || f.head.IsExcluded(name) {
+		return false
+	}
+
+	// The remaining tests parse the file again.
+	isManifest := f.headManifests()[name] && f.baseManifests()[name]
+	if isManifest || f.differsOnlyInComments(name) {
 		return false
 	}
 
