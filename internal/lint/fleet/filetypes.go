@@ -10,6 +10,8 @@ import (
 	"sigs.k8s.io/kustomize/api/konfig"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
@@ -35,17 +37,18 @@ func MayBeUsed(files fs.FS, name string, isGitCheckout bool) bool {
 		return false
 	}
 
-	if !isManifest(text) || isInOverlayOrChart(files, name) {
+	if isInOverlayOrChart(files, name) {
 		return true
 	}
 
-	// Searching for the users of a complete manifest is only worthwhile in a Git checkout.
+	// Outside Git, the working directory may be a home folder. Searching it is not worthwhile for a complete manifest,
+	// or for a file whose syntax error is the answer.
 	if !isGitCheckout {
-		return false
+		return !isManifest(build.UTF8(text)) && !isInvalidYAML(name, text)
 	}
 
 	// Only the operator's own resources are usually complete without other files.
-	if !operatorAPIPattern.Match(text) {
+	if !isManifest(text) || !operatorAPIPattern.Match(text) {
 		return true
 	}
 
@@ -67,6 +70,11 @@ func IsChartFile(files fs.FS, name string) bool {
 // isManifest reports whether text looks like a Kubernetes manifest, as opposed to a values file, for example.
 func isManifest(text []byte) bool {
 	return bytes.Contains(text, []byte("apiVersion")) && kindPattern.Match(text)
+}
+
+// isInvalidYAML reports whether a file is named like YAML or JSON, and cannot be parsed.
+func isInvalidYAML(name string, text []byte) bool {
+	return slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) && repo.IsUnreadable(text)
 }
 
 func isInOverlayOrChart(files fs.FS, name string) bool {

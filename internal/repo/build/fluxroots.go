@@ -28,6 +28,8 @@ type fluxLayout struct {
 	reserved map[string]bool
 	// outermostClusters caches the results of outermostClusterFolder.
 	outermostClusters map[string]string
+	// repeatsName caches the results of repeatsKustomizationName.
+	repeatsName map[string]bool
 }
 
 // assignFluxClusters gives the same cluster to the roots that one Flux installation reads.
@@ -51,6 +53,7 @@ func (r *run) newFluxLayout(roots []*startPoint) fluxLayout {
 		hasRoot:             map[string]bool{},
 		reserved:            map[string]bool{},
 		outermostClusters:   map[string]string{},
+		repeatsName:         map[string]bool{},
 	}
 
 	for _, cluster := range r.options.Clusters {
@@ -214,16 +217,26 @@ func (l fluxLayout) mayBeOneCluster(dir string) bool {
 		return false
 	}
 
-	// Kustomizations of the same name in different folders belong to different clusters.
+	repeats, found := l.repeatsName[dir]
+	if !found {
+		repeats = l.repeatsKustomizationName(dir)
+		l.repeatsName[dir] = repeats
+	}
+	return !repeats
+}
+
+// repeatsKustomizationName reports whether two folders at or below dir have a Kustomization of the same name.
+// Those belong to different clusters.
+func (l fluxLayout) repeatsKustomizationName(dir string) bool {
 	folderByName := map[string]string{}
 	for _, start := range l.kustomizationsBelow[dir] {
 		name := start.flux.key()
 		if other, found := folderByName[name]; found && other != path.Dir(start.file) {
-			return false
+			return true
 		}
 		folderByName[name] = path.Dir(start.file)
 	}
-	return true
+	return false
 }
 
 // looksLikeCluster reports whether there is evidence that the subfolders of a folder belong to one cluster.
