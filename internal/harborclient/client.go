@@ -30,12 +30,8 @@ const (
 	pingPath = "/ping"
 	// maxAnswer bounds an answer, in bytes.
 	maxAnswer = 2 << 20
-	// readAttempts is how often a read is tried while Harbor is overloaded or unavailable.
-	readAttempts = 3
-	// firstPause is that before the second attempt; it doubles.
-	firstPause = 200 * time.Millisecond
-	// atOnce is how many requests one connection has under way.
-	atOnce = 8
+	// MaxInFlight is how many requests one connection has under way.
+	MaxInFlight = 8
 )
 
 // Options say where Harbor is and who asks.
@@ -50,6 +46,8 @@ type Options struct {
 	Slots Slots
 	// Login is shared by the clients with these credentials. Nil sends every request, however often Harbor refused them.
 	Login *Login
+	// Session is set for a command of the CLI, and nil for the operator, which retries a whole reconcile later.
+	Session *Session
 	// Timeout bounds each request.
 	Timeout time.Duration
 	// Observe is told of each request, with the path without ids, and what it returns of its end: the status, or "error" where no answer
@@ -67,6 +65,8 @@ type Client struct {
 	http    *http.Client
 	// date is the Date header of the last answer, in Unix seconds.
 	date atomic.Int64
+	// cache is nil unless the client comes from WithCache.
+	cache *cache
 }
 
 // Date returns the time of the last answer by the server's clock, or the zero time if no answer had one.
@@ -81,7 +81,7 @@ func (c *Client) Date() time.Time {
 type Slots chan struct{}
 
 // NewSlots returns the limit for one connection.
-func NewSlots() Slots { return make(Slots, atOnce) }
+func NewSlots() Slots { return make(Slots, MaxInFlight) }
 
 // New returns a client. The error says that the address cannot be used.
 func New(options Options) (*Client, error) {
@@ -186,23 +186,6 @@ func (c *Client) Ping(ctx context.Context) error {
 	return err
 }
 
-// read sends a request that changes nothing, so that it may be sent again.
-func (c *Client) read(ctx context.Context, r call) (answer, error) {
-	pause := firstPause
-	for attempt := 1; ; attempt++ {
-		a, err := c.send(ctx, r)
-		if attempt == readAttempts || errors.Is(err, errTooLarge) || !Is(err, Throttled) && !Is(err, Unavailable) {
-			return a, err
-		}
-		select {
-		case <-ctx.Done():
-			return a, err
-		case <-time.After(pause):
-		}
-		pause *= 2
-	}
-}
-
 func (c *Client) send(ctx context.Context, r call) (answer, error) {
 	a, err := c.guarded(ctx, r)
 	logWrite(ctx, r, err)
@@ -216,6 +199,13 @@ func (c *Client) exchange(ctx context.Context, r call) (answer, error) {
 	case <-ctx.Done():
 		return answer{}, unanswered(r, ctx.Err())
 	}
+	if session := c.options.Session; session != nil {
+		return session.watch(ctx, c.options.Timeout, func(ctx context.Context) (answer, error) { return c.roundTrip(ctx, r) })
+	}
+	return c.roundTrip(ctx, r)
+}
+
+func (c *Client) roundTrip(ctx context.Context, r call) (answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
 	req, err := c.request(ctx, r)

@@ -10,6 +10,9 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // Class is what an error means to a caller. It goes by the status: Harbor's own codes are not reliable.
@@ -48,6 +51,8 @@ type Error struct {
 	Advice string
 	// Arrived says that the request may have taken effect although no good answer came.
 	Arrived bool
+	// RetryAfter is the pause that the answer asks for in its header Retry-After, or zero.
+	RetryAfter time.Duration
 
 	cause error
 	// spoken says that the answer has the form of Harbor's.
@@ -88,6 +93,9 @@ const maxMessage = 500
 func refused(r call, resp *http.Response, body []byte) error {
 	e := &Error{Method: r.method, Path: r.path, Status: resp.StatusCode, Class: classOf(resp.StatusCode)}
 	e.Arrived = e.Class == Unavailable
+	if e.Class == Throttled || e.Class == Unavailable {
+		e.RetryAfter = parseRetryAfter(resp.Header)
+	}
 	if resp.StatusCode < http.StatusBadRequest {
 		e.Message = "the address redirects to " + host(resp.Header.Get("Location")) + "; write that address into baseURL"
 		return e
@@ -117,7 +125,7 @@ func refused(r call, resp *http.Response, body []byte) error {
 	if e.Message = strings.Join(strings.Fields(e.Message), " "); e.Message == "" {
 		e.Message = strings.ToLower(http.StatusText(resp.StatusCode))
 	}
-	e.Message = strings.ToValidUTF8(e.Message[:min(len(e.Message), maxMessage)], "")
+	e.Message = finding.Shorten(e.Message, maxMessage, "")
 	return e
 }
 
@@ -177,7 +185,7 @@ func (c *Client) concealed(ctx context.Context, err error) error {
 	}
 	c.options.Conceal(ctx, err)
 	plain := &Error{
-		Method: e.Method, Path: e.Path, Class: Unavailable, Arrived: e.Arrived,
+		Method: e.Method, Path: e.Path, Class: Unavailable, Arrived: e.Arrived, RetryAfter: e.RetryAfter,
 		Message: "Harbor cannot be reached, or something else answers; the log of the operator says why",
 		Advice:  "check baseURL, the ingress, caBundle and --trusted-registries",
 	}

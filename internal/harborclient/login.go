@@ -128,8 +128,23 @@ func (c *Client) verifyLogin(ctx context.Context, login *Login) error {
 
 // CheckLogin returns nil if Harbor accepts the client's credentials. It works for users and for robot accounts.
 func (c *Client) CheckLogin(ctx context.Context) error {
+	check := func() error {
+		err := c.requestLogin(ctx)
+		if err != nil && c.cache != nil {
+			c.cache.clear() // Harbor may have answered the latest requests as it does for an anonymous user.
+		}
+		return err
+	}
+
+	if session := c.options.Session; session != nil {
+		return session.shareLoginCheck(check)
+	}
+	return check()
+}
+
+func (c *Client) requestLogin(ctx context.Context) error {
 	request := call{method: http.MethodGet, path: loginPath}
-	response, err := c.read(ctx, request)
+	response, err := c.readWithRetry(ctx, request)
 	if err != nil {
 		return err
 	}
@@ -149,6 +164,7 @@ func (c *Client) Accepts(ctx context.Context, username, password string) (bool, 
 	probe.options.Username = username
 	probe.options.Password = password
 	probe.options.Login = nil
+	probe.options.Session = nil
 
 	// Confirm a rejection, because Harbor also answers 401 when its database fails during the login.
 	const attempts = 2

@@ -151,7 +151,7 @@ func (r *Reconciler) check(ctx context.Context, d described) outcome.Outcome {
 // Outcome says what an error of Harbor means for a resource; nil is Continue.
 func Outcome(err error) outcome.Outcome {
 	wait := func(reason outcome.Reason) outcome.Outcome {
-		return outcome.Wait{Reason: reason, Message: describeFailure(err), After: retry}
+		return outcome.Wait{Reason: reason, Message: describeFailure(err), After: max(retry, harborclient.RetryAfter(err))}
 	}
 	switch {
 	case err == nil:

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -28,6 +27,8 @@ type builder struct {
 	usedNames nameSet
 	// now is the time at which Harbor was read.
 	now time.Time
+	// contents holds the resources of the Result by kind and name.
+	contents map[resourceID]map[string]any
 
 	// projects maps the name of each imported project in Harbor to its Project resource.
 	projects   map[string]*v1alpha1.ResourceReference
@@ -101,6 +102,7 @@ func (b *builder) addResource(ctx context.Context, id resourceID, spec any) *v1a
 	resource.SetNamespace(b.options.Namespace)
 
 	b.Resources = append(b.Resources, resource)
+	b.contents[resourceID{kind: id.kind, name: id.name}] = resource.Object
 	return &v1alpha1.ResourceReference{Name: id.name}
 }
 
@@ -134,12 +136,7 @@ func (b *builder) validate(ctx context.Context, id resourceID, resource *unstruc
 
 // findResource implements rules.Lookup for the resources added so far. They all share one namespace.
 func (b *builder) findResource(kind, _, name string) map[string]any {
-	for _, resource := range slices.Backward(b.Resources) {
-		if resource.GetKind() == kind && resource.GetName() == name {
-			return resource.Object
-		}
-	}
-	return nil
+	return b.contents[resourceID{kind: kind, name: name}]
 }
 
 // omit records why a resource is left out of the import.

@@ -37,6 +37,7 @@ func Connect(ctx context.Context, options Options) (*harborclient.Client, error)
 		BaseURL:   options.URL,
 		Username:  username,
 		Password:  options.Password,
+		Session:   harborclient.NewSession(time.Now),
 		Timeout:   requestTimeout,
 		Transport: readOnlyTransport{next: transport},
 	})
@@ -65,7 +66,7 @@ func newTransport(options Options) (http.RoundTripper, error) {
 
 	transport := &http.Transport{
 		Proxy:               http.ProxyFromEnvironment,
-		MaxIdleConnsPerHost: maxConcurrentProjects,
+		MaxIdleConnsPerHost: harborclient.MaxInFlight,
 		IdleConnTimeout:     requestTimeout,
 		TLSClientConfig:     &tls.Config{RootCAs: rootCAs, MinVersion: tls.VersionTLS12},
 	}

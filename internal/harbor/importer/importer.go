@@ -50,6 +50,8 @@ type Options struct {
 	Connection *v1alpha1.HarborConnectionReference
 	// Projects limits the import to these projects and the objects that they use. Empty imports all of Harbor.
 	Projects []string
+	// Progress, if not nil, is called after each project is read, with the number of projects. Calls are concurrent.
+	Progress func(total int)
 }
 
 // Result is the outcome of an import.
@@ -75,7 +77,13 @@ func Import(ctx context.Context, options Options) (*Result, error) {
 		return nil, err
 	}
 
-	b := &builder{options: options, reviewer: reviewer, usedNames: nameSet{}, now: harbor.readAt}
+	b := &builder{
+		options:   options,
+		reviewer:  reviewer,
+		usedNames: nameSet{},
+		now:       harbor.readAt,
+		contents:  map[resourceID]map[string]any{},
+	}
 	b.addConnection(ctx)
 	b.prepareRegistries(ctx, harbor.registries)
 	b.prepareGroups(ctx, harbor.groups)

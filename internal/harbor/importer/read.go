@@ -12,10 +12,12 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
+	"github.com/portcullis-operator/portcullis/internal/parallel"
 )
 
-// maxConcurrentProjects is the number of projects whose contents are read in parallel.
-const maxConcurrentProjects = 4
+// maxConcurrentProjects is the number of projects whose contents are read in parallel. It exceeds the client's limit
+// of requests, because a reader that waits for another reader's check of the login sends none.
+const maxConcurrentProjects = 2 * harborclient.MaxInFlight
 
 // snapshot holds the objects that were read from Harbor, before they are converted to resources.
 type snapshot struct {
@@ -44,6 +46,8 @@ type reader struct {
 	client *harborclient.Client
 	// abort cancels all remaining requests and fails the import.
 	abort context.CancelCauseFunc
+	// progress is Options.Progress.
+	progress func(total int)
 
 	// mu guards readErrors.
 	mu         sync.Mutex
@@ -59,7 +63,7 @@ func readSnapshot(ctx context.Context, options Options) (*snapshot, error) {
 
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
-	r := &reader{client: client, abort: abort}
+	r := &reader{client: client, abort: abort, progress: options.Progress}
 
 	projects, err := r.readProjects(ctx, options.Projects)
 	if err != nil {
@@ -111,22 +115,23 @@ func (r *reader) readProjects(ctx context.Context, selection []string) ([]projec
 
 	sortByName(projects)
 
-	var workers sync.WaitGroup
-	semaphore := make(chan struct{}, maxConcurrentProjects)
+	var selected []*project
 	for i := range projects {
 		project := &projects[i]
 		project.selected = len(selection) == 0 || slices.Contains(selection, project.Name)
-		if !project.selected {
-			continue
+		if project.selected {
+			selected = append(selected, project)
 		}
-
-		semaphore <- struct{}{}
-		workers.Go(func() {
-			r.readProjectContents(ctx, project)
-			<-semaphore
-		})
 	}
-	workers.Wait()
+
+	// The only possible error is a cancellation, whose cause readSnapshot reports.
+	_ = parallel.Limited(ctx, maxConcurrentProjects, len(selected), func(ctx context.Context, i int) error {
+		r.readProjectContents(ctx, selected[i])
+		if r.progress != nil {
+			r.progress(len(selected))
+		}
+		return nil
+	})
 
 	return projects, nil
 }
@@ -231,7 +236,7 @@ func (r *reader) recordError(description string, err error) {
 
 	apiErr, isAPIError := errors.AsType[*harborclient.Error](err)
 	harborAnswered := isAPIError && apiErr.Status != 0
-	if !harborAnswered || apiErr.Class == harborclient.Unauthorized {
+	if !harborAnswered || apiErr.Class == harborclient.Unauthorized || r.client.Err() != nil {
 		r.abort(fmt.Errorf("%s: %w", description, err))
 		return
 	}

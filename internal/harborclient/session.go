@@ -1,0 +1,156 @@
+package harborclient
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
+
+// Session is the state that the requests of one command share. It ends the command when Harbor stops answering,
+// and lets concurrent requests share a check of the login. It is safe for concurrent use.
+type Session struct {
+	now func() time.Time
+	// ended is cancelled when the session gives up. Its cause is the error of the last request.
+	ended  context.Context //nolint:containedctx // It signals the end of the session, and belongs to no request.
+	giveUp context.CancelCauseFunc
+
+	// mu guards the three fields below.
+	mu sync.Mutex
+	// answers counts the answers of Harbor.
+	answers int
+	// isFailing is true if a request has failed since the last answer or pause.
+	isFailing bool
+	// silentSince is the time of the last answer, or the start of the first failed request if that is later.
+	silentSince time.Time
+
+	// loginMu is held during a check of the login, and guards loginCovers.
+	loginMu sync.Mutex
+	// loginCovers is the number of answers that had arrived when the last successful check of the login began.
+	loginCovers int
+}
+
+// NewSession returns the Session for the client of one command.
+func NewSession(now func() time.Time) *Session {
+	ended, giveUp := context.WithCancelCause(context.Background())
+	return &Session{now: now, ended: ended, giveUp: giveUp, loginCovers: -1}
+}
+
+// Err returns the error with which the session gave up. It is nil while Harbor answers, and for a nil Session.
+func (s *Session) Err() error {
+	if s == nil {
+		return nil
+	}
+	return context.Cause(s.ended) //nolint:wrapcheck // It is the error of a request.
+}
+
+// Err returns the error with which the client's Session gave up, or nil. All further requests fail at once.
+func (c *Client) Err() error { return c.options.Session.Err() }
+
+// answerCount returns the number of Harbor's answers so far, or 0 for a nil Session.
+func (s *Session) answerCount() int {
+	if s == nil {
+		return 0
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.answers
+}
+
+// watch sends one request, and gives up if it fails after Harbor has answered nothing for half of the timeout.
+// So a Harbor that hangs costs one timeout, while a single slow request among others is still repeated.
+func (s *Session) watch(
+	ctx context.Context, timeout time.Duration, send func(context.Context) (answer, error),
+) (answer, error) {
+	if err := s.Err(); err != nil {
+		return answer{}, err
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(s.ended, cancel)()
+
+	sent := s.now()
+	response, err := send(ctx)
+
+	switch {
+	case isAnswer(err):
+		s.recordAnswer()
+	case s.Err() != nil:
+		return answer{}, s.Err()
+	case ctx.Err() != nil:
+		// The caller has cancelled the request, which says nothing about Harbor.
+	case RetryAfter(err) > 0:
+		s.recordPause()
+	case s.recordFailure(sent) >= timeout/2:
+		s.giveUp(err)
+	}
+
+	return response, err
+}
+
+// isAnswer reports whether the result of a request shows that Harbor works. Its own status 500 does, because that is
+// also its answer for a deleted retention policy.
+func isAnswer(err error) bool {
+	harborErr, ok := errors.AsType[*Error](err)
+	if !ok || !isTemporary(err) {
+		return true
+	}
+	return harborErr.spoken && harborErr.Class != Throttled && harborErr.RetryAfter == 0
+}
+
+func (s *Session) recordAnswer() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.answers++
+	s.isFailing = false
+	s.silentSince = s.now()
+}
+
+// recordPause notes that Harbor has asked for a pause, which does not count as silence.
+func (s *Session) recordPause() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.isFailing = false
+}
+
+// recordFailure notes a request without an answer, and returns how long Harbor has been silent.
+func (s *Session) recordFailure(sent time.Time) time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if !s.isFailing && sent.After(s.silentSince) {
+		s.silentSince = sent
+	}
+	s.isFailing = true
+
+	return s.now().Sub(s.silentSince)
+}
+
+// shareLoginCheck calls check, unless a check has succeeded that began after all answers which the caller can have
+// seen. An earlier check proves nothing, because another client's wrong password may have locked the account since.
+func (s *Session) shareLoginCheck(check func() error) error {
+	seen := s.answerCount()
+
+	s.loginMu.Lock()
+	defer s.loginMu.Unlock()
+
+	if s.loginCovers >= seen {
+		return nil
+	}
+
+	before := s.answerCount()
+	if err := check(); err != nil {
+		return err
+	}
+
+	// The answer to the check needs no check, but it can be told from the others only if it is alone.
+	s.loginCovers = before
+	if s.answerCount() == before+1 {
+		s.loginCovers++
+	}
+	return nil
+}

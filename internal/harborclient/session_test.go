@@ -1,0 +1,180 @@
+package harborclient_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/internal/harborclient"
+)
+
+func TestACommandGivesUpAfterOneTimeoutIfHarborHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var requests atomic.Int64
+		client := dialHandler(t, true, func(_ http.ResponseWriter, request *http.Request) {
+			requests.Add(1)
+			<-request.Context().Done()
+		})
+
+		start := time.Now()
+		errs := getConcurrently(t.Context(), client, 100)
+
+		if got := time.Since(start); got != requestTimeout {
+			t.Errorf("the reads took %s, want %s", got, requestTimeout)
+		}
+		if got := requests.Load(); got > 2*harborclient.MaxInFlight {
+			t.Errorf("Harbor got %d requests, want only those of the first moment", got)
+		}
+		if got := fmt.Sprint(errs[len(errs)-1]); !strings.Contains(got, "no answer in time") {
+			t.Errorf("error = %s, want the timeout", got)
+		}
+	})
+}
+
+func TestACommandRepeatsOneRequestThatHangsWhileOthersAreAnswered(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var requests atomic.Int64
+		client := dialHandler(t, true, func(_ http.ResponseWriter, request *http.Request) {
+			if requests.Add(1) == 1 {
+				<-request.Context().Done()
+			}
+			time.Sleep(2 * time.Second)
+		})
+
+		for i, err := range getConcurrently(t.Context(), client, 100) {
+			if err != nil {
+				t.Errorf("read %d: %v", i, err)
+			}
+		}
+	})
+}
+
+func TestACommandOutlastsARateLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var lastServed atomic.Int64
+		client := dialHandler(t, true, func(w http.ResponseWriter, _ *http.Request) {
+			isServed := lastServed.Swap(time.Now().Unix()) != time.Now().Unix()
+			if !isServed {
+				time.Sleep(time.Millisecond)
+				w.Header().Set("Retry-After", "1")
+				w.WriteHeader(http.StatusTooManyRequests)
+			}
+		})
+
+		for i, err := range getConcurrently(t.Context(), client, 20) {
+			if err != nil {
+				t.Errorf("read %d: %v", i, err)
+			}
+		}
+	})
+}
+
+func TestACommandGivesUpIfPausesDoNotHelp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		client := dialHandler(t, true, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Retry-After", "60")
+			w.WriteHeader(http.StatusTooManyRequests)
+		})
+
+		start := time.Now()
+		for range 10 {
+			_ = client.Get(t.Context(), "/labels/1", &named{})
+		}
+
+		if got, want := time.Since(start), 2*time.Minute; got != want {
+			t.Errorf("ten reads took %s, want the %s of the first", got, want)
+		}
+		if err := client.Err(); !harborclient.Is(err, harborclient.Throttled) {
+			t.Errorf("Err() = %v, want Harbor's answer", err)
+		}
+	})
+}
+
+func TestAPrefetchSendsEachReadOnceAndEightAtATime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const objects = 80
+		var requests atomic.Int64
+		client := dialHandler(t, true, func(http.ResponseWriter, *http.Request) {
+			requests.Add(1)
+			time.Sleep(time.Second)
+		}).WithCache()
+		read := func(ctx context.Context, i int) error { return client.Get(ctx, fmt.Sprint("/labels/", i/2), &named{}) }
+
+		start := time.Now()
+		client.Prefetch(t.Context(), 2*objects, read)
+		err := read(t.Context(), 0)
+
+		if err != nil || requests.Load() != objects {
+			t.Errorf("got %d requests and the error %v, want %d and none", requests.Load(), err, objects)
+		}
+		if got, want := time.Since(start), objects/8*time.Second; got != want {
+			t.Errorf("the reads took %s, want %s", got, want)
+		}
+	})
+}
+
+func TestAPrefetchStopsWhenTheCacheIsFull(t *testing.T) {
+	const pages = 500
+	page := strings.Repeat(" ", 1<<20)
+	var requests atomic.Int64
+	client := dialHandler(t, true, func(w http.ResponseWriter, _ *http.Request) {
+		requests.Add(1)
+		_, _ = io.WriteString(w, page)
+	}).WithCache()
+
+	client.Prefetch(t.Context(), pages, func(ctx context.Context, i int) error {
+		_, err := client.GetText(ctx, fmt.Sprint("/page/", i))
+		return err
+	})
+
+	if got := requests.Load(); got > pages/4 {
+		t.Errorf("the prefetch read %d MiB, want it to stop near 64", got)
+	}
+}
+
+func TestTheCacheForgetsTheEmptyListOfALockedAccount(t *testing.T) {
+	var isLocked atomic.Bool
+	client := dialHandler(t, true, func(w http.ResponseWriter, request *http.Request) {
+		switch {
+		case !isLocked.Load():
+			_, _ = io.WriteString(w, `[{"name": "shop"}]`)
+		case strings.HasSuffix(request.URL.Path, "/projects"):
+			_, _ = io.WriteString(w, `[]`)
+		default:
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+	}).WithCache()
+	if err := client.CheckLogin(t.Context()); err != nil {
+		t.Fatalf("CheckLogin() error = %v", err)
+	}
+
+	isLocked.Store(true)
+	_, err := harborclient.List[named](t.Context(), client, "/projects", nil)
+	if !harborclient.Is(err, harborclient.Unauthorized) {
+		t.Errorf("List() error = %v while the account is locked, want Unauthorized", err)
+	}
+
+	isLocked.Store(false)
+	projects, err := harborclient.List[named](t.Context(), client, "/projects", nil)
+	if err != nil || len(projects) != 1 {
+		t.Errorf("List() = %v, %v after the lock, want the project", projects, err)
+	}
+}
+
+// getConcurrently reads that many objects at once, and returns the error of each.
+func getConcurrently(ctx context.Context, client *harborclient.Client, count int) []error {
+	errs := make([]error, count)
+	var reads sync.WaitGroup
+	for i := range count {
+		reads.Go(func() { errs[i] = client.Get(ctx, fmt.Sprint("/labels/", i), &named{}) })
+	}
+	reads.Wait()
+	return errs
+}
