@@ -211,7 +211,7 @@ demo() { bash scripts/e2e.sh demo; }
 
 # The packages that start goroutines or share caches between them, and whose tests need no cluster.
 concurrent=(
-  ./internal/{chart/pull/...,controller/gitlabsecrets,gitlab/facts,gitlab/tables,harborclient,harbor/importer,lint/fleet,lint/diskcache,memo,parallel,render/...,repo}
+  ./internal/{chart/pull/...,controller/gitlabsecrets,gitlab/facts,gitlab/tables,harborclient,harbor/importer,harbor/plan,lint/fleet,lint/diskcache,memo,parallel,render/...,repo}
   ./internal/runtime/{certs,turns}
 )
 with_race() { CGO_ENABLED=1 go "$1" -race -tags bridge -gcflags='k8s.io/...=-N -l -dwarf=false' "${@:2}"; }

@@ -80,6 +80,8 @@ func member() lifecycle.Registrable {
 
 func memberIdentity(o *v1alpha1.Member) string {
 	switch person := o.Spec.MemberUser; {
+	case person == nil && o.Spec.MemberGroup == nil:
+		return "" // Only a file of --existing can hold such a Member.
 	case person == nil:
 		claim := o.Spec.MemberGroup.GroupClaimRef
 		return "group/" + cmp.Or(claim.Namespace, o.Namespace) + "/" + claim.Name

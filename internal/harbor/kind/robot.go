@@ -49,7 +49,7 @@ func robot() lifecycle.Registrable {
 		Fingerprint: robotBody.fingerprint,
 		Identity:    func(o *v1alpha1.Robot) string { return o.HarborName() },
 		Project: func(o *v1alpha1.Robot) string {
-			if o.Spec.Level != "project" || o.Spec.Permissions[0].ProjectRef == nil {
+			if o.Spec.Level != "project" || len(o.Spec.Permissions) == 0 || o.Spec.Permissions[0].ProjectRef == nil {
 				return ""
 			}
 			return o.Spec.Permissions[0].ProjectRef.Name
@@ -130,6 +130,13 @@ func robotWithoutPermissions(ctx context.Context, refs *lifecycle.References, o 
 
 // Find reads the robot.
 func (r *robots) Find(ctx context.Context, id string, want robotBody) (string, robotBody, error) {
+	if id == "" && r.harbor.HasCache() {
+		if live, listed := r.findInProject(ctx, want); listed {
+			r.live = live
+			return r.id(live), live, nil
+		}
+	}
+
 	found, live, err := r.collection.Find(ctx, id, want)
 	if err == nil && id != "" && !strings.HasSuffix(live.Name, "$"+want.fullName()) && (want.project == "" || want.projectID != "") {
 		// The prefix is a setting, so only Harbor's exact search tells "bot-" + "ci" from "robot$" + "my-ci".
@@ -139,6 +146,20 @@ func (r *robots) Find(ctx context.Context, id string, want robotBody) (string, r
 	}
 	r.live = live
 	return found, live, err
+}
+
+// findInProject looks among the first robots of the project, so that a plan needs one request for all of them.
+// Within a project the end of a name is unique, because only the project is followed by a plus sign.
+// It ignores errors, since the caller goes on to search by name.
+func (r *robots) findInProject(ctx context.Context, want robotBody) (live robotBody, found bool) {
+	if want.projectID == "" {
+		return robotBody{}, false
+	}
+
+	query := url.Values{"q": {"Level=project,ProjectID=" + want.projectID}}
+	listed, _ := harborclient.Best[robotBody](ctx, r.harbor, "/robots", query)
+	live, err := harborclient.First(listed, "/robots", func(entry robotBody) bool { return r.is(entry, want) })
+	return live, err == nil
 }
 
 // Create makes the robot, and keeps its token for the Secret.

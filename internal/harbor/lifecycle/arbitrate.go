@@ -49,7 +49,7 @@ func (r *Reconciler[P, R]) rival(ctx context.Context, p *pass[P, R]) (Managed, e
 		return nil, nil
 	}
 	list := r.Kind.List()
-	if err := r.Cached.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+	if err := r.Cached.List(ctx, list, r.maybeSameObject(p), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list every %s: %w", r.Kind.Name, err)
 	}
 	var rival Managed

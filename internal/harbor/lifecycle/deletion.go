@@ -86,9 +86,9 @@ func (r *Reconciler[P, R]) wakeDeleted(ctx context.Context, p *pass[P, R]) {
 	}
 }
 
-// listOthers returns the cached resources of the kind, except the resource that is being reconciled.
+// listOthers returns the cached resources that may name the same object as the resource that is being reconciled.
 func (r *Reconciler[P, R]) listOthers(ctx context.Context, p *pass[P, R]) ([]P, error) {
-	resources, err := r.listCached(ctx, metav1.NamespaceAll)
+	resources, err := r.listCached(ctx, metav1.NamespaceAll, r.maybeSameObject(p))
 	if err != nil {
 		return nil, err
 	}
@@ -97,9 +97,9 @@ func (r *Reconciler[P, R]) listOthers(ctx context.Context, p *pass[P, R]) ([]P, 
 }
 
 // listCached returns the resources of the kind in a namespace. They belong to the cache and must not be modified.
-func (r *Reconciler[P, R]) listCached(ctx context.Context, namespace string) ([]P, error) {
+func (r *Reconciler[P, R]) listCached(ctx context.Context, namespace string, hint WithAnyKey) ([]P, error) {
 	list := r.Kind.List()
-	if err := r.Cached.List(ctx, list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy); err != nil {
+	if err := r.Cached.List(ctx, list, client.InNamespace(namespace), hint, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list every %s: %w", r.Kind.Name, err)
 	}
 

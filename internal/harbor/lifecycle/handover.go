@@ -113,7 +113,7 @@ func (r *Reconciler[P, R]) findSuccessor(ctx context.Context, old P) (string, er
 		return "", nil
 	}
 
-	candidates, err := r.listCached(ctx, old.GetNamespace())
+	candidates, err := r.listCached(ctx, old.GetNamespace(), WithAnyKey{withoutObjectKey})
 	if err != nil {
 		return "", err
 	}

@@ -67,7 +67,7 @@ func (r *Reconciler[P, R]) describeConnection(ctx context.Context, resource P) (
 func (r *Reconciler[P, R]) isManagedByAnother(
 	ctx context.Context, harbor connection.Connection, id string,
 ) (bool, error) {
-	resources, err := r.listCached(ctx, metav1.NamespaceAll)
+	resources, err := r.listCached(ctx, metav1.NamespaceAll, WithAnyKey{idKey(id)})
 	if err != nil {
 		return false, err
 	}

@@ -30,6 +30,8 @@ type Registrable interface {
 	Reconciler(settings Settings) reconcile.Reconciler
 	// Plan tells what a reconcile of a resource would do.
 	Plan(ctx context.Context, settings Settings, key client.ObjectKey, statusUnknown bool) Planned
+	// IndexKeys returns the keys by which WithAnyKey finds a resource.
+	IndexKeys(resource client.Object) []string
 	// Workers returns how many resources of the kind are reconciled at once.
 	Workers(concurrency int) int
 	// KindName is the kind.

@@ -19,7 +19,8 @@ import (
 func Siblings[S Managed](
 	ctx context.Context, refs *References, resource Managed, kind string, list client.ObjectList,
 ) ([]S, error) {
-	if err := refs.settings.Cached.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+	hint := WithAnyKey{inProjectKey(refs.project.Name), awaitingProjectKey(resource)}
+	if err := refs.settings.Cached.List(ctx, list, hint, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list every %s: %w", kind, err)
 	}
 

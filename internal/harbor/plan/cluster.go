@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 )
 
 // memoryCluster stands in for the Kubernetes API, so that the reconcilers can run without a cluster.
@@ -28,12 +29,23 @@ type memoryCluster struct {
 
 	scheme  *runtime.Scheme
 	objects map[resourceKey]*unstructured.Unstructured
-	// typedByKind caches the decoded objects for List, because each resource is compared with all others of its kind.
+	// typedByKind caches the decoded objects for List.
 	typedByKind map[string]map[resourceKey]runtime.Object
+
+	// kinds computes the index keys of the resources that manage an object in Harbor.
+	kinds map[string]lifecycle.Registrable
+	// index holds the resources by their index keys.
+	index map[indexKey]map[resourceKey]bool
+}
+
+// indexKey is a key of lifecycle.WithAnyKey for one kind.
+type indexKey struct {
+	kind string
+	key  string
 }
 
 // newMemoryCluster returns an empty cluster.
-func newMemoryCluster() (*memoryCluster, error) {
+func newMemoryCluster(kinds map[string]lifecycle.Registrable) (*memoryCluster, error) {
 	scheme := runtime.NewScheme()
 	schemeBuilder := runtime.NewSchemeBuilder(corev1.AddToScheme, v1alpha1.AddToScheme)
 	if err := schemeBuilder.AddToScheme(scheme); err != nil {
@@ -44,6 +56,8 @@ func newMemoryCluster() (*memoryCluster, error) {
 		scheme:      scheme,
 		objects:     map[resourceKey]*unstructured.Unstructured{},
 		typedByKind: map[string]map[resourceKey]runtime.Object{},
+		kinds:       kinds,
+		index:       map[indexKey]map[resourceKey]bool{},
 	}, nil
 }
 
@@ -62,13 +76,39 @@ func (c *memoryCluster) put(object *unstructured.Unstructured) error {
 	if c.typedByKind[key.kind] == nil {
 		c.typedByKind[key.kind] = map[resourceKey]runtime.Object{}
 	}
+	c.remove(key)
 	c.typedByKind[key.kind][key] = typed
 	c.objects[key] = object
+
+	for _, indexed := range c.indexKeys(key) {
+		if c.index[indexed] == nil {
+			c.index[indexed] = map[resourceKey]bool{}
+		}
+		c.index[indexed][key] = true
+	}
 
 	return nil
 }
 
+// indexKeys returns the index keys of a stored resource.
+func (c *memoryCluster) indexKeys(key resourceKey) []indexKey {
+	resource, isStored := c.typedByKind[key.kind][key].(client.Object)
+	if !isStored || c.kinds[key.kind] == nil {
+		return nil
+	}
+
+	var keys []indexKey
+	for _, text := range c.kinds[key.kind].IndexKeys(resource) {
+		keys = append(keys, indexKey{kind: key.kind, key: text})
+	}
+	return keys
+}
+
 func (c *memoryCluster) remove(key resourceKey) {
+	for _, indexed := range c.indexKeys(key) {
+		delete(c.index[indexed], key)
+	}
+
 	delete(c.objects, key)
 	delete(c.typedByKind[key.kind], key)
 }
@@ -102,7 +142,7 @@ func (c *memoryCluster) Get(_ context.Context, key client.ObjectKey, into client
 	return nil
 }
 
-// List implements client.Reader for typed lists. It ignores all options except the namespace.
+// List implements client.Reader for typed lists. It ignores all options except the namespace and WithAnyKey.
 func (c *memoryCluster) List(_ context.Context, into client.ObjectList, options ...client.ListOption) error {
 	gvk, err := apiutil.GVKForObject(into, c.scheme)
 	if err != nil {
@@ -111,7 +151,7 @@ func (c *memoryCluster) List(_ context.Context, into client.ObjectList, options 
 
 	var listOptions client.ListOptions
 	listOptions.ApplyOptions(options)
-	objects := c.typedByKind[strings.TrimSuffix(gvk.Kind, "List")]
+	objects := c.selectByHint(strings.TrimSuffix(gvk.Kind, "List"), options)
 
 	var items []runtime.Object
 	for _, key := range sortedKeys(objects) {
@@ -125,6 +165,26 @@ func (c *memoryCluster) List(_ context.Context, into client.ObjectList, options 
 	}
 
 	return nil
+}
+
+// selectByHint returns the objects of a kind that match the option WithAnyKey, or all if there is no such option.
+func (c *memoryCluster) selectByHint(kind string, options []client.ListOption) map[resourceKey]runtime.Object {
+	for _, option := range options {
+		hint, isHint := option.(lifecycle.WithAnyKey)
+		if !isHint {
+			continue
+		}
+
+		selected := map[resourceKey]runtime.Object{}
+		for _, text := range hint {
+			for key := range c.index[indexKey{kind: kind, key: text}] {
+				selected[key] = c.typedByKind[kind][key]
+			}
+		}
+		return selected
+	}
+
+	return c.typedByKind[kind]
 }
 
 // resourceKey identifies a Harbor resource or a Secret in the cluster.

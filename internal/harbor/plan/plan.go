@@ -7,7 +7,6 @@ package plan
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -50,6 +49,8 @@ type Options struct {
 	CrossNamespace bool
 	// Now returns the current time.
 	Now func() time.Time
+	// Progress, if not nil, is called after each planned resource, with the number of all resources.
+	Progress func(total int)
 }
 
 // Make computes the plan. A resource that would be rejected or would fail is reported in its Entry, not as an error.
@@ -63,13 +64,9 @@ func Make(ctx context.Context, options Options) (*Plan, error) {
 	}
 
 	keys := slices.SortedFunc(maps.Keys(p.entries), p.compareReconcileOrder)
-	for _, key := range keys {
-		entry := p.entries[key]
-		if err := p.reconcile(ctx, key, entry); err != nil {
-			return nil, fmt.Errorf("plan %s: %w", entry.title(), err)
-		}
-		if err := ctx.Err(); err != nil {
-			return nil, fmt.Errorf("plan %s: %w", entry.title(), err)
+	for _, batch := range p.splitIntoBatches(keys) {
+		if err := p.planBatch(ctx, batch); err != nil {
+			return nil, err
 		}
 	}
 
@@ -111,15 +108,17 @@ func newPlanner(options Options) (*planner, error) {
 		return nil, err
 	}
 
-	cluster, err := newMemoryCluster()
-	if err != nil {
-		return nil, err
-	}
-
 	reconcilers := map[string]lifecycle.Registrable{}
 	for _, reconciler := range kind.All() {
 		reconcilers[reconciler.KindName()] = reconciler
 	}
+
+	cluster, err := newMemoryCluster(reconcilers)
+	if err != nil {
+		return nil, err
+	}
+
+	options.Harbor = options.Harbor.WithCache()
 
 	return &planner{
 		Options:      options,

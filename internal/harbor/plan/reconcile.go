@@ -17,24 +17,19 @@ import (
 )
 
 // reconcile simulates one reconcile of a resource, and records the result in its entry.
-// It skips connections, and resources that were already blocked when they were applied.
 func (p *planner) reconcile(ctx context.Context, key resourceKey, entry *Entry) error {
-	if entry.Action != "" || !p.hasHarborObject(key.kind) {
+	if !p.needsReconcile(key) {
 		return nil
 	}
 
 	resource := p.cluster.objects[key]
-	baseURL, found := p.findBaseURL(resource)
-	if found && connection.Normal(baseURL) != connection.Normal(p.baseURL) {
+	if baseURL, isForeign := p.findOtherHarbor(resource); isForeign {
 		entry.Action = Skipped
 		entry.Message = "it belongs to " + baseURL
 		return nil
 	}
 
-	name := client.ObjectKey{Namespace: key.namespace, Name: key.name}
-	statusUnknown := p.Existing == nil
-	planned := p.reconcilers[key.kind].Plan(ctx, p.settings, name, statusUnknown)
-
+	planned := p.runReconciler(ctx, key)
 	p.addTokenChange(key, &planned)
 	addCreationValues(resource, &planned)
 	entry.setResult(planned)
@@ -54,6 +49,24 @@ func (p *planner) reconcile(ctx context.Context, key resourceKey, entry *Entry) 
 	}
 
 	return p.storeStatus(key, planned)
+}
+
+// needsReconcile is false for a connection, and for a resource that was already blocked when it was applied.
+func (p *planner) needsReconcile(key resourceKey) bool {
+	return p.entries[key].Action == "" && p.hasHarborObject(key.kind)
+}
+
+// findOtherHarbor returns the address of a resource's Harbor, if that is not the Harbor which is being planned.
+func (p *planner) findOtherHarbor(resource *unstructured.Unstructured) (baseURL string, found bool) {
+	baseURL, found = p.findBaseURL(resource)
+	return baseURL, found && connection.Normal(baseURL) != connection.Normal(p.baseURL)
+}
+
+// runReconciler runs the reconciler of a resource up to its first write. It changes nothing in the planner.
+func (p *planner) runReconciler(ctx context.Context, key resourceKey) lifecycle.Planned {
+	name := client.ObjectKey{Namespace: key.namespace, Name: key.name}
+	statusUnknown := p.Existing == nil
+	return p.reconcilers[key.kind].Plan(ctx, p.settings, name, statusUnknown)
 }
 
 // addTokenChange adds the replacement of a Robot's token to its plan, if the spec requests one.
