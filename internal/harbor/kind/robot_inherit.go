@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
@@ -72,6 +73,7 @@ func takeOverSecret(ctx context.Context, scope *robotScope, secret *corev1.Secre
 		updated.Data = nil
 	}
 
+	wake.BeforeWrite(ctx, updated)
 	patch := client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{})
 	if err := scope.Client.Patch(ctx, updated, patch); err != nil {
 		return nil, outcome.Fail{

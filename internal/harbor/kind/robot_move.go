@@ -8,11 +8,13 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
@@ -32,7 +34,7 @@ func handOverSecrets(ctx context.Context, departure lifecycle.Departure[*v1alpha
 		return err
 	}
 
-	secrets, err := listRobotSecrets(ctx, departure.Client, departure.Object)
+	secrets, err := readRobotSecrets(ctx, departure.Client, departure.Object)
 	if err != nil {
 		return err
 	}
@@ -209,10 +211,40 @@ func listRobotSecrets(ctx context.Context, reader client.Reader, robot *v1alpha1
 	return secrets, nil
 }
 
+// readRobotSecrets returns the same Secrets as listRobotSecrets, by name. It reads only those that the watch or the
+// spec names, because a list for each deleted Robot would hold the Secrets of all the others.
+func readRobotSecrets(ctx context.Context, reader client.Reader, robot *v1alpha1.Robot) ([]corev1.Secret, error) {
+	names, known := wake.SecretsOf(ctx, wake.Key{Kind: "Robot", Namespace: robot.Namespace, Name: robot.Name})
+	if !known {
+		return listRobotSecrets(ctx, reader, robot)
+	}
+
+	tokenSecretName, _ := tokenSecret(robot)
+	names = append(names, tokenSecretName, robot.Spec.PullSecret)
+	names = slices.DeleteFunc(names, func(name string) bool { return len(validation.IsDNS1123Subdomain(name)) > 0 })
+	slices.Sort(names)
+
+	var secrets []corev1.Secret
+	for _, name := range slices.Compact(names) {
+		var secret corev1.Secret
+		err := reader.Get(ctx, client.ObjectKey{Namespace: robot.Namespace, Name: name}, &secret)
+		if client.IgnoreNotFound(err) != nil {
+			return nil, fmt.Errorf("read Secret %s: %w", name, err)
+		}
+		if writtenFor(&secret, robot) {
+			secrets = append(secrets, secret)
+		}
+	}
+	return secrets, nil
+}
+
 // annotateSecret sets one annotation on a Secret that the operator wrote. A deleted Secret is not an error.
 func annotateSecret(ctx context.Context, writer client.Client, secret *corev1.Secret, key, value string) error {
 	updated := secret.DeepCopy()
 	updated.Annotations[key] = value
+	if secret.Annotations[v1alpha1.AnnotationOwnerName] != updated.Annotations[v1alpha1.AnnotationOwnerName] {
+		wake.BeforeWrite(ctx, updated)
+	}
 
 	patch := client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{})
 	if err := writer.Patch(ctx, updated, patch); client.IgnoreNotFound(err) != nil {

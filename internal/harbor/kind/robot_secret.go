@@ -61,6 +61,7 @@ func writeSecret(ctx context.Context, c client.Client, before *corev1.Secret, da
 		return c.Patch(ctx, secret, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 	}
 	if secret.ResourceVersion == "" {
+		wake.BeforeWrite(ctx, secret)
 		write = func() error { return c.Create(ctx, secret) }
 	}
 	if err := write(); err != nil {

@@ -110,11 +110,28 @@ func (s Store) Save(ctx context.Context, name string, record Record) error {
 }
 
 // Remove deletes the record of the named resource. Removing the last record also deletes the Secret.
+// It never receives the other records, so its cost does not depend on their number.
 func (s Store) Remove(ctx context.Context, name string) error {
-	return s.setKey(ctx, name, nil)
+	err := s.patchKey(ctx, name, nil)
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("record ownership in Secret %s: %w", s.Key(), err)
+	}
+
+	// This patch changes nothing, and fails unless the Secret is empty. Errors are ignored: a conflict means that
+	// a record was just added, and a leftover empty Secret is harmless.
+	testIsEmpty := client.RawPatch(types.JSONPatchType, []byte(`[{"op":"test","path":"/data","value":null}]`))
+	secret := s.newMetadata()
+	if s.Client.Patch(ctx, secret, testIsEmpty) == nil {
+		_ = s.Client.Delete(ctx, secret, client.Preconditions{ResourceVersion: &secret.ResourceVersion})
+	}
+
+	return nil
 }
 
-// setKey sets one key of the Secret, or removes the key if value is nil.
+// setKey sets one key of the Secret.
 func (s Store) setKey(ctx context.Context, key string, value []byte) error {
 	// Another worker may create or delete the Secret between the read and the write.
 	isRace := func(err error) bool {
@@ -133,7 +150,7 @@ func (s Store) setKey(ctx context.Context, key string, value []byte) error {
 		case secret.ResourceVersion == "":
 			return s.createSecret(ctx, secret, key, value)
 		default:
-			return s.patchSecret(ctx, secret, key, value)
+			return s.patchKey(ctx, key, value)
 		}
 	})
 	if err != nil {
@@ -178,24 +195,36 @@ func (s Store) createSecret(ctx context.Context, secret *corev1.Secret, key stri
 	return nil
 }
 
-// patchSecret changes one key, and deletes the Secret if no key remains.
+// newMetadata addresses the store's Secret in a request whose response is to leave out the data.
+func (s Store) newMetadata() *metav1.PartialObjectMetadata {
+	return &metav1.PartialObjectMetadata{
+		APIVersion: "v1",
+		Kind:       "Secret",
+		Namespace:  s.SecretNamespace,
+		Name:       s.Key().Name,
+	}
+}
+
+// patchKey changes one key, or removes it if value is nil.
 // The patch has no optimistic lock, so that the workers of a kind do not conflict with each other.
-func (s Store) patchSecret(ctx context.Context, secret *corev1.Secret, key string, value []byte) error {
-	patch, err := json.Marshal(map[string]map[string][]byte{"data": {key: value}})
+func (s Store) patchKey(ctx context.Context, key string, value []byte) error {
+	// A list with one empty entry clears the managed fields, which repeat every key in each response and watch event.
+	type metadata struct {
+		ManagedFields []metav1.ManagedFieldsEntry `json:"managedFields"`
+	}
+	patch, err := json.Marshal(struct {
+		Metadata metadata          `json:"metadata"`
+		Data     map[string][]byte `json:"data"`
+	}{
+		Metadata: metadata{ManagedFields: []metav1.ManagedFieldsEntry{{}}},
+		Data:     map[string][]byte{key: value},
+	})
 	if err != nil {
 		return fmt.Errorf("encode the patch: %w", err)
 	}
 
-	// The response is decoded into secret. Clear the old keys, so that only the remaining keys are counted below.
-	secret.Data = nil
-	if err := s.Client.Patch(ctx, secret, client.RawPatch(types.MergePatchType, patch)); err != nil {
+	if err := s.Client.Patch(ctx, s.newMetadata(), client.RawPatch(types.MergePatchType, patch)); err != nil {
 		return fmt.Errorf("patch: %w", err)
 	}
-
-	if len(secret.Data) == 0 {
-		// The error is ignored: a conflict means that a record was just added, and a leftover empty Secret is harmless.
-		_ = s.Client.Delete(ctx, secret, client.Preconditions{ResourceVersion: &secret.ResourceVersion})
-	}
-
 	return nil
 }

@@ -10,12 +10,14 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
 // WatchSecrets makes the tracker requeue a resource when a Secret that it has read is created, changed or deleted.
 // It watches the given namespaces, or all namespaces if the map is nil.
 //
-// The watch has its own cache, which holds only the names and resource versions of Secrets and never their data.
+// The watch has its own cache, which holds only the names, resource versions and owners of Secrets and never their data.
 func (t *Tracker) WatchSecrets(ctx context.Context, mgr manager.Manager, namespaces map[string]cache.Config) error {
 	noResync := time.Duration(0)
 	secretCache, err := cache.New(mgr.GetConfig(), cache.Options{
@@ -35,13 +37,19 @@ func (t *Tracker) WatchSecrets(ctx context.Context, mgr manager.Manager, namespa
 		return fmt.Errorf("watch Secrets: %w", err)
 	}
 
+	if err := secretCache.IndexField(ctx, secretMetadata, ownerIndex, indexByOwner); err != nil {
+		return fmt.Errorf("index Secrets by their owner: %w", err)
+	}
+	t.secrets = secretCache
+	t.secretsSynced = informer.HasSynced
+
 	handler := toolscache.ResourceEventHandlerFuncs{
-		AddFunc:    t.handleSecretEvent,
+		AddFunc:    t.handleSecretWrite,
 		DeleteFunc: t.handleSecretEvent,
 		UpdateFunc: func(oldSecret, newSecret any) {
 			// When the informer lists again, it also reports Secrets whose resource version is unchanged.
 			if !reflect.DeepEqual(oldSecret, newSecret) {
-				t.handleSecretEvent(newSecret)
+				t.handleSecretWrite(newSecret)
 			}
 		},
 	}
@@ -56,6 +64,14 @@ func (t *Tracker) WatchSecrets(ctx context.Context, mgr manager.Manager, namespa
 	return nil
 }
 
+// handleSecretWrite handles a Secret that was created or changed.
+func (t *Tracker) handleSecretWrite(secret any) {
+	if written, ok := secret.(metav1.Object); ok {
+		t.markSeen(written)
+	}
+	t.handleSecretEvent(secret)
+}
+
 // handleSecretEvent requeues the resources that depend on a Secret. It also accepts the tombstone of a deleted Secret.
 func (t *Tracker) handleSecretEvent(secret any) {
 	name, err := toolscache.DeletionHandlingObjectToName(secret)
@@ -66,14 +82,21 @@ func (t *Tracker) handleSecretEvent(secret any) {
 	t.Changed(Key{Kind: Secret, Namespace: name.Namespace, Name: name.Name})
 }
 
-// stripMetadata reduces an object to its namespace, name and resource version before it is cached.
-// The annotations have to go, because kubectl apply keeps a copy of a Secret's data there.
+// stripMetadata reduces an object to its namespace, name, resource version and owner before it is cached.
+// The other annotations have to go, because kubectl apply keeps a copy of a Secret's data there.
 func stripMetadata(object any) (any, error) {
 	if partial, ok := object.(*metav1.PartialObjectMetadata); ok {
+		owner := ownerOf(partial)
 		partial.ObjectMeta = metav1.ObjectMeta{
 			Namespace:       partial.Namespace,
 			Name:            partial.Name,
 			ResourceVersion: partial.ResourceVersion,
+		}
+		if owner.Name != "" {
+			partial.Annotations = map[string]string{
+				v1alpha1.AnnotationOwnerKind: owner.Kind,
+				v1alpha1.AnnotationOwnerName: owner.Name,
+			}
 		}
 	}
 	return object, nil

@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
@@ -37,6 +38,13 @@ type Tracker struct {
 	dependents map[Key]map[Key]bool
 	// dependencies is the reverse index. It maps a resource to the objects that its last reconcile has read.
 	dependencies map[Key][]Key
+	// unseenSecrets maps a resource to the names of the Secrets that were written for it and are not in the cache yet.
+	unseenSecrets map[Key]map[string]bool
+
+	// secrets is the cache of WatchSecrets, or nil.
+	secrets client.Reader
+	// secretsSynced reports whether that cache is filled.
+	secretsSynced func() bool
 }
 
 // NewTracker returns an empty Tracker.
@@ -45,6 +53,7 @@ func NewTracker() *Tracker {
 		enqueueByKind: map[string]func(reconcile.Request){},
 		dependents:    map[Key]map[Key]bool{},
 		dependencies:  map[Key][]Key{},
+		unseenSecrets: map[Key]map[string]bool{},
 	}
 }
 
@@ -72,6 +81,7 @@ func (t *Tracker) Begin(ctx context.Context, resource Key) context.Context {
 	if t == nil {
 		return ctx
 	}
+	ctx = context.WithValue(ctx, trackerKey{}, t)
 
 	t.clearDependencies(resource)
 

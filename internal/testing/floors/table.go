@@ -57,7 +57,7 @@ func table() []room {
 		{path: "internal/gitlab/inventory", floor: 5, nature: pure},
 		{path: "internal/kube/undo", floor: 5, nature: pure},
 		{path: "internal/gitlab/secretgen/*", floor: 5, nature: pure},
-		{path: "internal/harbor/wake", floor: 5, nature: mixed},
+		{path: "internal/harbor/wake", floor: 6, nature: mixed},
 		{path: "internal/harborclient", floor: 5, nature: effect},
 		{
 			path:   "internal/kube/apiserver",
