@@ -51,7 +51,9 @@ func (c *command) diff(ctx context.Context, subject workspace.Subject, failOnDif
 		return ExitFailure, err
 	}
 
+	stopProgress := c.showCheckProgress(subject)
 	result, change, err := subject.Review(ctx)
+	stopProgress()
 	if err != nil {
 		return ExitFailure, err
 	}

@@ -37,7 +37,12 @@ func (c *command) planSecrets(ctx context.Context, paths []string) (int, error) 
 func (c *command) planUpgrades(ctx context.Context, paths []string) (int, error) {
 	checker := gitlab(c.work)
 	checker.FieldsOnly = true
+
+	_, stopProgress := c.showProgress("planning the upgrade")
+	defer stopProgress()
+
 	return c.plan(ctx, paths, "GitLabCore", checker, func(p offline.Planner) (bool, error) {
+		p.BeforeOutput = stopProgress
 		return p.Upgrades(ctx, checker, c.work.Target, c.from, c.to)
 	})
 }

@@ -14,13 +14,11 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/importer"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // maxPasswordBytes limits how many bytes --password-stdin reads.
 const maxPasswordBytes = 64 << 10
-
-// byteOrderMark starts the files and pipes of some Windows programs.
-const byteOrderMark = "\ufeff"
 
 // harborImportFlags are the flags of import harbor.
 type harborImportFlags struct {
@@ -96,7 +94,10 @@ func (c *command) importHarbor(ctx context.Context, flags harborImportFlags) (in
 		return ExitFailure, err
 	}
 
+	step, stopProgress := c.showProgress("importing projects")
+	options.Progress = step
 	result, err := importer.Import(ctx, options)
+	stopProgress()
 	if err != nil {
 		return ExitFailure, err
 	}
@@ -137,7 +138,7 @@ func (c *command) harborImportOptions(flags harborImportFlags) (importer.Options
 	if err != nil {
 		return options, err
 	}
-	options.CABundle = strings.TrimPrefix(caBundle, byteOrderMark)
+	options.CABundle = strings.TrimPrefix(caBundle, values.ByteOrderMark)
 
 	options.Password, err = c.readHarborPassword(flags.passwordStdin)
 	return options, err
@@ -164,7 +165,7 @@ func (c *command) readHarborPassword(fromStdin bool) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("read the password: %w", err)
 		}
-		password = strings.TrimRight(strings.TrimPrefix(string(input), byteOrderMark), "\r\n")
+		password = strings.TrimRight(strings.TrimPrefix(string(input), values.ByteOrderMark), "\r\n")
 	}
 
 	if password == "" {

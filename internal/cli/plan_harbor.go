@@ -114,6 +114,9 @@ func (c *command) planHarbor(ctx context.Context, flags harborPlanFlags, paths [
 		return ExitFailure, err
 	}
 
+	step, stopProgress := c.showProgress("planning resources")
+	defer stopProgress()
+
 	desired, err := c.buildHarborResources(ctx, flags, paths)
 	if err != nil {
 		return ExitFailure, err
@@ -138,7 +141,9 @@ func (c *command) planHarbor(ctx context.Context, flags harborPlanFlags, paths [
 		CreationPolicy: v1alpha1.CreationPolicy(flags.creationPolicy),
 		CrossNamespace: flags.crossNamespace,
 		Now:            c.Now,
+		Progress:       step,
 	})
+	stopProgress()
 	if err != nil {
 		return ExitFailure, err
 	}

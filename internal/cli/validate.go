@@ -6,7 +6,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -64,30 +63,8 @@ func (c *command) validate(ctx context.Context, paths []string) (int, error) {
 	return c.work.Replay(ctx, key, c.Stdout, run)
 }
 
-// showProgress keeps a status line on a terminal during a long check. The returned function erases the line.
-func (c *command) showProgress(subject workspace.Subject) (erase func()) {
-	if !c.StderrTerminal {
-		return func() {}
-	}
-
-	progress := &report.Progress{Terminal: c.Stderr, Ticks: time.Tick(report.ProgressInterval)}
-	c.Stderr = progress
-
-	release, isRelease := subject.(*workspace.HelmRun)
-	if !isRelease {
-		c.work.Progress = progress.Step
-		return func() { printf(progress, "") }
-	}
-
-	stop := progress.ShowElapsed("checking release " + release.Name)
-	return func() {
-		stop()
-		printf(progress, "")
-	}
-}
-
 func (c *command) printFindings(ctx context.Context, subject workspace.Subject, out io.Writer) (int, error) {
-	eraseProgress := c.showProgress(subject)
+	eraseProgress := c.showCheckProgress(subject)
 	result, change, err := c.findings(ctx, subject)
 	var options report.Options
 	if err == nil {

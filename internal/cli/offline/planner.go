@@ -26,6 +26,8 @@ type Planner struct {
 	Logf func(format string, args ...any)
 	// JSON selects JSON output instead of text.
 	JSON bool
+	// BeforeOutput, if not nil, is called when the upgrades are planned and before they are printed.
+	BeforeOutput func()
 }
 
 // validEntries returns the resources that were checked and have no error. Only these resources get a plan.

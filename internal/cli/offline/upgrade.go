@@ -44,6 +44,9 @@ func (c Planner) Upgrades(
 		output.add(entry, reviewed)
 	}
 
+	if c.BeforeOutput != nil {
+		c.BeforeOutput()
+	}
 	err = c.writeUpgrades(output)
 	if output.chartMissing {
 		c.Logf("download the missing charts with --pull, or put them into the directory of --charts or HELM_CHARTS")

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"io"
 	"sync"
 	"time"
@@ -12,7 +13,7 @@ const eraseLine = "\r\x1b[K"
 // ProgressInterval is the time between the Ticks of a Progress.
 const ProgressInterval = 2 * time.Second
 
-// Progress shows a status line such as "checked 7 of 50 resources" and updates it in place.
+// Progress shows a status line such as "checking resources: 7 of 50 (4s)" and updates it in place.
 // All other output for the terminal must go through Write, so that it does not mix with the status line.
 // Progress is safe for concurrent use.
 type Progress struct {
@@ -23,28 +24,13 @@ type Progress struct {
 
 	// mu guards the fields below and the writes to Terminal.
 	mu          sync.Mutex
-	checked     int
+	done        int
+	total       int
 	lineVisible bool
 }
 
-// Step counts one checked resource out of total, and updates the status line if a tick is due.
-func (p *Progress) Step(total int) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	p.checked++
-
-	select {
-	case <-p.Ticks:
-		printf(p.Terminal, "%schecked %d of %d resources", eraseLine, p.checked, total)
-		p.lineVisible = true
-	default:
-	}
-}
-
-// ShowElapsed shows a status line such as "checking release shop (4s)" until stop is called.
-// It is for work that has no steps to count.
-func (p *Progress) ShowElapsed(activity string) (stop func()) {
+// Show updates the status line of an activity at each tick. The returned function stops that and erases the line.
+func (p *Progress) Show(activity string) (stop func()) {
 	stopped := make(chan struct{})
 	var updates sync.WaitGroup
 	updates.Go(func() {
@@ -53,22 +39,38 @@ func (p *Progress) ShowElapsed(activity string) (stop func()) {
 			case <-stopped:
 				return
 			case <-p.Ticks:
-				p.showActivity(activity, elapsed)
+				p.showLine(activity, elapsed)
 			}
 		}
 	})
 
-	return func() {
+	return sync.OnceFunc(func() {
 		close(stopped)
 		updates.Wait()
-	}
+		printf(p, "")
+	})
 }
 
-func (p *Progress) showActivity(activity string, elapsed time.Duration) {
+// Step counts one finished item out of total. Without steps, the status line shows only the elapsed time.
+func (p *Progress) Step(total int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	printf(p.Terminal, "%s%s (%s)", eraseLine, activity, elapsed)
+	p.done++
+	p.total = total
+}
+
+func (p *Progress) showLine(activity string, elapsed time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	// After the last step, the command is at work that has no count.
+	count := ""
+	if p.done < p.total {
+		count = fmt.Sprintf(": %d of %d", p.done, p.total)
+	}
+
+	printf(p.Terminal, "%s%s%s (%s)", eraseLine, activity, count, elapsed)
 	p.lineVisible = true
 }
 

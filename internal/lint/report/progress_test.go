@@ -13,11 +13,10 @@ func TestProgressWithoutStepsShowsTheElapsedTimeAtEachTick(t *testing.T) {
 	progress := &Progress{Terminal: &terminal, Ticks: ticks}
 
 	// Each tick stands for two seconds.
-	stop := progress.ShowElapsed("checking")
+	stop := progress.Show("checking")
 	ticks <- time.Time{}
 	ticks <- time.Time{}
 	stop()
-	printf(progress, "") // Any output erases the progress line.
 
 	want := eraseLine + "checking (2s)" + eraseLine + "checking (4s)" + eraseLine
 	if got := terminal.String(); got != want {
@@ -25,28 +24,26 @@ func TestProgressWithoutStepsShowsTheElapsedTimeAtEachTick(t *testing.T) {
 	}
 }
 
-func TestProgressIsShownOnlyAfterATickAndErasedBeforeOtherOutput(t *testing.T) {
+func TestProgressCountsConcurrentStepsAndIsErasedOnce(t *testing.T) {
 	const total = 50
 	var terminal strings.Builder
-	ticks := make(chan time.Time, 1)
+	ticks := make(chan time.Time)
 	progress := &Progress{Terminal: &terminal, Ticks: ticks}
+	stop := progress.Show("checking resources")
 
 	// Steps before the first tick are counted, but not shown.
 	var checks sync.WaitGroup
-	for range 6 {
+	for range 7 {
 		checks.Go(func() { progress.Step(total) })
 	}
 	checks.Wait()
 
-	// The first step after a tick is shown.
 	ticks <- time.Time{}
-	progress.Step(total)
-
-	// Only the first output has a line to erase.
+	stop()
+	stop()
 	printf(progress, "warning\n")
-	printf(progress, "")
 
-	want := eraseLine + "checked 7 of 50 resources" + eraseLine + "warning\n"
+	want := eraseLine + "checking resources: 7 of 50 (2s)" + eraseLine + "warning\n"
 	if got := terminal.String(); got != want {
 		t.Errorf("terminal = %q, want %q", got, want)
 	}
