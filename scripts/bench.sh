@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the ratios of docs/project/measurements.md. Each compares two things in one run on this machine; the absolute times mean little.
-# Optional absolute paths: HELM and FLATE (programs), RELEASES (real charts with values), PUBLISHED_CHARTS (a folder with gitlab-10.3.0.tgz),
+# Optional absolute paths: HELM, KUSTOMIZE and FLATE (programs), RELEASES (real charts with values), PUBLISHED_CHARTS (a folder with gitlab-10.3.0.tgz),
 # LARGE (Git checkouts as DIR:FILE, with a file to edit) and EARLIER (an earlier build of the command).
 # With REPEAT_BELOW, such as 2s, a run that takes more CPU time is not repeated for a median.
 # With an argument, such as "Fleet|Large", it runs only those benchmarks of the command.
@@ -13,7 +13,7 @@ go build -tags bridge -o bin/ ./cmd/portcullis
 [[ -n ${HELM:-} ]] || go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
 go test ./test/speed -run '^$' -bench "${1:-.}" -benchtime 1x -timeout 30m -args -portcullis "$PWD/bin/portcullis" -helm "${HELM:-$PWD/bin/helm}" \
   -flate "${FLATE:-}" -releases "${RELEASES:-}" -large "${LARGE:-}" -earlier "${EARLIER:-}" -published "${PUBLISHED_CHARTS:-}" \
-  -repeat-below "${REPEAT_BELOW:-1h}"
+  -kustomize "${KUSTOMIZE:-}" -repeat-below "${REPEAT_BELOW:-1h}"
 [[ $# -eq 0 ]] || exit 0
 echo "== warm schema check against the Helm SDK's own"
 go test -tags bridge ./internal/chart/schema -run '^$' -bench SchemaCheck -benchtime 2s
@@ -26,6 +26,8 @@ export KUBEBUILDER_ASSETS
 go test -tags bridge ./test/envtest/gitlabcore -run '^$' -bench UnchangedPass -benchtime 20x
 echo "== what 1,000 resources on one connection ask of Harbor, each"
 go test -tags bridge ./test/envtest/harbor -run '^$' -bench Requests -benchtime 1x
+echo "== the bytes of Secrets for deleting 500 Robots against 50"
+go test -tags bridge ./test/envtest/harbor -run '^$' -bench DeletionBytes -benchtime 1x
 echo "== portcullis validate on all cores against one, and against kubectl-validate and kubeconform, which check less"
 for peer in sigs.k8s.io/kubectl-validate@v0.0.4 github.com/yannh/kubeconform/cmd/kubeconform@v0.8.0; do
   GOBIN=$PWD/bin/peers timeout 10m go install "$peer" || echo "not measured: $peer"
