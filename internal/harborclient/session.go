@@ -32,7 +32,7 @@ type Session struct {
 
 // NewSession returns the Session for the client of one command.
 func NewSession(now func() time.Time) *Session {
-	ended, giveUp := context.WithCancelCause(context.Background())
+	ended, giveUp := context.WithCancelCause(context.Background()) //nolint:forbidigo // It only signals the end.
 	return &Session{now: now, ended: ended, giveUp: giveUp, loginCovers: -1}
 }
 

@@ -33,11 +33,12 @@ func Connect(ctx context.Context, options Options) (*harborclient.Client, error)
 		username = "" // Without a name, the client does not use basic authentication.
 	}
 
+	session := harborclient.NewSession(time.Now) //nolint:forbidigo // It is compared with a timeout in real time.
 	client, err := harborclient.New(harborclient.Options{
 		BaseURL:   options.URL,
 		Username:  username,
 		Password:  options.Password,
-		Session:   harborclient.NewSession(time.Now),
+		Session:   session,
 		Timeout:   requestTimeout,
 		Transport: readOnlyTransport{next: transport},
 	})

@@ -46,12 +46,13 @@ func (u *Upgrade) partsOf(input Input) []editedPart {
 			findEdit = u.defaultEdit
 		}
 
-		var parts []editedPart
-		for _, part := range changedParts(input) {
-			parts = append(parts, editedPart{
+		changed := changedParts(input)
+		parts := make([]editedPart, len(changed))
+		for i, part := range changed {
+			parts[i] = editedPart{
 				value: Input{Before: part.Before, After: part.After},
 				edit:  sync.OnceValue(func() Edit { return findEdit(narrowToChangedItem(part)) }),
-			})
+			}
 		}
 		return parts
 	})
