@@ -26,7 +26,7 @@ export KUBEBUILDER_ASSETS
 go test -tags bridge ./test/envtest/gitlabcore -run '^$' -bench UnchangedPass -benchtime 20x
 echo "== what 1,000 resources on one connection ask of Harbor, each"
 go test -tags bridge ./test/envtest/harbor -run '^$' -bench Requests -benchtime 1x
-echo "== the bytes of Secrets for deleting 500 Robots against 50"
+echo "== the bytes of Secrets for deleting 100 Robots against 10"
 go test -tags bridge ./test/envtest/harbor -run '^$' -bench DeletionBytes -benchtime 1x
 echo "== portcullis validate on all cores against one, and against kubectl-validate and kubeconform, which check less"
 for peer in sigs.k8s.io/kubectl-validate@v0.0.4 github.com/yannh/kubeconform/cmd/kubeconform@v0.8.0; do

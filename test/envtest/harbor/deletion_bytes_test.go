@@ -80,19 +80,19 @@ var _ = Describe("Deleting Robots while Secrets are watched", func() {
 	})
 })
 
-// BenchmarkDeletionBytes compares the bytes of Secrets for deleting 500 and 50 Robots. Linear growth gives 10.
+// BenchmarkDeletionBytes compares the bytes of Secrets for deleting 100 and 10 Robots. Linear growth gives 10.
 func BenchmarkDeletionBytes(b *testing.B) {
 	RegisterTestingT(b)
 	ctx := b.Context()
 	w = world.Start(b, world.Harbor(b))
 	operator, outside = restricted(b), fakeharbor.Outside(b)
 
-	few := openFor(ctx, b, fakeharbor.Start(b)).deleteRobots(ctx, b, 50)
-	many := openFor(ctx, b, fakeharbor.Start(b)).deleteRobots(ctx, b, 500)
+	few := openFor(ctx, b, fakeharbor.Start(b)).deleteRobots(ctx, b, 10)
+	many := openFor(ctx, b, fakeharbor.Start(b)).deleteRobots(ctx, b, 100)
 
 	b.ReportMetric(0, "ns/op") // Hide the default metric.
 	b.ReportMetric(many/(1<<20), "MiB")
-	b.ReportMetric(many/few, "of-50")
+	b.ReportMetric(many/few, "of-10")
 }
 
 // deleteRobots creates and deletes Robots. It returns the bytes of Secrets that the deletions receive.
@@ -103,13 +103,14 @@ func (s *stage) deleteRobots(ctx context.Context, tb testing.TB, count int) floa
 	countBytes := func(length int) { received.Add(int64(length)) }
 	s.settings.Events = &events.FakeRecorder{}
 	s.settings.Client = w.Connect(tb, observeSecrets(countBytes))
-	s.watchSecrets(ctx, tb, countBytes)
+	s.createReady(ctx, s.alphaProject())
+	s.settings.Cached = s.watchSecrets(ctx, tb, countBytes)
+	s.restart()
 
 	robots := make([]lifecycle.Managed, count)
 	for i := range robots {
 		robots[i] = s.robot(fmt.Sprintf("ci-%03d", i))
 	}
-	s.createReady(ctx, s.alphaProject())
 	s.createReady(ctx, robots...)
 
 	received.Store(0)
@@ -118,17 +119,20 @@ func (s *stage) deleteRobots(ctx context.Context, tb testing.TB, count int) floa
 }
 
 // watchSecrets restarts the reconcilers with the operator's watch of Secrets. It calls onRead for the watch's bytes.
-func (s *stage) watchSecrets(ctx context.Context, tb testing.TB, onRead func(length int)) {
+// It returns a cache of the stage's resources.
+func (s *stage) watchSecrets(ctx context.Context, tb testing.TB, onRead func(length int)) cache.Cache {
 	tb.Helper()
 
+	namespaces := map[string]cache.Config{s.namespace: {}}
 	mgr, err := ctrl.NewManager(observeSecrets(onRead), ctrl.Options{
 		Scheme:  w.Live.Scheme(),
+		Cache:   cache.Options{DefaultNamespaces: namespaces},
 		Metrics: metricsserver.Options{BindAddress: "0"},
 	})
 	Expect(err).NotTo(HaveOccurred())
 
 	s.settings.Wake = wake.NewTracker()
-	Expect(s.settings.Wake.WatchSecrets(ctx, mgr, map[string]cache.Config{s.namespace: {}})).To(Succeed())
+	Expect(s.settings.Wake.WatchSecrets(ctx, mgr, namespaces)).To(Succeed())
 	s.restart()
 
 	untilCleanup, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -140,6 +144,8 @@ func (s *stage) watchSecrets(ctx context.Context, tb testing.TB, onRead func(len
 		_, isFilled := wake.SecretsOf(s.settings.Wake.Begin(ctx, probe), probe)
 		return isFilled
 	}, time.Minute, 10*time.Millisecond).Should(BeTrue())
+
+	return mgr.GetCache()
 }
 
 // observeSecrets returns a configuration that calls onRead for each piece of a response about Secrets.
