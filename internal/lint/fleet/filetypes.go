@@ -72,9 +72,12 @@ func isManifest(text []byte) bool {
 	return bytes.Contains(text, []byte("apiVersion")) && kindPattern.Match(text)
 }
 
-// isInvalidYAML reports whether a file is named like YAML or JSON, and cannot be parsed.
+// isInvalidYAML reports whether a file is named like YAML or JSON, and cannot be parsed. A template does not count,
+// because the resource that reads it may need no YAML.
 func isInvalidYAML(name string, text []byte) bool {
-	return slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) && repo.IsUnreadable(text)
+	isNamedLikeYAML := slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name))
+	isTemplate := bytes.Contains(text, []byte("{{")) || bytes.Contains(text, []byte("{%"))
+	return isNamedLikeYAML && !isTemplate && repo.IsUnreadable(text)
 }
 
 func isInOverlayOrChart(files fs.FS, name string) bool {

@@ -20,6 +20,7 @@ func TestOutsideGitABrokenFileNeedsNoSearchForItsUsers(t *testing.T) {
 		{name: "broken YAML", file: "values.yaml", text: broken},
 		{name: "broken JSON", file: "values.json", text: `{"replicas": `},
 		{name: "valid values", file: "values.yaml", text: "replicas: 2\n", wantSearch: true},
+		{name: "a template", file: "config.yaml", text: "{{ range .a }}\nb: c\n", wantSearch: true},
 		{name: "a file for a generator", file: "nginx.conf", text: broken, wantSearch: true},
 		{name: "broken YAML in an overlay", file: "overlay/config.yaml", text: broken, wantSearch: true},
 		{name: "broken YAML in a checkout", file: "values.yaml", text: broken, isGitCheckout: true, wantSearch: true},
