@@ -206,20 +206,30 @@ func TestAFileOrStandardInputIsTheBase(t *testing.T) {
 	}
 }
 
-func TestAnExportIsNoBaseForAFileThatSeveralOverlaysBuild(t *testing.T) {
-	files := repoFiles{
-		".git/HEAD":                  "ref: refs/heads/main\n",
-		"base.yaml":                  runningCore,
-		"shared/gitlab.yaml":         writtenCore,
-		"shared/kustomization.yaml":  "resources: [gitlab.yaml]\n",
-		"prod/kustomization.yaml":    "namespace: prod\nresources: [../shared]\n",
-		"staging/kustomization.yaml": "namespace: staging\nresources: [../shared]\n",
+func TestAnExportIsNoBaseForAFileThatIsBuiltForAnotherPlace(t *testing.T) {
+	overlays := map[string]repoFiles{
+		"two clusters with the same namespace": {
+			"east/kustomization.yaml": "namespace: prod\nresources: [../shared]\n",
+			"west/kustomization.yaml": "namespace: prod\nresources: [../shared]\n",
+		},
+		"another namespace": {"staging/kustomization.yaml": "namespace: staging\nresources: [../shared]\n"},
 	}
+	for name, files := range overlays {
+		t.Run(name, func(t *testing.T) {
+			files[".git/HEAD"] = "ref: refs/heads/main\n"
+			files["base.yaml"] = runningCore
+			files["shared/gitlab.yaml"] = writtenCore
+			files["shared/kustomization.yaml"] = "resources: [gitlab.yaml]\n"
 
-	output, code := runWithBase(t, files, "diff --base - shared/gitlab.yaml")
+			output, code := runWithBase(t, files, "diff --base - shared/gitlab.yaml")
 
-	if want := "several overlays build shared/gitlab.yaml"; code != cli.ExitFailure || !strings.Contains(output, want) {
-		t.Errorf("exit code = %d, output = %s\nwant %d and %q", code, output, cli.ExitFailure, want)
+			if code != cli.ExitFailure {
+				t.Errorf("exit code = %d, want %d", code, cli.ExitFailure)
+			}
+			if want := "an overlay builds shared/gitlab.yaml for another place"; !strings.Contains(output, want) {
+				t.Errorf("output = %s\nwant %q in it", output, want)
+			}
+		})
 	}
 }
 

@@ -41,6 +41,7 @@ groups:
         expr: |-
           max by (cluster) (max_over_time(leader_election_master_status{name="portcullis.portcullis.dev", cluster!=""}[1d]))
           unless on (cluster) leader_election_master_status{name="portcullis.portcullis.dev"} == 1
+          or max by (cluster) (leader_election_master_status{name="portcullis.portcullis.dev"}) == 0
           or absent(leader_election_master_status{name="portcullis.portcullis.dev"} == 1)
           unless on () max_over_time(leader_election_master_status{name="portcullis.portcullis.dev", cluster!=""}[1d])
         for: 10m

@@ -137,8 +137,9 @@ func accountSwitch(root setting) globalSwitch {
 // reliesOnCreatedAccount reports whether a component names no account, or has annotations such as a cloud role, which
 // only an account of the chart gets.
 func reliesOnCreatedAccount(create setting) bool {
-	annotations, _ := create.sibling("annotations").value.(map[string]any)
-	return chosenAccountName(create) == "" || len(annotations) > 0
+	own, _ := create.sibling("annotations").value.(map[string]any)
+	global, _ := create.fromRoot("global.serviceAccount.annotations").value.(map[string]any)
+	return chosenAccountName(create) == "" || len(own)+len(global) > 0
 }
 
 // chosenAccountName returns the name that the values give to a component's ServiceAccount, or "".

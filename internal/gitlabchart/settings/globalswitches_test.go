@@ -62,6 +62,11 @@ gitlab:
 			want:   []string{"remove this key"},
 		},
 		{
+			name:   "every account that the chart creates has a role",
+			values: existingAccount + "global: {serviceAccount: {annotations: {role: b}}}",
+			want:   []string{"remove this key"},
+		},
+		{
 			name:   "the global value is off too",
 			values: existingAccount + "global: {serviceAccount: {create: false}}",
 		},

@@ -11,7 +11,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -61,9 +60,7 @@ func AsApplied(live *unstructured.Unstructured, edit Edit) *unstructured.Unstruc
 		applied.SetAnnotations(nil)
 	}
 
-	// The result can share values with the manifest, which the next steps must not change.
-	asWritten := runtime.DeepCopyJSONValue(undoDefaults(applied.Object, edit.Manifest, edit.Defaulted))
-	applied.Object, _ = asWritten.(map[string]any)
+	undoDefaults(applied.Object, edit.Manifest, edit.Defaulted)
 
 	// Server-side apply and Flux leave no such record, so every other field then counts as the user's.
 	var lastApplied map[string]any
@@ -122,23 +119,24 @@ func restoreStringData(secret *unstructured.Unstructured, manifest map[string]an
 }
 
 // undoDefaults returns a live value in the form of the manifest, wherever storing the manifest gives that live value.
-// So a default goes, and the quantity "500m" is "0.5" again. It may change the live value.
+// So a default goes, and the quantity "500m" is "0.5" again. It changes maps and lists in place.
+//
+// It adds no field of the manifest, because storing also drops a misspelled field, which must stay a part of the edit.
 func undoDefaults(live, written, defaulted any) any {
-	if reflect.DeepEqual(live, defaulted) {
-		return written
-	}
-
 	switch live := live.(type) {
 	case map[string]any:
 		writtenFields, _ := written.(map[string]any)
 		defaultedFields, _ := defaulted.(map[string]any)
 		for key, value := range live {
 			writtenValue, isWritten := writtenFields[key]
-			live[key] = undoDefaults(value, writtenValue, defaultedFields[key])
-			if !isWritten && live[key] == nil {
+			defaultedValue, isDefaulted := defaultedFields[key]
+			if !isWritten && isDefaulted && reflect.DeepEqual(value, defaultedValue) {
 				delete(live, key)
+			} else {
+				live[key] = undoDefaults(value, writtenValue, defaultedValue)
 			}
 		}
+		return live
 
 	case []any:
 		writtenItems, _ := written.([]any)
@@ -146,8 +144,14 @@ func undoDefaults(live, written, defaulted any) any {
 		for i := range min(len(live), len(writtenItems), len(defaultedItems)) {
 			live[i] = undoDefaults(live[i], writtenItems[i], defaultedItems[i])
 		}
+		return live
+
+	default:
+		if live != nil && live == defaulted {
+			return written
+		}
+		return live
 	}
-	return live
 }
 
 // removeUnmanaged deletes the fields that neither the manifest nor the last apply has. kubectl apply keeps them.

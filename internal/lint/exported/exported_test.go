@@ -46,6 +46,20 @@ func TestAsAppliedKeepsOnlyWhatTheEditCanChange(t *testing.T) {
 			want:      `{spec: {cpu: "0.5", memory: 1Gi}}`,
 		},
 		{
+			name:      "no misspelled field of the edit",
+			live:      `{spec: {public: false}}`,
+			manifest:  `{spec: {public: false, storageLimt: 5}}`,
+			defaulted: `{spec: {public: false}}`,
+			want:      `{spec: {public: false}}`,
+		},
+		{
+			name:      "a null that the edit removes",
+			live:      `{spec: {resources: null}}`,
+			manifest:  `{spec: {}}`,
+			defaulted: `{spec: {}}`,
+			want:      `{spec: {resources: null}}`,
+		},
+		{
 			name:     "the keys of a Secret that are written as stringData",
 			live:     `{kind: Secret, data: {password: b2xk, other: b2xk}}`,
 			manifest: `{kind: Secret, stringData: {password: new, added: new}}`,

@@ -24,6 +24,8 @@ type exportedBase struct {
 	file string
 	// namespace is where the objects run whose manifests have none. It is empty if there is no such manifest.
 	namespace string
+	// namespaces are those of all exported objects that the file declares.
+	namespaces []string
 }
 
 // asApplied returns the text that an edited file would have if it declared the objects that run.
@@ -60,6 +62,7 @@ func (w *Workspace) asApplied(running []*unstructured.Unstructured, file string)
 			w.Logf("%s %s has not applied all of its spec, so this compares with the stored values, "+
 				"which may not run yet; see portcullis status", live.GetKind(), live.GetName())
 		}
+		w.export.namespaces = append(w.export.namespaces, live.GetNamespace())
 		if manifest.GetNamespace() == "" {
 			w.export.namespace = cmp.Or(w.export.namespace, live.GetNamespace())
 		}
@@ -108,8 +111,8 @@ func exportCommand(file string) string {
 	return "kubectl get -f " + deploy.ShellQuote(file) + " -o yaml"
 }
 
-// prepare gives both revisions the namespace of the export. It refuses a file that several overlays build, because
-// the export shows only one of them.
+// prepare gives both revisions the namespace of the export. It refuses a file that an overlay builds for another
+// place than the export's, because the comparison would be about that place.
 func (e *exportedBase) prepare(base, head *repo.Snapshot) error {
 	name, _ := head.Inside(e.file)
 
@@ -119,9 +122,12 @@ func (e *exportedBase) prepare(base, head *repo.Snapshot) error {
 		if origin, _ := head.Inside(place.File); document.Built == nil || origin != name {
 			continue
 		}
-		if slices.Contains(places, place) {
-			return fmt.Errorf("--base: several overlays build %s, and only one of them was exported; "+
-				"compare the output of kustomize build for that overlay, or use a Git revision as the base", e.file)
+
+		namespace := document.GetNamespace()
+		isElsewhere := namespace != "" && !slices.Contains(e.namespaces, namespace)
+		if isElsewhere || slices.Contains(places, place) {
+			return fmt.Errorf("--base: an overlay builds %s for another place than the exported one; "+
+				"compare a copy of the manifests as they are applied, or use a Git revision as the base", e.file)
 		}
 		places = append(places, place)
 	}
