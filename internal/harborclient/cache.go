@@ -1,6 +1,7 @@
 package harborclient
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,14 @@ type cache struct {
 type readResult struct {
 	response answer
 	err      error
+}
+
+// isFromProxy reports whether something in front of Harbor has answered, such as a login form or a firewall.
+func (r readResult) isFromProxy() bool {
+	if harborErr, ok := errors.AsType[*Error](r.err); ok {
+		return !harborErr.spoken
+	}
+	return bytes.HasPrefix(bytes.TrimSpace(r.response.body), []byte("<"))
 }
 
 // WithCache returns a client that sends each read only once. It is for a command that writes nothing.
@@ -91,7 +100,7 @@ func (c *cache) load(key string) (result readResult, found bool) {
 
 func (c *cache) store(key string, result readResult) {
 	// Harbor also answers 401 while another client's wrong password locks the account.
-	if isTemporary(result.err) || Is(result.err, Unauthorized) {
+	if isTemporary(result.err) || Is(result.err, Unauthorized) || result.isFromProxy() {
 		return
 	}
 

@@ -15,6 +15,8 @@ const (
 	firstPause = 200 * time.Millisecond
 	// maxRetryAfter limits the pause that an answer can ask for, so that a wrong header does not stop all work.
 	maxRetryAfter = 5 * time.Minute
+	// maxCommandPause is the longest pause that a command waits for. It covers a rate limit by the minute.
+	maxCommandPause = time.Minute
 )
 
 // RetryAfter returns the pause that Harbor asked for with an error, or zero.
@@ -69,7 +71,7 @@ func (c *Client) readWithRetry(ctx context.Context, request call) (answer, error
 		if failures == readAttempts || !c.canWait(ctx, RetryAfter(err)) {
 			// If the pauses have helped no request, each further read would wait in vain too.
 			if session != nil && RetryAfter(err) > 0 && answers == answersBefore {
-				session.giveUp(err)
+				session.stopPausing()
 			}
 			return response, err
 		}
@@ -83,12 +85,15 @@ func (c *Client) readWithRetry(ctx context.Context, request call) (answer, error
 	}
 }
 
-// canWait reports whether a read waits for the pause that Harbor asks for. A command always does. The operator ends
-// the reconcile instead if the pause would hold a worker for longer than a request may, or would use up
+// canWait reports whether a read waits for the pause that Harbor asks for. If not, the read fails. The operator ends
+// the reconcile if the pause would hold a worker for longer than a request may, or would use up
 // the time until a deadline, such as the next run of a retention policy.
 func (c *Client) canWait(ctx context.Context, pause time.Duration) bool {
-	if pause == 0 || c.options.Session != nil {
+	if pause == 0 {
 		return true
+	}
+	if session := c.options.Session; session != nil {
+		return pause <= maxCommandPause && session.mayPause()
 	}
 
 	deadline, hasDeadline := ctx.Deadline()

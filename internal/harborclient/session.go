@@ -15,14 +15,16 @@ type Session struct {
 	ended  context.Context //nolint:containedctx // It signals the end of the session, and belongs to no request.
 	giveUp context.CancelCauseFunc
 
-	// mu guards the three fields below.
+	// mu guards the four fields below.
 	mu sync.Mutex
 	// answers counts the answers of Harbor.
 	answers int
-	// isFailing is true if a request has failed since the last answer or pause.
-	isFailing bool
-	// silentSince is the time of the last answer, or the start of the first failed request if that is later.
-	silentSince time.Time
+	// lastAnswer is the time of the latest of them.
+	lastAnswer time.Time
+	// slowFailures counts the requests that have waited in vain since then.
+	slowFailures int
+	// pausesAreUseless is true if a read has failed since then, although it paused as Harbor had asked.
+	pausesAreUseless bool
 
 	// loginMu is held during a check of the login, and guards loginCovers.
 	loginMu sync.Mutex
@@ -58,8 +60,9 @@ func (s *Session) answerCount() int {
 	return s.answers
 }
 
-// watch sends one request, and gives up if it fails after Harbor has answered nothing for half of the timeout.
-// So a Harbor that hangs costs one timeout, while a single slow request among others is still repeated.
+// watch sends one request, and gives up at the second request that waits in vain while Harbor answers no other.
+// So a Harbor that hangs costs concurrent reads one timeout, while a single lost request is still repeated.
+// A quick failure costs little, and ends nothing.
 func (s *Session) watch(
 	ctx context.Context, timeout time.Duration, send func(context.Context) (answer, error),
 ) (answer, error) {
@@ -81,9 +84,7 @@ func (s *Session) watch(
 		return answer{}, s.Err()
 	case ctx.Err() != nil:
 		// The caller has cancelled the request, which says nothing about Harbor.
-	case RetryAfter(err) > 0:
-		s.recordPause()
-	case s.recordFailure(sent) >= timeout/2:
+	case s.recordFailure(sent, timeout/2) > 1:
 		s.giveUp(err)
 	}
 
@@ -105,29 +106,37 @@ func (s *Session) recordAnswer() {
 	defer s.mu.Unlock()
 
 	s.answers++
-	s.isFailing = false
-	s.silentSince = s.now()
+	s.lastAnswer = s.now()
+	s.slowFailures = 0
+	s.pausesAreUseless = false
 }
 
-// recordPause notes that Harbor has asked for a pause, which does not count as silence.
-func (s *Session) recordPause() {
+// recordFailure notes a request without an answer. It returns the number of requests since the last answer that have
+// failed slowly: each took at least the given time, in which Harbor answered nothing.
+func (s *Session) recordFailure(sent time.Time, slow time.Duration) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	s.isFailing = false
-}
-
-// recordFailure notes a request without an answer, and returns how long Harbor has been silent.
-func (s *Session) recordFailure(sent time.Time) time.Duration {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	if !s.isFailing && sent.After(s.silentSince) {
-		s.silentSince = sent
+	now := s.now()
+	if now.Sub(sent) >= slow && now.Sub(s.lastAnswer) >= slow {
+		s.slowFailures++
 	}
-	s.isFailing = true
+	return s.slowFailures
+}
 
-	return s.now().Sub(s.silentSince)
+// stopPausing keeps further reads from waiting for Retry-After, until Harbor answers again.
+func (s *Session) stopPausing() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.pausesAreUseless = true
+}
+
+func (s *Session) mayPause() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	return !s.pausesAreUseless
 }
 
 // shareLoginCheck calls check, unless a check has succeeded that began after all answers which the caller can have

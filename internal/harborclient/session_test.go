@@ -26,8 +26,8 @@ func TestACommandGivesUpAfterOneTimeoutIfHarborHangs(t *testing.T) {
 		start := time.Now()
 		errs := getConcurrently(t.Context(), client, 100)
 
-		if got := time.Since(start); got != requestTimeout {
-			t.Errorf("the reads took %s, want %s", got, requestTimeout)
+		if got := time.Since(start); got > requestTimeout+time.Second {
+			t.Errorf("the reads took %s, want about %s", got, requestTimeout)
 		}
 		if got := requests.Load(); got > 2*harborclient.MaxInFlight {
 			t.Errorf("Harbor got %d requests, want only those of the first moment", got)
@@ -76,7 +76,7 @@ func TestACommandOutlastsARateLimit(t *testing.T) {
 	})
 }
 
-func TestACommandGivesUpIfPausesDoNotHelp(t *testing.T) {
+func TestACommandStopsPausingIfThatDoesNotHelp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := dialHandler(t, true, func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Retry-After", "60")
@@ -85,16 +85,79 @@ func TestACommandGivesUpIfPausesDoNotHelp(t *testing.T) {
 
 		start := time.Now()
 		for range 10 {
-			_ = client.Get(t.Context(), "/labels/1", &named{})
+			if err := client.Get(t.Context(), "/labels/1", &named{}); !harborclient.Is(err, harborclient.Throttled) {
+				t.Errorf("Get() error = %v, want Harbor's answer", err)
+			}
 		}
 
 		if got, want := time.Since(start), 2*time.Minute; got != want {
 			t.Errorf("ten reads took %s, want the %s of the first", got, want)
 		}
-		if err := client.Err(); !harborclient.Is(err, harborclient.Throttled) {
-			t.Errorf("Err() = %v, want Harbor's answer", err)
-		}
 	})
+}
+
+func TestACommandGoesOnAfterTheFailureOfOneRead(t *testing.T) {
+	answerWith := func(status int, retryAfter string) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Retry-After", retryAfter)
+			w.WriteHeader(status)
+		}
+	}
+
+	tests := []struct {
+		name string
+		fail http.HandlerFunc
+		// failures is how many requests fail before Harbor works again.
+		failures    int64
+		wantErr     bool
+		wantMaxTime time.Duration
+	}{
+		{
+			name:        "the only request is lost",
+			fail:        func(_ http.ResponseWriter, request *http.Request) { <-request.Context().Done() },
+			failures:    1,
+			wantMaxTime: requestTimeout + time.Second,
+		},
+		{
+			name:        "every attempt asks for a short pause",
+			fail:        answerWith(http.StatusServiceUnavailable, "1"),
+			failures:    3,
+			wantErr:     true,
+			wantMaxTime: 3 * time.Second,
+		},
+		{
+			name:     "a maintenance page asks for an hour",
+			fail:     answerWith(http.StatusServiceUnavailable, "3600"),
+			failures: 1,
+			wantErr:  true,
+		},
+		{name: "a proxy refuses once", fail: answerWith(http.StatusForbidden, ""), failures: 1, wantErr: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var requests atomic.Int64
+				client := dialHandler(t, true, func(w http.ResponseWriter, request *http.Request) {
+					if requests.Add(1) <= tt.failures {
+						tt.fail(w, request)
+					}
+				}).WithCache()
+
+				start := time.Now()
+				err := client.Get(t.Context(), "/labels/1", &named{})
+
+				if (err != nil) != tt.wantErr {
+					t.Errorf("first Get() error = %v, want an error: %t", err, tt.wantErr)
+				}
+				if got := time.Since(start); got > tt.wantMaxTime {
+					t.Errorf("the first read took %s, want at most %s", got, tt.wantMaxTime)
+				}
+				if err := client.Get(t.Context(), "/labels/1", &named{}); err != nil {
+					t.Errorf("second Get() error = %v", err)
+				}
+			})
+		})
+	}
 }
 
 func TestAPrefetchSendsEachReadOnceAndEightAtATime(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
@@ -29,6 +28,9 @@ var (
 	crossFilePattern = regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`)
 )
 
+// maxSearchedEntries is the size of a folder outside Git that can be loaded in about half a second.
+const maxSearchedEntries = 2000
+
 // MayBeUsed reports whether an overlay, a chart or a release may use a file. Such a file cannot be checked by
 // itself, so the caller has to load the repository around it. It returns false for a file that cannot be read.
 func MayBeUsed(files fs.FS, name string, isGitCheckout bool) bool {
@@ -42,9 +44,10 @@ func MayBeUsed(files fs.FS, name string, isGitCheckout bool) bool {
 	}
 
 	// Outside Git, the working directory may be a home folder. Searching it is not worthwhile for a complete manifest,
-	// or for a file whose syntax error is the answer.
+	// nor for a broken file among very many others, although a generator could read such a file as plain text.
 	if !isGitCheckout {
-		return !isManifest(build.UTF8(text)) && !isInvalidYAML(name, text)
+		isBrokenAmongMany := isInvalidYAML(name, text) && hasMoreEntriesThan(files, maxSearchedEntries)
+		return !isManifest(text) && !isBrokenAmongMany
 	}
 
 	// Only the operator's own resources are usually complete without other files.
@@ -78,6 +81,18 @@ func isInvalidYAML(name string, text []byte) bool {
 	isNamedLikeYAML := slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name))
 	isTemplate := bytes.Contains(text, []byte("{{")) || bytes.Contains(text, []byte("{%"))
 	return isNamedLikeYAML && !isTemplate && repo.IsUnreadable(text)
+}
+
+// hasMoreEntriesThan counts files and folders, and stops at the limit.
+func hasMoreEntriesThan(files fs.FS, limit int) bool {
+	count := 0
+	_ = fs.WalkDir(files, ".", func(string, fs.DirEntry, error) error { // An unreadable folder is not loaded either.
+		if count++; count > limit {
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return count > limit
 }
 
 func isInOverlayOrChart(files fs.FS, name string) bool {
