@@ -6,8 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -64,23 +63,15 @@ func reportMisreadNumber(cluster *lint.Cluster, entry *lint.Entry, leaf values.L
 // findNumbersForStrings returns the numbers that the user sets where the chart expects a string. That is so for a key
 // such as imageTag or version, and for a key whose default is a string.
 func findNumbersForStrings(cache *memo.Cache, release *lint.Release) []values.Leaf {
-	var numbers []values.Leaf
-	var undecided []values.Path
-	for _, leaf := range release.Effective.Leaves() {
-		if !mayBeMisread(leaf) {
-			continue
-		}
+	stringDefaults := sync.OnceValue(func() map[string]bool { return findStringDefaults(cache, release) })
 
-		numbers = append(numbers, leaf)
-		if !isTagOrVersion(leaf.Path) {
-			undecided = append(undecided, leaf.Path)
+	var numbers []values.Leaf
+	for _, leaf := range release.Effective.Leaves() {
+		if mayBeMisread(leaf) && (isTagOrVersion(leaf.Path) || stringDefaults()[leaf.Path.String()]) {
+			numbers = append(numbers, leaf)
 		}
 	}
-
-	hasStringDefault := findStringDefaults(cache, release, undecided)
-	return slices.DeleteFunc(numbers, func(leaf values.Leaf) bool {
-		return !isTagOrVersion(leaf.Path) && !hasStringDefault[leaf.Path.String()]
-	})
+	return numbers
 }
 
 // mayBeMisread reports whether a value is a number of the user's whose notation can matter, and can be shown.
@@ -101,26 +92,28 @@ func isTagOrVersion(path values.Path) bool {
 	return strings.HasSuffix(key, "tag") || strings.HasSuffix(key, "version")
 }
 
-// findStringDefaults returns the set of the paths whose default is a string. They share one entry of the cache,
-// because each entry is a file.
-func findStringDefaults(cache *memo.Cache, release *lint.Release, paths []values.Path) map[string]bool {
-	if len(paths) == 0 {
-		return nil
-	}
-
-	cacheKey := memo.Sum("defaults that are strings", release.Chart.Digest, paths)
-	return memo.Value(cache, cacheKey, func() (found map[string]bool, repeatable bool) {
-		defaults := release.Tools.Schemas.Known(release.Chart)
-
-		found = map[string]bool{}
-		for _, path := range paths {
-			// An error only means that the default has another type.
-			if _, isString, _ := unstructured.NestedString(defaults, path...); isString {
-				found[path.String()] = true
-			}
-		}
-		return found, true
+// findStringDefaults returns the set of the paths whose default in a release's chart is a string. They share one entry
+// of the cache, because each entry is a file.
+func findStringDefaults(cache *memo.Cache, release *lint.Release) map[string]bool {
+	cacheKey := memo.Sum("paths with a string default", release.Chart.Digest)
+	return memo.Value(cache, cacheKey, func() (paths map[string]bool, repeatable bool) {
+		paths = map[string]bool{}
+		addStringPaths(paths, nil, release.Tools.Schemas.Known(release.Chart))
+		return paths, true
 	})
+}
+
+// addStringPaths adds the path of each string in the maps of a tree.
+func addStringPaths(paths map[string]bool, parent values.Path, tree map[string]any) {
+	for key, value := range tree {
+		path := append(slices.Clip(parent), key)
+		switch value := value.(type) {
+		case string:
+			paths[path.String()] = true
+		case map[string]any:
+			addStringPaths(paths, path, value)
+		}
+	}
 }
 
 // findNumberLiteral returns how the first of the lines spells the number at a key, or "" if it has no such number.
