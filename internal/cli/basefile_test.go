@@ -115,9 +115,11 @@ func TestAFileOrStandardInputIsTheBase(t *testing.T) {
 			unwanted: `VersionDowngrade`,
 		},
 		{
-			name: "a resource that was not exported is named", args: "diff --base -",
-			base: runningCore, edited: writtenCore + configMap,
-			want: `(?s)ConfigMap notes counts as new.*kubectl get -f gitlab\.yaml -o yaml.*added ConfigMap`,
+			name:   "a resource that was not exported is named",
+			args:   "diff --base -",
+			base:   runningCore,
+			edited: writtenCore + configMap,
+			want:   `(?s)ConfigMap notes counts as new.*kubectl -n NAMESPACE get -f gitlab\.yaml -o yaml.*added ConfigMap`,
 		},
 		{
 			name: "the objects are in the namespace of the export", args: "diff --base -",

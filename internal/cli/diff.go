@@ -18,7 +18,7 @@ func (c *command) diffCommand() *cobra.Command {
 		Example: "  portcullis diff --base origin/main\n" +
 			"  portcullis diff --base origin/main -o html > diff.html\n" +
 			"  portcullis diff --base old new\n" +
-			"  kubectl get -f gitlab.yaml -o yaml | portcullis diff --base - gitlab.yaml",
+			"  kubectl -n gitlab get -f gitlab.yaml -o yaml | portcullis diff --base - gitlab.yaml",
 	}
 
 	c.addBaseFlag(cmd, "show the changes since a Git revision (its merge base), or against a directory, "+

@@ -107,8 +107,8 @@ func (w *Workspace) matchManifests(
 	return liveObjects, nil
 }
 
-func exportCommand(file string) string {
-	return "kubectl get -f " + deploy.ShellQuote(file) + " -o yaml"
+func exportCommand(editedFile string) string {
+	return "kubectl -n NAMESPACE get -f " + deploy.ShellQuote(editedFile) + " -o yaml"
 }
 
 // prepare gives both revisions the namespace of the export. It refuses a file that an overlay builds for another

@@ -40,3 +40,7 @@ items:
     kind: StatefulSet
     metadata: {name: web}
     spec: {serviceName: web, selector: {matchLabels: {app: web}}, template: *template}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: web}

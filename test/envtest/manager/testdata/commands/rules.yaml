@@ -49,6 +49,7 @@ fill:
   - {pattern: '‹[^›]*r\.Chart[^›]*›', with: CHART}
   - {pattern: '‹[^›]*argumentOf[^›]*›', with: VALUES}
   - {pattern: '‹[^›]*\(paths[^›]*›', with: policies/replicas.yaml}
+  - {pattern: '‹[^›]*editedFile[^›]*›', with: FILE}
   - {pattern: ‹args›, with: origin main}
   - {pattern: ‹baseCommit›, with: $$(git rev-parse HEAD)}
   - {pattern: '‹[^›]*[nN]amespace[^›]*›', with: gitlab}
