@@ -19,7 +19,7 @@ func checkPlainHTTP(r *review) []finding.Fault {
 		return nil
 	}
 
-	// An Ingress may serve the address beside a Gateway that nobody uses.
+	// An Ingress may serve the address beside an unused Gateway.
 	routes := r.routes().HTTP
 	if !slices.Contains(routes, "HTTPRoute") || slices.Contains(routes, "Ingress") {
 		return nil

@@ -203,5 +203,9 @@ func HasPendingChange(live *unstructured.Unstructured) bool {
 
 	running := values.StringAt(live.Object, "status", "version")
 	target := cmp.Or(values.StringAt(live.Object, "status", "targetVersion"), running)
-	return running != "" && (running != target || isBlocked || values.At(live.Object, "spec", "suspend") == true)
+	hasRun := running != ""
+	awaitsVersion := running != target
+	isSuspended := values.At(live.Object, "spec", "suspend") == true
+
+	return hasRun && (awaitsVersion || isBlocked || isSuspended)
 }
