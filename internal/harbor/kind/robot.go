@@ -3,8 +3,10 @@ package kind
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -131,7 +133,11 @@ func robotWithoutPermissions(ctx context.Context, refs *lifecycle.References, o 
 // Find reads the robot.
 func (r *robots) Find(ctx context.Context, id string, want robotBody) (string, robotBody, error) {
 	if id == "" && r.harbor.HasCache() {
-		if live, listed := r.findInProject(ctx, want); listed {
+		live, listed, err := r.findInProject(ctx, want)
+		if err != nil {
+			return "", robotBody{}, err
+		}
+		if listed {
 			r.live = live
 			return r.id(live), live, nil
 		}
@@ -150,16 +156,20 @@ func (r *robots) Find(ctx context.Context, id string, want robotBody) (string, r
 
 // findInProject looks among the first robots of the project, so that a plan needs one request for all of them.
 // Within a project the end of a name is unique, because only the project is followed by a plus sign.
-// It ignores errors, since the caller goes on to search by name.
-func (r *robots) findInProject(ctx context.Context, want robotBody) (live robotBody, found bool) {
+// The caller goes on to search by name, so it returns only the error of a gateway, which that search would get too.
+func (r *robots) findInProject(ctx context.Context, want robotBody) (live robotBody, found bool, err error) {
 	if want.projectID == "" {
-		return robotBody{}, false
+		return robotBody{}, false, nil
 	}
 
 	query := url.Values{"q": {"Level=project,ProjectID=" + want.projectID}}
-	listed, _ := harborclient.Best[robotBody](ctx, r.harbor, "/robots", query)
-	live, err := harborclient.First(listed, "/robots", func(entry robotBody) bool { return r.is(entry, want) })
-	return live, err == nil
+	listed, err := harborclient.Best[robotBody](ctx, r.harbor, "/robots", query)
+	if failure, ok := errors.AsType[*harborclient.Error](err); ok && failure.Status >= http.StatusBadGateway {
+		return robotBody{}, false, err
+	}
+
+	live, err = harborclient.First(listed, "/robots", func(entry robotBody) bool { return r.is(entry, want) })
+	return live, err == nil, nil
 }
 
 // Create makes the robot, and keeps its token for the Secret.
