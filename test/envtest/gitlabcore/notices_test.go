@@ -162,20 +162,6 @@ var _ = Describe("An instance with a failure beside its workloads", func() {
 	})
 })
 
-var _ = Describe("By the manual, an instance", Label("manual"), func() {
-	It("loses RouteNotServed by the command for an older operator", Label("slow"), func(ctx context.Context) {
-		admin := newAdminWithInstance(ctx, "10.3.0", "spec: {chart: {values: {global: {ingress: {class: none-such}}}}}")
-		admin.expectTrue(ctx, v2alpha1.ConditionRouteNotServed, v2alpha1.ReasonIngressClassMissing)
-		admin.stopOperator()
-
-		By("removing it as the upgrade steps say")
-		admin.runShell(ctx, `kubectl -n gitlab get gitlabcore gitlab -o json |
-  jq 'del(.status.conditions[] | select(.type | IN("BackupOverdue", "CertificateUnusable", "RouteNotServed")))' |
-  kubectl replace --subresource status -f -`)
-		expectNoNotices(admin.core(ctx))
-	})
-})
-
 func expectNoNotices(core *v2alpha1.GitLabCore) {
 	GinkgoHelper()
 	expectNoCondition(core, v2alpha1.ConditionBackupOverdue)

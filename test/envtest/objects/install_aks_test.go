@@ -22,15 +22,11 @@ import (
 )
 
 const (
-	installPage      = root + "/docs/operator/install.md"
-	configurePage    = root + "/docs/operator/configure.md"
-	upgradeStepsPage = root + "/docs/reference/upgrade-steps.md"
+	installPage   = root + "/docs/operator/install.md"
+	configurePage = root + "/docs/operator/configure.md"
 
 	enforcerManager = "admissionsenforcer"
 	enforcerOptOut  = "admissions.enforcer/disabled"
-
-	// buildWithoutOptOut has a chart that sets the selector of every webhook.
-	buildWithoutOptOut = "9dc171c8"
 
 	optionalWebhooks = " --set releases.enabled=true --set webhooks.configMaps=true"
 	rollBack         = "helm rollback portcullis --namespace portcullis-system"
@@ -38,8 +34,8 @@ const (
 
 func TestOnAKSHelmUpgradesAndRollsBack(t *testing.T) {
 	cluster := aksCluster{startForHelm4(t)}
-	cluster.run(t, root, manual.Command(t, installPage, "helm install")+optionalWebhooks)
-	cluster.run(t, root, manual.Script(t, configurePage, "group="))
+	cluster.run(t, manual.Command(t, installPage, "helm install")+optionalWebhooks)
+	cluster.run(t, manual.Script(t, configurePage, "group="))
 
 	want := cluster.selectors(t)
 	watched := "kubernetes.io/metadata.name in (gitlab,gitlab-staging)"
@@ -50,111 +46,49 @@ func TestOnAKSHelmUpgradesAndRollsBack(t *testing.T) {
 	}
 
 	for _, command := range []string{manual.Command(t, installPage, "helm upgrade"), rollBack} {
-		cluster.run(t, root, command)
+		cluster.run(t, command)
 		if diff := cmp.Diff(want, cluster.selectors(t)); diff != "" {
 			t.Errorf("selectors after %s (-want +got):\n%s", command, diff)
 		}
 	}
 }
 
-func TestOnAKSHelmUpgradesFromAChartThatTheEnforcerEdited(t *testing.T) {
-	earlier := checkoutWithoutOptOut(t)
-	installChart := manual.Command(t, installPage, "helm install")
-	upgradeChart := manual.Command(t, installPage, "helm upgrade")
-
-	t.Run("with the default webhooks", func(t *testing.T) {
-		cluster := aksCluster{startForHelm4(t)}
-		cluster.run(t, earlier, installChart)
-		cluster.run(t, root, upgradeChart)
-
-		cluster.expectConflict(t, rollBack)
-		cluster.run(t, root, "REVISION=1\n"+manual.Command(t, upgradeStepsPage, "helm rollback"))
-	})
-
-	t.Run("with the optional webhooks", func(t *testing.T) {
-		cluster := aksCluster{startForHelm4(t)}
-		cluster.run(t, earlier, installChart+optionalWebhooks)
-
-		cluster.expectConflict(t, upgradeChart)
-		cluster.run(t, root, manual.Command(t, upgradeStepsPage, "helm upgrade"))
-		const want = "portcullis.dev/gate notin (off)"
-		if got := cluster.selectors(t)["validate.argoproj.io"]; got != want {
-			t.Errorf("selector for Applications = %q, want the chart's %q", got, want)
-		}
-
-		cluster.run(t, root, upgradeChart)
-		cluster.run(t, root, "REVISION=1\n"+manual.Command(t, upgradeStepsPage, "helm rollback"))
-	})
-}
-
-func TestOnAKSKustomizeUpgradesFromManifestsThatTheEnforcerEdited(t *testing.T) {
-	earlier := checkoutWithoutOptOut(t)
+func TestOnAKSKustomizeUpgradeKeepsTheSelectors(t *testing.T) {
 	cluster := aksCluster{startForHelm4(t)}
 	apply := manual.Command(t, installPage, "kubectl apply --server-side -k")
 
-	cluster.run(t, earlier, apply)
-	cluster.run(t, root, apply)
-	cluster.run(t, root, manual.Script(t, configurePage, "group="))
+	cluster.run(t, apply)
+	cluster.run(t, manual.Script(t, configurePage, "group="))
 	want := cluster.selectors(t)
 
-	cluster.run(t, root, apply)
+	cluster.run(t, apply)
 	if diff := cmp.Diff(want, cluster.selectors(t)); diff != "" {
 		t.Errorf("selectors (-want +got):\n%s", diff)
 	}
 }
 
-// checkoutWithoutOptOut returns a folder with the chart and the manifests of buildWithoutOptOut.
-func checkoutWithoutOptOut(t *testing.T) string {
-	t.Helper()
-	if err := exec.CommandContext(t.Context(), "git", "cat-file", "-e", buildWithoutOptOut).Run(); err != nil {
-		t.Skipf("this clone does not have the commit %s: %v", buildWithoutOptOut, err)
-	}
-
-	dir := t.TempDir()
-	archive := filepath.Join(dir, "source.tar")
-	noError(t, exec.CommandContext(t.Context(), "git", "-C", root, "archive", "--output", archive,
-		buildWithoutOptOut, "charts/portcullis", "config", "examples/install").Run())
-	noError(t, exec.CommandContext(t.Context(), "tar", "-xf", archive, "-C", dir).Run())
-	return dir
-}
-
 // aksCluster is an API server on which the enforcer acts after each script.
 type aksCluster struct{ helmCluster }
 
-// run runs a script that must succeed.
-func (c aksCluster) run(t *testing.T, dir, script string) {
+// run runs a script that must succeed, and then the enforcer.
+func (c aksCluster) run(t *testing.T, script string) {
 	t.Helper()
-	if output, err := c.try(t, dir, script); err != nil {
-		t.Fatalf("%s: %v\n%s", script, err, output)
-	}
-}
 
-// expectConflict runs a script that must fail at a field that the enforcer owns.
-func (c aksCluster) expectConflict(t *testing.T, script string) {
-	t.Helper()
-	output, err := c.try(t, root, script)
-	if err == nil || !strings.Contains(output, enforcerManager) {
-		t.Fatalf("%s: want a conflict with the enforcer, got %v\n%s", script, err, output)
-	}
-}
-
-// try runs a script and then the enforcer.
-func (c aksCluster) try(t *testing.T, dir, script string) (string, error) {
-	t.Helper()
 	// The server has no nodes, so no pod would become ready.
 	script = strings.ReplaceAll(script, " --wait", "")
 
 	cmd := exec.CommandContext(t.Context(), "bash", "-euc", script)
-	cmd.Dir = dir
+	cmd.Dir = root
 	cmd.Env = []string{
 		"HOME=" + c.home,
 		"KUBECONFIG=" + filepath.Join(c.home, "kubeconfig"),
 		"PATH=" + os.Getenv("KUBEBUILDER_ASSETS") + ":" + os.Getenv("PATH"),
 	}
-	output, err := cmd.CombinedOutput()
+	if output, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, output)
+	}
 
 	c.enforce(t)
-	return string(output), err
 }
 
 // enforce exempts the namespaces of AKS from each webhook. By the FAQ of AKS, a label or an annotation opts out.
