@@ -23,17 +23,6 @@ const TimeoutSeconds = 10
 // After such an edit, a server-side apply fails for every entry that has a selector of its own.
 const annotationDisableAKSEnforcer = "admissions.enforcer/disabled"
 
-const (
-	// PathMutateApps is the path of the mutating webhook of the GitLab kinds.
-	//
-	// Deprecated: use MutatePath.
-	PathMutateApps = "/mutate/apps.gitlab.com"
-	// PathValidateApps is the path of the validating webhook of the GitLab kinds.
-	//
-	// Deprecated: use ValidatePath.
-	PathValidateApps = "/validate/apps.gitlab.com"
-)
-
 // MutatePath and ValidatePath are where the two entries of an API group are served.
 func MutatePath(group string) string { return "/mutate/" + group }
 

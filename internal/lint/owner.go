@@ -95,9 +95,6 @@ func (o *Owner) IsDescendantOf(other *Owner) bool {
 	return false
 }
 
-// SharesAPIServer reports whether two owners are on one API server, so that they can refer to each other.
-func (o *Owner) SharesAPIServer(other *Owner) bool { return o.location == other.location }
-
 // FinishesBefore reports whether, on a running cluster, this owner has applied and pruned a new commit before
 // other starts to apply it. Either owner may be nil.
 //

@@ -35,8 +35,3 @@ const (
 	// ReasonPruneIncomplete says that an object that the chart no longer renders could not be deleted.
 	ReasonPruneIncomplete = "PruneIncomplete"
 )
-
-// ReasonMinorChangeUnsupported said that the requested version is of another minor than the one that ran.
-//
-// Deprecated: such a change is an upgrade, and no condition has this reason.
-const ReasonMinorChangeUnsupported = "MinorChangeUnsupported"

@@ -39,7 +39,7 @@ type decider struct {
 }
 
 func (d decider) secret(s *secret) SecretPlan {
-	plan := SecretPlan{Name: s.name, Type: s.types[0], OtherTypes: s.types[1:]}
+	plan := SecretPlan{Name: s.name, Type: s.secretType}
 	if have := d.existing[s.name]; have != nil {
 		plan.Exists = true
 		plan.ExistingType = cmp.Or(have.Type, string(corev1.SecretTypeOpaque))

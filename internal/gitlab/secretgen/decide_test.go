@@ -160,19 +160,23 @@ func TestEntriesAndRecordsWorkTogether(t *testing.T) {
 	}
 }
 
+func isReady(plan Plan) bool {
+	return !slices.ContainsFunc(plan.Secrets, func(secret SecretPlan) bool { return !secret.Ready })
+}
+
 func TestASecretIsReadyWhenItIsThereAndWhole(t *testing.T) {
 	spec := v2alpha1.GitLabSecretsSpec{Secrets: []v2alpha1.SecretEntry{
 		{Name: "a", Type: "example.com/one", Generators: []v2alpha1.Generator{key("k", 8)}}, {Name: "a", Type: "example.com/two"}, {Name: "none"},
 	}}
 	missing := Decide(spec, nil, nil)
-	if missing.Ready() || missing.Secrets[0].Ready || missing.Secrets[1].Ready {
+	if missing.Secrets[0].Ready || missing.Secrets[1].Ready {
 		t.Error("a Secret that is missing is ready")
 	}
-	if s := missing.Secrets[0]; s.Type != "example.com/one" || !cmp.Equal(s.OtherTypes, []string{"example.com/two"}) {
-		t.Errorf("created with type %s, not %v", s.Type, s.OtherTypes)
+	if s := missing.Secrets[0]; s.Type != "example.com/one" {
+		t.Errorf("type = %s, want the first declared one", s.Type)
 	}
 	there := Decide(spec, map[string]*Existing{"a": {Data: map[string][]byte{"k": nil}}, "none": {}}, nil)
-	if !there.Ready() {
+	if !isReady(there) {
 		t.Error("an empty value counts as there")
 	}
 	if s := there.Secrets[0]; !s.TypeDiffers || s.ExistingType != "Opaque" {

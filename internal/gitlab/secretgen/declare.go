@@ -15,9 +15,9 @@ import (
 
 // secret is a declared Secret with its entries merged.
 type secret struct {
-	name  string
-	types []string
-	units []unit
+	name       string
+	secretType string
+	units      []unit
 }
 
 // declare lists what a spec declares: its Secrets in their order, then CA, TLS and chain of the certificate set. A key
@@ -55,16 +55,13 @@ type declaration struct {
 }
 
 func (d *declaration) enter(name, secretType string) {
-	s, ok := d.byName[name]
-	if !ok {
-		s = &secret{name: name}
-		d.byName[name] = s
-		d.secrets = append(d.secrets, s)
+	if d.byName[name] != nil {
+		return // The first declared type counts.
 	}
-	secretType = cmp.Or(secretType, string(corev1.SecretTypeOpaque))
-	if !slices.Contains(s.types, secretType) {
-		s.types = append(s.types, secretType)
-	}
+
+	s := &secret{name: name, secretType: cmp.Or(secretType, string(corev1.SecretTypeOpaque))}
+	d.byName[name] = s
+	d.secrets = append(d.secrets, s)
 }
 
 // add enters a unit once, and what it claims each time.

@@ -16,8 +16,6 @@ type SecretPlan struct {
 	Name string
 	// Type it is created with: the first one declared for it.
 	Type string
-	// OtherTypes are the types further entries of the same Secret declare; they have no effect.
-	OtherTypes []string
 	// Exists says that the Secret is there.
 	Exists bool
 	// ExistingType is the type it has, which it keeps.
@@ -42,11 +40,6 @@ type Decision struct {
 
 	job  Job
 	file *railsFile
-}
-
-// Ready says that every declared Secret is.
-func (p Plan) Ready() bool {
-	return !slices.ContainsFunc(p.Secrets, func(s SecretPlan) bool { return !s.Ready })
 }
 
 // Reported is one thing to tell a person, once, however many units or Secrets it is about.

@@ -38,7 +38,7 @@ func TestNothingThatIsThereIsEverTouched(t *testing.T) {
 			}
 			sameReports(t, plan, again)
 			record := Record(spec, again, ready)
-			if diff := cmp.Diff(again, Decide(spec, after, record), ignoreInner()); diff != "" && again.Ready() {
+			if diff := cmp.Diff(again, Decide(spec, after, record), ignoreInner()); diff != "" && isReady(again) {
 				t.Fatalf("what was just recorded changes the plan:\n%s", diff)
 			}
 			checkRecord(t, again, ready, record)

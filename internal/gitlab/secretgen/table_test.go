@@ -164,7 +164,7 @@ func checkRow(t *testing.T, at [4]string, want row) {
 			t.Error("something is missing and the Secret is ready")
 		}
 	}
-	if got.Action != Keep && plan.Ready() {
+	if got.Action != Keep && isReady(plan) {
 		t.Error("something is missing and the plan is ready")
 	}
 }

@@ -91,10 +91,10 @@ redis-login main 0 hunter2`
 
 func TestPreflightEndsWithItsMainContainerWhileASidecarRuns(t *testing.T) {
 	tests := []struct {
-		name              string
-		exitCode          int32
-		wantState         readiness.State
-		wantNoInterpreter bool
+		name          string
+		exitCode      int32
+		wantState     readiness.State
+		wantUnchecked []string
 	}{
 		{
 			name:      "the checks pass",
@@ -106,10 +106,10 @@ func TestPreflightEndsWithItsMainContainerWhileASidecarRuns(t *testing.T) {
 			wantState: readiness.Failed,
 		},
 		{
-			name:              "the image has no Ruby",
-			exitCode:          127,
-			wantState:         readiness.Complete,
-			wantNoInterpreter: true,
+			name:          "the image has no Ruby",
+			exitCode:      127,
+			wantState:     readiness.Complete,
+			wantUnchecked: []string{"PostgreSQL and Redis, because the image has no Ruby"},
 		},
 	}
 	for _, tt := range tests {
@@ -124,8 +124,8 @@ func TestPreflightEndsWithItsMainContainerWhileASidecarRuns(t *testing.T) {
 			if result.State != tt.wantState {
 				t.Errorf("state = %v, want %v", result.State, tt.wantState)
 			}
-			if result.NoInterpreter != tt.wantNoInterpreter {
-				t.Errorf("NoInterpreter = %t, want %t", result.NoInterpreter, tt.wantNoInterpreter)
+			if !slices.Equal(result.Unchecked, tt.wantUnchecked) {
+				t.Errorf("unchecked = %q, want %q", result.Unchecked, tt.wantUnchecked)
 			}
 		})
 	}

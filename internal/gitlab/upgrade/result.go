@@ -30,8 +30,6 @@ type Result struct {
 	At time.Time
 	// Report is the termination message of the main container. It may hold secrets, so it must never be quoted.
 	Report string
-	// NoInterpreter is true if the image of a preflight has no Ruby. The script then counts as complete.
-	NoInterpreter bool
 	// Evicted is true if the last pod was evicted. A Job that has failed for that reason can be replaced at once.
 	Evicted bool
 	// FilledDisk is true if a backup was evicted for a full disk, which also removes its log.
@@ -122,7 +120,6 @@ func (r *Result) readPreflightReport(job *unstructured.Unstructured, exit *corev
 
 	if exit != nil && exit.ExitCode == exitCommandNotFound {
 		r.State = readiness.Complete
-		r.NoInterpreter = true
 		r.Unchecked = []string{"PostgreSQL and Redis, because the image has no Ruby"}
 	}
 }

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -39,14 +37,9 @@ type Address struct {
 	Provided bool
 }
 
-// Addresses lists the Services that the pods of a release connect to, according to their configuration files and
+// findAddresses lists the Services that the pods of a release connect to, according to their configuration files and
 // environment variables. The list is sorted, and has one item for each pair of a Service and a client.
 // A host name without a domain counts as a Service.
-func Addresses(objects []*unstructured.Unstructured, namespace string) []Address {
-	r := new(Files).newReader(objects, namespace)
-	return r.findAddresses(r.findClients())
-}
-
 func (r *reader) findAddresses(clients []client) []Address {
 	var addresses []Address
 	for _, c := range clients {

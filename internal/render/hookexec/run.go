@@ -30,9 +30,8 @@ const pollInterval = 5 * time.Second
 
 // The delete policies of a hook.
 const (
-	beforeHookCreation = "before-hook-creation"
-	hookSucceeded      = "hook-succeeded"
-	hookFailed         = "hook-failed"
+	hookSucceeded = "hook-succeeded"
+	hookFailed    = "hook-failed"
 )
 
 // annotationDeletePolicy is where a chart names a hook's delete policy. A hook without it has a policy nobody chose.
@@ -71,8 +70,6 @@ type Run struct {
 	// Cause says what holds up a Job or a Pod; nil says nothing of it. It adds to messages, and tells a hook that is stuck from one
 	// that is slow.
 	Cause func(ctx context.Context, live *unstructured.Unstructured) string
-	// Timeout bounds one hook, counted from its creation; 0 means DefaultTimeout.
-	Timeout time.Duration
 	// Now is the time the timeout is measured at.
 	Now time.Time
 	// Reasons are the reasons of the outcomes.
@@ -181,8 +178,6 @@ func (r Run) leftByHelm(live *unstructured.Unstructured) bool {
 	return live.GetNamespace() == r.Release.Namespace && live.GetAnnotations()["helm.sh/hook"] != "" && metav1.GetControllerOf(live) == nil &&
 		cmp.Or(labels["release"], labels["app.kubernetes.io/instance"]) == r.Release.Name
 }
-
-func (r Run) timeout() time.Duration { return cmp.Or(r.Timeout, DefaultTimeout) }
 
 func group(apiVersion string) string {
 	return schema.FromAPIVersionAndKind(apiVersion, "").Group

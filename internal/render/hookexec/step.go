@@ -102,7 +102,7 @@ func (x executor) progress(ctx context.Context, s step, live *unstructured.Unstr
 	}
 	cause := x.cause(ctx, live)
 	message := readiness.Explain(result.Message, cause)
-	left := x.run.timeout() - x.run.Now.Sub(live.GetCreationTimestamp().Time)
+	left := DefaultTimeout - x.run.Now.Sub(live.GetCreationTimestamp().Time)
 	if state == readiness.Running && left > 0 {
 		reason := x.run.Reasons.Running
 		if isJob(s.ref.GVK) && result.Pod == nil && cause != "" {
@@ -116,7 +116,7 @@ func (x executor) progress(ctx context.Context, s step, live *unstructured.Unstr
 	}
 	failure := &FailedError{Hook: s.ref, Event: x.run.Event, Message: message}
 	if state == readiness.Running {
-		failure.TimedOut, failure.Running = x.run.timeout(), cause == ""
+		failure.TimedOut, failure.Running = DefaultTimeout, cause == ""
 	}
 	if x.run.Retry && !failure.Running {
 		return x.replace(ctx, s, live)
