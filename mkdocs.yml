@@ -103,7 +103,6 @@ nav:
       - reference/output.md
       - reference/limits.md
       - reference/compatibility.md
-      - Upgrade from an earlier build: reference/upgrade-steps.md
   - Project:
       - project/architecture.md
       - project/releases.md
