@@ -27,11 +27,10 @@ func (c *command) diffCommand() *cobra.Command {
 	c.addOutputFlag(cmd, diffreport.Formats()...)
 	failOnDifference := cmd.Flags().Bool("exit-code", false, "exit with 1 if there are differences")
 
-	// A pipeline passes the same flags to validate and diff, so diff accepts all of them.
-	cmd.Flags().AddFlagSet(c.validateCommand().Flags())
-	for _, name := range []string{"no-render", "fail-on-warning", "shard", "namespace", "report"} {
-		_ = cmd.Flags().MarkHidden(name)
-	}
+	c.shareValidateFlags(cmd,
+		"filename", "namespace", "charts", "pull", "plain-http", "kube-version", "api-versions", "crds", "policies",
+		"no-cache", "allow-unchecked", "all-warnings", "report", "max-bytes")
+	cmd.Flags().Lookup("all-warnings").Usage = "list the minor warnings, which are otherwise only counted"
 
 	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {
 		if len(paths) == 0 {

@@ -52,6 +52,14 @@ func (c *command) validateCommand() *cobra.Command {
 	return cmd
 }
 
+// shareValidateFlags gives another command the named flags of validate.
+func (c *command) shareValidateFlags(cmd *cobra.Command, names ...string) {
+	flags := c.validateCommand().Flags()
+	for _, name := range names {
+		cmd.Flags().AddFlag(flags.Lookup(name))
+	}
+}
+
 // validate prints the findings of every resource in the given paths.
 func (c *command) validate(ctx context.Context, paths []string) (int, error) {
 	c.work.AllWarnings = c.AllWarnings || c.failOnWarning // A warning that fails the run is never left out.
