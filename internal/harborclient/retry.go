@@ -17,6 +17,8 @@ const (
 	maxRetryAfter = 5 * time.Minute
 	// maxCommandPause is the longest pause that a command waits for. It covers a rate limit by the minute.
 	maxCommandPause = time.Minute
+	// maxWorkerPause is the longest pause that a worker of the operator waits for. Other Harbors need that worker too.
+	maxWorkerPause = 2 * time.Second
 )
 
 // RetryAfter returns the pause that Harbor asked for with an error, or zero.
@@ -86,8 +88,8 @@ func (c *Client) readWithRetry(ctx context.Context, request call) (answer, error
 }
 
 // canWait reports whether a read waits for the pause that Harbor asks for. If not, the read fails. The operator ends
-// the reconcile if the pause would hold a worker for longer than a request may, or would use up
-// the time until a deadline, such as the next run of a retention policy.
+// the reconcile, and starts the next one after the pause. It also does so if a short pause would use up the time until
+// a deadline, such as the next run of a retention policy.
 func (c *Client) canWait(ctx context.Context, pause time.Duration) bool {
 	if pause == 0 {
 		return true
@@ -98,5 +100,5 @@ func (c *Client) canWait(ctx context.Context, pause time.Duration) bool {
 
 	deadline, hasDeadline := ctx.Deadline()
 	usesUpDeadline := hasDeadline && pause > time.Until(deadline)/readAttempts
-	return pause <= c.options.Timeout && !usesUpDeadline
+	return pause <= maxWorkerPause && !usesUpDeadline
 }

@@ -27,19 +27,19 @@ func TestAReadWaitsAsLongAsRetryAfterAsks(t *testing.T) {
 		// wantPassedOn is the pause in the error, if the read leaves the wait to its caller.
 		wantPassedOn time.Duration
 	}{
-		{name: "seconds", status: 429, retryAfter: "5", wantWait: 5 * time.Second},
-		{name: "a date", status: 503, retryAfter: "Mon, 02 Jan 2006 15:04:12 GMT", wantWait: 7 * time.Second},
+		{name: "seconds", status: 429, retryAfter: "2", wantWait: 2 * time.Second},
+		{name: "a date", status: 503, retryAfter: "Mon, 02 Jan 2006 15:04:06 GMT", wantWait: time.Second},
 		{name: "no header", status: 429, wantWait: 200 * time.Millisecond},
 		{name: "an invalid header", status: 429, retryAfter: "-3", wantWait: 200 * time.Millisecond},
 		{name: "a command waits long", status: 429, retryAfter: "60", isCommand: true, wantWait: time.Minute},
-		{name: "the operator frees its worker", status: 429, retryAfter: "60", wantPassedOn: time.Minute},
+		{name: "the operator frees its worker", status: 429, retryAfter: "3", wantPassedOn: 3 * time.Second},
 		{name: "a day is cut short", status: 429, retryAfter: "86400", wantPassedOn: 5 * time.Minute},
 		{
 			name:         "a near deadline is not used up",
 			status:       429,
-			retryAfter:   "5",
-			timeLeft:     6 * time.Second,
-			wantPassedOn: 5 * time.Second,
+			retryAfter:   "2",
+			timeLeft:     3 * time.Second,
+			wantPassedOn: 2 * time.Second,
 		},
 	}
 	for _, tt := range tests {
