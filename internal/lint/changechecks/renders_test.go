@@ -66,24 +66,73 @@ func TestLongValuesOfGitLabTakeFewRenders(t *testing.T) {
 	}
 }
 
+// Each object has its own changed value, which a diff could trace with a trial render.
+func TestMoreObjectsTakeNoFurtherRenders(t *testing.T) {
+	const validateRenders = 4 // The old and the new values are rendered as an install and as an upgrade.
+	const diffRenders = validateRenders + 16
+
+	for _, objects := range []int{32, 160} {
+		t.Run(fmt.Sprintf("%d objects", objects), func(t *testing.T) {
+			var values strings.Builder
+			for i := range objects {
+				fmt.Fprintf(&values, "  app%d: %s\n", i, Changed("slow", "fast"))
+			}
+			template := "{{ range $name, $mode := .Values.modes }}\n" +
+				configMapWithMode("'{{ $name }}'", "'{{ $mode }}'") + "{{ end }}\n"
+			dir := WebChart(template).With(Files{"values.yaml": "modes:\n" + values.String()}).Write(t)
+			upgrade := workspace.HelmUpgrade{
+				Chart:       dir + "/new/charts/web",
+				ValuesFiles: []string{dir + "/new/values.yaml"},
+				BaseValues:  []string{dir + "/old/values.yaml"},
+			}
+
+			if got := countValidateRenders(t, upgrade); got != validateRenders {
+				t.Errorf("renders of validate = %d, want %d", got, validateRenders)
+			}
+
+			run, counter := openCountingRenders(t, upgrade)
+			if _, _, err := run.Review(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if got := counter.renders.Load(); got != diffRenders {
+				t.Errorf("renders of diff = %d, want %d", got, diffRenders)
+			}
+		})
+	}
+}
+
 // countRenders runs "helm validate" on an upgrade that keeps its values. All paths are absolute.
 func countRenders(t *testing.T, oldChart, newChart, valuesFile string) int32 {
 	t.Helper()
-	counter := &countingRenderer{renderer: render.NewInProcess()}
-	w := workspace.New(systemIn(t, t.TempDir(), nil), workspace.Options{KubeVersion: "1.37.2"}, noOtherCheckers)
-	run, err := w.OpenHelm(workspace.HelmUpgrade{
-		Name:        "gitlab",
-		Namespace:   "gitlab",
+
+	return countValidateRenders(t, workspace.HelmUpgrade{
 		Chart:       newChart,
 		ValuesFiles: []string{valuesFile},
 		BaseChart:   oldChart,
 		BaseValues:  []string{valuesFile},
-		Renderer:    counter,
 	})
+}
+
+func openCountingRenders(t *testing.T, upgrade workspace.HelmUpgrade) (*workspace.HelmRun, *countingRenderer) {
+	t.Helper()
+
+	counter := &countingRenderer{renderer: render.NewInProcess()}
+	upgrade.Name, upgrade.Namespace = "gitlab", "gitlab"
+	upgrade.Renderer = counter
+
+	w := workspace.New(systemIn(t, t.TempDir(), nil), workspace.Options{KubeVersion: "1.37.2"}, noOtherCheckers)
+	run, err := w.OpenHelm(upgrade)
 	if err != nil {
 		t.Fatal(err)
 	}
 
+	return run, counter
+}
+
+func countValidateRenders(t *testing.T, upgrade workspace.HelmUpgrade) int32 {
+	t.Helper()
+
+	run, counter := openCountingRenders(t, upgrade)
 	result, err := run.Validate(t.Context())
 	if err != nil {
 		t.Fatal(err)
