@@ -2,6 +2,7 @@ package condition
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -82,5 +83,21 @@ func TestAnEventNamesOnlyNewWarnings(t *testing.T) {
 				t.Errorf("event = %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+// Operators up to 265b9eb3 joined warnings with semicolons, wrote no codes, and kept the line breaks of a quoted error.
+func TestSplitWarningsKeepsTheMessageOfAnEarlierOperatorWhole(t *testing.T) {
+	earlier := metav1.Condition{
+		Type:    "ConfigWarning",
+		Status:  metav1.ConditionTrue,
+		Reason:  "ConfigWarning",
+		Message: "spec.a[0]: unknown key; spec.b: the template fails:\nfirst line\nsecond line",
+	}
+
+	got := SplitWarnings(earlier)
+
+	if want := []metav1.Condition{earlier}; !slices.Equal(got, want) {
+		t.Errorf("SplitWarnings() = %+v, want %+v", got, want)
 	}
 }
