@@ -110,9 +110,9 @@ func (s Store) Save(ctx context.Context, name string, record Record) error {
 }
 
 // Remove deletes the record of the named resource. Removing the last record also deletes the Secret.
-// It never receives the other records, so its cost does not depend on their number.
+// It does not receive the other records, so its cost does not depend on their number.
 func (s Store) Remove(ctx context.Context, name string) error {
-	err := s.patchKey(ctx, name, nil)
+	patched, err := s.patchKey(ctx, name, nil)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
@@ -120,15 +120,20 @@ func (s Store) Remove(ctx context.Context, name string) error {
 		return fmt.Errorf("record ownership in Secret %s: %w", s.Key(), err)
 	}
 
-	// This patch changes nothing, and fails unless the Secret is empty. Errors are ignored: a conflict means that
-	// a record was just added, and a leftover empty Secret is harmless.
-	testIsEmpty := client.RawPatch(types.JSONPatchType, []byte(`[{"op":"test","path":"/data","value":null}]`))
-	secret := s.newMetadata()
-	if s.Client.Patch(ctx, secret, testIsEmpty) == nil {
-		_ = s.Client.Delete(ctx, secret, client.Preconditions{ResourceVersion: &secret.ResourceVersion})
+	if hasData := len(patched.ManagedFields) > 0; !hasData {
+		s.deleteIfEmpty(ctx)
 	}
 
 	return nil
+}
+
+// deleteIfEmpty deletes the Secret unless it holds a record.
+// It ignores errors: a conflict means that a record was just added, and a leftover empty Secret is harmless.
+func (s Store) deleteIfEmpty(ctx context.Context) {
+	secret := &corev1.Secret{}
+	if s.Client.Get(ctx, s.Key(), secret) == nil && len(secret.Data) == 0 {
+		_ = s.Client.Delete(ctx, secret, client.Preconditions{ResourceVersion: &secret.ResourceVersion})
+	}
 }
 
 // setKey sets one key of the Secret.
@@ -150,7 +155,8 @@ func (s Store) setKey(ctx context.Context, key string, value []byte) error {
 		case secret.ResourceVersion == "":
 			return s.createSecret(ctx, secret, key, value)
 		default:
-			return s.patchKey(ctx, key, value)
+			_, err := s.patchKey(ctx, key, value)
+			return err
 		}
 	})
 	if err != nil {
@@ -195,36 +201,39 @@ func (s Store) createSecret(ctx context.Context, secret *corev1.Secret, key stri
 	return nil
 }
 
-// newMetadata addresses the store's Secret in a request whose response is to leave out the data.
-func (s Store) newMetadata() *metav1.PartialObjectMetadata {
-	return &metav1.PartialObjectMetadata{
+// patchKey changes one key, or removes it if value is nil. It returns only the metadata of the Secret.
+// The patch has no optimistic lock, so that the workers of a kind do not conflict with each other.
+//
+// The managed fields would repeat every key in each response and watch event. The patch replaces them with one entry
+// for the data as a whole, which the API server drops when the last key goes.
+func (s Store) patchKey(ctx context.Context, key string, value []byte) (*metav1.PartialObjectMetadata, error) {
+	wholeData := metav1.ManagedFieldsEntry{
+		Manager:    v1alpha1.ManagedBy,
+		Operation:  metav1.ManagedFieldsOperationUpdate,
+		APIVersion: "v1",
+		FieldsType: "FieldsV1",
+		FieldsV1:   metav1.NewFieldsV1(`{"f:data":{}}`),
+	}
+	patch, err := json.Marshal(struct {
+		Metadata metav1.ObjectMeta `json:"metadata"`
+		Data     map[string][]byte `json:"data"`
+	}{
+		Metadata: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{wholeData}},
+		Data:     map[string][]byte{key: value},
+	})
+	if err != nil {
+		return nil, fmt.Errorf("encode the patch: %w", err)
+	}
+
+	secret := &metav1.PartialObjectMetadata{
 		APIVersion: "v1",
 		Kind:       "Secret",
 		Namespace:  s.SecretNamespace,
 		Name:       s.Key().Name,
 	}
-}
-
-// patchKey changes one key, or removes it if value is nil.
-// The patch has no optimistic lock, so that the workers of a kind do not conflict with each other.
-func (s Store) patchKey(ctx context.Context, key string, value []byte) error {
-	// A list with one empty entry clears the managed fields, which repeat every key in each response and watch event.
-	type metadata struct {
-		ManagedFields []metav1.ManagedFieldsEntry `json:"managedFields"`
-	}
-	patch, err := json.Marshal(struct {
-		Metadata metadata          `json:"metadata"`
-		Data     map[string][]byte `json:"data"`
-	}{
-		Metadata: metadata{ManagedFields: []metav1.ManagedFieldsEntry{{}}},
-		Data:     map[string][]byte{key: value},
-	})
-	if err != nil {
-		return fmt.Errorf("encode the patch: %w", err)
+	if err := s.Client.Patch(ctx, secret, client.RawPatch(types.MergePatchType, patch)); err != nil {
+		return nil, fmt.Errorf("patch: %w", err)
 	}
 
-	if err := s.Client.Patch(ctx, s.newMetadata(), client.RawPatch(types.MergePatchType, patch)); err != nil {
-		return fmt.Errorf("patch: %w", err)
-	}
-	return nil
+	return secret, nil
 }
