@@ -80,9 +80,11 @@ func (p *pass[P, R]) tell(reason, format string, args ...any) {
 
 // Reconcile looks at one resource.
 func (r *Reconciler[P, R]) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	ctx = r.Wake.Begin(ctx, wake.Key{Kind: r.Kind.Name, Namespace: req.Namespace, Name: req.Name})
+	key := wake.Key{Kind: r.Kind.Name, Namespace: req.Namespace, Name: req.Name}
+	ctx = r.Wake.Begin(ctx, key)
 	o, named, err := r.read(ctx, req.NamespacedName)
 	if apierrors.IsNotFound(err) {
+		r.Wake.Forget(key)
 		r.dropped.forget(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}

@@ -65,6 +65,18 @@ func (t *Tracker) markSeen(secret metav1.Object) {
 	}
 }
 
+// Forget ends the effect of BeforeWrite for a resource that is gone, because a failed write never reaches the cache.
+func (t *Tracker) Forget(owner Key) {
+	if t == nil {
+		return
+	}
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	delete(t.unseenSecrets, owner)
+}
+
 // SecretsOf returns the names of the Secrets that may have been written for a resource, without a request.
 // The caller must read each Secret to confirm its owner. known is false if Secrets are not being watched.
 func SecretsOf(ctx context.Context, owner Key) (names []string, known bool) {
