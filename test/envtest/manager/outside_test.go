@@ -38,7 +38,7 @@ func TestAnotherModuleUsesTheWebhooks(t *testing.T) {
 	for _, test := range []string{
 		"TestWithGinkgo",
 		"TestControllersAndWebhooksWorkAfterEachStart",
-		"TestAWrongGitLabIsRefused",
+		"TestGitLabGetsARefusalAndAWarning",
 		"TestStartNamesAMissingChartFolder",
 	} {
 		if !strings.Contains(string(output), "--- PASS: "+test) {
