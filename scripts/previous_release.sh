@@ -13,14 +13,9 @@ previous_tag() {
     sed -En '/^v[0-9]+\.[0-9]+\.[0-9]+$/p' | tail -n 1
 }
 
-# last_listed_commit prints the last entry of "releases", which also has the builds from before the first tag.
-last_listed_commit() {
-  tr -d '\n' <"$root/test/compatibility/compatibility_test.go" |
-    sed -En 's/.*var releases = [^}]*"([^"}]+)",?[}].*/\1/p'
-}
-
+# The file names the last release also if it has no tag.
 release=$(previous_tag)
-release=${release:-$(last_listed_commit)}
+release=${release:-$(<"$root/test/compatibility/release")}
 if ! git -C "$root" cat-file -e "$release^{commit}" 2>/dev/null; then
   echo "the previous release \"$release\" is not in this clone; fetch the whole history with its tags" >&2
   exit 1

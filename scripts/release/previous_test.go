@@ -9,12 +9,12 @@ import (
 )
 
 // history makes a repository whose manager and chart say which commit they are from.
-// Its commit "listed" has the name of the last release in the real list of test/compatibility.
+// Its commit "listed" has the name that is in the real test/compatibility/release.
 const history = `set -e
 git init -q -b main repository; cd repository
 mkdir -p scripts cmd/manager charts/portcullis test/compatibility
 cp "$ROOT/scripts/previous_release.sh" scripts
-cp "$ROOT/test/compatibility/compatibility_test.go" test/compatibility
+cp "$ROOT/test/compatibility/release" test/compatibility
 echo 'module example.com/manager' >go.mod
 commit() {
   echo "package main; func main() { println(\"manager $1\") }" >cmd/manager/main.go
@@ -22,7 +22,7 @@ commit() {
   git add -A; git -c user.name=test -c user.email=test@example.com commit -qm "$1"
 }
 commit listed
-git branch "$(grep -Eo '"[0-9a-f]{7,40}"' test/compatibility/compatibility_test.go | tail -n 1 | tr -d '"')"
+git branch "$(cat test/compatibility/release)"
 commit first
 `
 
