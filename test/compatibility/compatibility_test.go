@@ -1,8 +1,9 @@
-// Package compatibility_test compares the public interfaces with those of the released commits.
+// Package compatibility_test compares the public interfaces with those of the last release, which the file "release"
+// names.
 //
 // An interface is a list of features, such as a flag or a CRD field. Each is a line "KEY" or "KEY = VALUE".
 // Every released feature must still exist, and no released CRD field may gain a constraint.
-// `go test ./test/compatibility -update` writes the released features to released.txt. reviewed.txt has the exceptions.
+// released.txt has the released features, and reviewed.txt the exceptions. At a release, -update rewrites released.txt.
 package compatibility_test
 
 import (
@@ -17,24 +18,23 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
-var update = flag.Bool("update", false, "rewrite released.txt from the released commits")
+var update = flag.Bool("update", false, "write the features of the working tree to released.txt, at a release")
 
-// releases are the released commits, oldest first. Where they conflict, the later one counts.
-var releases = []string{
-	"71d5dbc", "67f62d7", "268d0ed", "fe1b9290", "bbbcee83", "14ee4862", "7a5bacce", "6096d4f5", "1600aa5e", "9dc171c8",
-	"b0f17313", "265b9eb3", "e78dc5fa", "afe9943c",
-}
+// root is the folder of the module.
+const root = "../.."
 
 // constraintPrefix starts a feature that narrows what a CRD field accepts.
 const constraintPrefix = "constraint "
 
 func TestReleasedInterfacesStillExist(t *testing.T) {
+	current := currentFeatures(t)
 	if *update {
-		must(t, os.WriteFile("released.txt", []byte(strings.Join(releasedFeatures(t), "\n")+"\n"), 0o644))
+		promised := withoutUndocumentedJSONKeys(t, current)
+		must(t, os.WriteFile("released.txt", []byte(strings.Join(promised, "\n")+"\n"), 0o644))
 	}
 	reviewed := readLines(t, "reviewed.txt")
 
-	changes := breakingChanges(readLines(t, "released.txt"), currentFeatures(t))
+	changes := breakingChanges(readLines(t, "released.txt"), current)
 
 	for _, change := range changes {
 		if !slices.Contains(reviewed, change) {
@@ -137,50 +137,32 @@ func keySet(features []string) map[string]bool {
 	return keys
 }
 
-// currentFeatures lists the features of the working tree.
+// currentFeatures lists the features of the working tree and of its programs.
 func currentFeatures(t *testing.T) []string {
 	t.Helper()
-	command := program.Command(t)
-	features := treeFeatures(t, "../..", program.Manager(t), command)
-	for _, hidden := range []string{"secrets", "upgrade"} { // They work, but the help does not list them.
-		features = append(features, commandFeatures(t, filepath.Dir(command), filepath.Base(command), hidden)...)
-	}
-	return features
-}
+	cli, manager := program.Command(t), program.Manager(t)
 
-// releasedFeatures builds each release, and merges their features. Only the constraints of the last release count.
-func releasedFeatures(t *testing.T) []string {
-	t.Helper()
-	var features []string
-	for _, commit := range releases {
-		root := t.TempDir()
-		run(t, "../..", "git", "archive", "-o", filepath.Join(root, "tree.tar"), commit)
-		run(t, root, "tar", "-xf", "tree.tar")
-		bin := t.TempDir()
-		run(t, root, "go", "build", "-tags", "bridge", "-ldflags=-s", "-o", bin, "./cmd/...")
-
-		later := treeFeatures(t, root, filepath.Join(bin, "manager"), filepath.Join(bin, "portcullis"))
-		replaced := keySet(later)
-		features = slices.DeleteFunc(features, func(earlier string) bool {
-			return replaced[keyOf(earlier)] || isConstraint(earlier)
-		})
-		features = append(features, later...)
-	}
-	slices.Sort(features)
-	return features
-}
-
-// treeFeatures lists the features of a source tree and of the programs that were built from it.
-func treeFeatures(t *testing.T, root string, programs ...string) []string {
-	t.Helper()
 	features := slices.Concat(
-		goFeatures(t, root),
-		crdFeatures(t, root),
-		flagFeatures(t, programs...),
-		nameFeatures(t, root),
+		goFeatures(t),
+		crdFeatures(t),
+		cliFeatures(t, cli),
+		managerFeatures(t, manager),
+		nameFeatures(t),
+		jsonFeatures(t),
+		chartFeatures(t),
+		configFeatures(t, cli),
+		actionFeatures(t),
 	)
 	slices.Sort(features)
 	return slices.Compact(features)
+}
+
+// readFile returns the content of a file, by its path from the root.
+func readFile(t *testing.T, name string) []byte {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(root, name))
+	must(t, err)
+	return text
 }
 
 // readLines returns the lines of a file, without comments and empty lines.
@@ -193,11 +175,10 @@ func readLines(t *testing.T, file string) []string {
 	})
 }
 
-// run requires a program to succeed in a folder, and returns its output.
-func run(t *testing.T, dir, program string, args ...string) string {
+// run requires a program to succeed, and returns its output.
+func run(t *testing.T, program string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), program, args...)
-	cmd.Dir = dir
 	output, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", cmd, err, output)

@@ -17,7 +17,7 @@ import (
 //	constraint VERSION/KIND.spec.field maxLength = 63  must not be added to a released field
 
 // crdFeatures lists the scope of each CRD, and the fields of its served versions.
-func crdFeatures(t *testing.T, root string) []string {
+func crdFeatures(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(root, "config/crd/*/*_*.yaml"))
 	must(t, err)

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -16,18 +15,13 @@ import (
 // This file describes the Go API for TestReleasedInterfacesStillExist, in lines such as
 // "go PACKAGE.Function = func(string) error" and "go PACKAGE.Type.Field = string".
 
-// goFeatures lists the exported declarations of the packages that other modules import.
-func goFeatures(t *testing.T, root string) []string {
+// goFeatures lists the exported declarations of the packages that other modules may import.
+func goFeatures(t *testing.T) []string {
 	t.Helper()
 	var features []string
-	for _, name := range sourceFiles(t, root, "api", "config", "docs", "webhooks") {
-		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, name), nil, parser.SkipObjectResolution)
-		must(t, err)
-		if file.Name.Name == "main" {
-			continue
-		}
-
-		normalize(file)
+	for _, name := range sourceFiles(t, "api", "webhooktest") {
+		file := parseFile(t, name)
+		removeParameterNames(file)
 		for _, declaration := range exportedDeclarations(file) {
 			features = append(features, "go "+path.Dir(name)+"."+declaration)
 		}
@@ -104,22 +98,11 @@ func typeFeatures(node *ast.TypeSpec) []string {
 	return features
 }
 
-// normalize removes what a caller cannot depend on: the names of parameters and of internal packages.
-func normalize(file *ast.File) {
-	internal := map[string]bool{}
-	for _, imported := range file.Imports {
-		importPath := strings.Trim(imported.Path.Value, `"`)
-		internal[path.Base(importPath)] = strings.Contains(importPath, "/internal/")
-	}
-
+// removeParameterNames removes the names of all parameters and results, since a caller cannot depend on them.
+func removeParameterNames(file *ast.File) {
 	for node := range ast.Preorder(file) {
-		switch node := node.(type) {
-		case *ast.SelectorExpr:
-			if name, ok := node.X.(*ast.Ident); ok && internal[name.Name] {
-				name.Name = "internal"
-			}
-		case *ast.FuncType:
-			node.Params, node.Results = withoutNames(node.Params), withoutNames(node.Results)
+		if function, ok := node.(*ast.FuncType); ok {
+			function.Params, function.Results = withoutNames(function.Params), withoutNames(function.Results)
 		}
 	}
 }
@@ -138,8 +121,16 @@ func withoutNames(parameters *ast.FieldList) *ast.FieldList {
 	return unnamed
 }
 
+// parseFile parses a Go file, by its path from the root.
+func parseFile(t *testing.T, name string) *ast.File {
+	t.Helper()
+	file, err := parser.ParseFile(token.NewFileSet(), name, readFile(t, name), parser.SkipObjectResolution)
+	must(t, err)
+	return file
+}
+
 // sourceFiles lists the Go files below some folders, without tests, by their paths from the root.
-func sourceFiles(t *testing.T, root string, folders ...string) []string {
+func sourceFiles(t *testing.T, folders ...string) []string {
 	t.Helper()
 	var names []string
 	for _, folder := range folders {
