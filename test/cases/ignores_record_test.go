@@ -14,20 +14,14 @@ import (
 	"testing"
 )
 
-var record = flag.String(
-	"record",
-	"",
-	"add the findings of a released command to "+releasedFile+", as `COMMIT=PATH`; use it with -every 1",
-)
+var record = flag.String("record", "", "rewrite "+releasedFile+" with the command at `PATH`; use it with -every 1")
 
-// releasedFile has a line for each finding that a released commit gave on a case.
+// releasedFile has a line for each finding that the last release gave on a case.
 const releasedFile = "released-findings.jsonl"
 
 // releasedFinding has all that an ignore can say of a finding, and its fingerprint.
 type releasedFinding struct {
-	Case string `json:"case"`
-	// Commits are those that gave it, separated by spaces.
-	Commits     string `json:"commits"`
+	Case        string `json:"case"`
 	Code        string `json:"code"`
 	File        string `json:"file"`
 	Line        int    `json:"line"`
@@ -39,37 +33,24 @@ type releasedFinding struct {
 	Fingerprint string `json:"fingerprint,omitempty"`
 }
 
-// With -record, this test adds the findings of a released program to the file that TestReleasedIgnoresStillMatch
+// With -record, this test writes the findings of a released program to the file that TestReleasedIgnoresStillMatch
 // reads.
 func TestRecordReleasedFindings(t *testing.T) {
-	commit, binary, wanted := strings.Cut(*record, "=")
-	if !wanted {
-		t.Skip("this test records findings, and runs only with -record COMMIT=PATH")
+	if *record == "" {
+		t.Skip("this test records findings, and runs only with -record PATH")
+	}
+	if *every != 1 {
+		t.Fatal("-record replaces the findings of all cases, so it needs -every 1")
 	}
 
-	all := readReleased(t)
+	var text bytes.Buffer
 	for _, name := range selectCases(t, selection{appliesTo: storedCase.isValidation, atLeast: 1}) {
 		work := filepath.Join(t.TempDir(), "case")
-		found, _ := checkout(t, name, work).findings(t, asProgram(binary), work)
+		found, _ := checkout(t, name, work).findings(t, asProgram(*record), work)
 		for _, f := range found {
 			f.Case = name
-			i := slices.IndexFunc(all, func(earlier releasedFinding) bool {
-				earlier.Commits = ""
-				return earlier == f
-			})
-			if i < 0 {
-				f.Commits = commit
-				all = append(all, f)
-			} else if !strings.Contains(all[i].Commits, commit) {
-				all[i].Commits += " " + commit
-			}
+			must(t, json.NewEncoder(&text).Encode(f))
 		}
-	}
-
-	slices.SortStableFunc(all, func(a, b releasedFinding) int { return strings.Compare(a.Case, b.Case) })
-	var text bytes.Buffer
-	for _, f := range all {
-		must(t, json.NewEncoder(&text).Encode(f))
 	}
 
 	must(t, os.WriteFile(releasedFile, text.Bytes(), 0o644))

@@ -14,8 +14,15 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// newFingerprints lists the cases with a finding whose fingerprint afe9943c took from another code or key than it
-// printed. The upgrade steps announce that change.
+// movedFindings lists the cases with a finding that an ignore for the last release no longer matches.
+// Each move needs a step in CHANGELOG.md. A release empties the list.
+var movedFindings = []string{
+	"fails-closed/root-chart-excuses-invalid-object", // RenderSkipped became ObjectInvalid.
+	"fails-closed/split-root-prunes-claim",           // DataLoss moved from the removed root chart to its successor.
+}
+
+// newFingerprints lists the cases with a finding whose fingerprint has changed since the last release.
+// Each change needs a step in CHANGELOG.md. A release empties the list.
 var newFingerprints = []string{
 	"flux/rendered-duplicate-key",
 	"gitlab/binding-not-compared",
@@ -25,18 +32,13 @@ var newFingerprints = []string{
 	"helm/schema-that-flux-cannot-read",
 }
 
-// An ignore that a released commit accepted still matches: with one for each finding, as that commit named it, the
-// exit code is 0.
+// An ignore that was written for the last release still matches: with one for each finding, as that release named it,
+// the exit code is 0.
 func TestReleasedIgnoresStillMatch(t *testing.T) {
-	// The findings by case and commit.
-	released := map[string]map[string][]releasedFinding{}
+	released := map[string][]releasedFinding{} // By case.
 	for _, f := range readReleased(t) {
-		if released[f.Case] == nil {
-			released[f.Case] = map[string][]releasedFinding{}
-		}
-
-		for commit := range strings.FieldsSeq(f.Commits) {
-			released[f.Case][commit] = append(released[f.Case][commit], f)
+		if !slices.Contains(movedFindings, f.Case) {
+			released[f.Case] = append(released[f.Case], f)
 		}
 	}
 
@@ -51,25 +53,25 @@ func TestReleasedIgnoresStillMatch(t *testing.T) {
 			work := filepath.Join(t.TempDir(), "case")
 			c := checkout(t, name, work)
 			current, _ := c.findings(t, inProcess, work)
-			for commit, old := range released[name] {
-				named := asReleased(current, old)
-				if !slices.Contains(newFingerprints, name) {
-					checkFingerprints(t, current, named)
-				}
-				if slices.Equal(named, current) {
-					continue // An ignore is written today as it was then.
-				}
-				byResource := func(f releasedFinding) string { return f.Resource }
-				c.checkIgnores(t, name, commit, named, byResource)
 
-				byObject := func(f releasedFinding) string { return cmp.Or(f.Object, f.Application, f.Resource) }
-				c.checkIgnores(t, name, commit, named, byObject)
+			named := asReleased(current, released[name])
+			if !slices.Contains(newFingerprints, name) {
+				checkFingerprints(t, current, named)
 			}
+			if slices.Equal(named, current) {
+				return // An ignore is written today as it was then.
+			}
+
+			byResource := func(f releasedFinding) string { return f.Resource }
+			c.checkIgnores(t, name, named, byResource)
+
+			byObject := func(f releasedFinding) string { return cmp.Or(f.Object, f.Application, f.Resource) }
+			c.checkIgnores(t, name, named, byObject)
 		})
 	}
 }
 
-// asReleased returns today's findings, each in the form that a release gave it, if any.
+// asReleased returns today's findings, each in the form that the release gave it, if any.
 func asReleased(current, old []releasedFinding) []releasedFinding {
 	out, taken := slices.Clone(current), map[int]bool{}
 	old = slices.Clone(old)
@@ -82,7 +84,7 @@ func asReleased(current, old []releasedFinding) []releasedFinding {
 		func(a, b releasedFinding) bool { return a.File == b.File && a.Line == b.Line },
 	} {
 		old = slices.DeleteFunc(old, func(f releasedFinding) bool {
-			f.Case, f.Commits = "", ""
+			f.Case = ""
 			for i, now := range current {
 				if !taken[i] && same(f, now) {
 					out[i], taken[i] = f, true
@@ -111,7 +113,7 @@ func checkFingerprints(t *testing.T, current, released []releasedFinding) {
 // checkIgnores configures an ignore for each finding, and requires that the case then passes without findings.
 func (c testCase) checkIgnores(
 	t *testing.T,
-	name, commit string,
+	name string,
 	ignored []releasedFinding,
 	resource func(releasedFinding) string,
 ) {
@@ -150,6 +152,6 @@ func (c testCase) checkIgnores(
 	left, code := c.findings(t, inProcess, work)
 	left = slices.DeleteFunc(left, func(f releasedFinding) bool { return f.Code == "IgnoreUnused" })
 	if code != 0 || len(left) > 0 {
-		t.Errorf("exit code %d with the ignores of %s: %v\nleft: %v", code, commit, ignores, left)
+		t.Errorf("exit code %d with the ignores of the last release: %v\nleft: %v", code, ignores, left)
 	}
 }
