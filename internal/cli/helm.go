@@ -37,7 +37,6 @@ func (c *command) helmValidateCommand() *cobra.Command {
 
 	flags := c.addHelmFlags(cmd)
 	c.addOutputFlag(cmd, report.Formats()...)
-	c.shareValidateFlags(cmd, "fail-on-warning")
 
 	cmd.RunE = c.runHelm(flags, func(ctx context.Context, release *workspace.HelmRun) (int, error) {
 		return c.printFindings(ctx, release, c.Stdout)
@@ -58,6 +57,7 @@ func (c *command) helmDiffCommand() *cobra.Command {
 	flags := c.addHelmFlags(cmd)
 	c.addOutputFlag(cmd, diffreport.Formats()...)
 	cmd.MarkFlagsOneRequired(helmBaseFlags()...)
+	_ = cmd.Flags().MarkHidden("fail-on-warning")
 	failOnDifference := cmd.Flags().Bool("exit-code", false, "exit with 1 if there are differences")
 
 	cmd.RunE = c.runHelm(flags, func(ctx context.Context, release *workspace.HelmRun) (int, error) {

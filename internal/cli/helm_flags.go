@@ -70,7 +70,8 @@ func (c *command) addHelmFlags(cmd *cobra.Command) *helmFlags {
 	flags.StringSliceVar(&f.Accepted, binding.FlagAccept, nil,
 		"allow a change that an error reports as a risk to GitLab's data; copy the `VALUE` from that error")
 
-	c.shareValidateFlags(cmd, "kube-version", "api-versions", "crds", "allow-unchecked", "report", "max-bytes", "no-cache")
+	c.shareValidateFlags(cmd,
+		"kube-version", "api-versions", "crds", "allow-unchecked", "fail-on-warning", "report", "max-bytes", "no-cache")
 
 	f.addUnlistedFlags(cmd)
 	return f
