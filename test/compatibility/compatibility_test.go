@@ -152,6 +152,7 @@ func currentFeatures(t *testing.T) []string {
 		chartFeatures(t),
 		configFeatures(t, cli),
 		actionFeatures(t),
+		componentFeatures(t),
 	)
 	slices.Sort(features)
 	return slices.Compact(features)

@@ -54,6 +54,23 @@ func actionFeatures(t *testing.T) []string {
 	return features
 }
 
+// componentFeatures lists the inputs of the GitLab CI component.
+func componentFeatures(t *testing.T) []string {
+	t.Helper()
+	var header struct {
+		Spec struct {
+			Inputs map[string]struct{ Default any }
+		}
+	}
+	must(t, yaml.Unmarshal(readFile(t, "templates/validate.yml"), &header))
+
+	var features []string
+	for name, input := range header.Spec.Inputs {
+		features = append(features, defaultFeatures(t, "component input "+name, input.Default)...)
+	}
+	return features
+}
+
 // defaultFeatures gives the default of a setting. Each entry of a map is a feature, so that entries can be added.
 func defaultFeatures(t *testing.T, setting string, value any) []string {
 	t.Helper()
