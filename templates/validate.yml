@@ -8,7 +8,7 @@ spec:
       description: Directory with the charts that the resources use; by default the directory charts, if there is one
       default: ""
     flags:
-      description: Further flags for validate and diff, such as --pull
+      description: Further flags for validate, such as --pull
       default: ""
     base:
       description: >-

@@ -49,7 +49,7 @@ func (c *command) planUpgradeCommand() *cobra.Command {
 	return cmd
 }
 
-// formerPlanCommand turns "plan NAME" into the hidden command "NAME plan", which existing scripts still call.
+// formerPlanCommand turns "plan NAME" into the hidden command "NAME plan", a second name that the manual shows.
 func (c *command) formerPlanCommand(plan *cobra.Command) *cobra.Command {
 	name := plan.Name()
 	plan.Use = "plan [flags] PATH..."

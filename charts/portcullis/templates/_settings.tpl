@@ -1,5 +1,5 @@
-{{- /* What a Deployment's values and flags come to, and which of them cannot work. Every default is here as well as in values.yaml,
-     because "helm upgrade --reuse-values" renders with the values.yaml of the old chart. */}}
+{{- /* What a Deployment's values and flags come to, and which of them cannot work.
+     The defaults here apply if a value is missing, as after "helm upgrade --reuse-values". */}}
 
 {{- /* The ports of the Deployment whose values are below key, as YAML. A flag in its args moves the port too. */}}
 {{- define "portcullis.ports" -}}

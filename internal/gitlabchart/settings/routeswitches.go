@@ -41,7 +41,7 @@ func routeKinds() []routeKind {
 }
 
 // addWarning returns the warnings with one for the kind's global switch, if a component needs that switch.
-// A warning that the switch already has stays at its place, because released ignores name that place.
+// A warning that the switch already has stays at its place, so that one ignore covers the switch.
 func (k routeKind) addWarning(faults []finding.Fault, root setting, isUnknown func([]string) bool) []finding.Fault {
 	globalSwitch := root.get(k.switchPath)
 	digest := finding.Digest(globalSwitch.effectivePath().String())

@@ -138,7 +138,7 @@ func findUnusedSetting(section setting, isUnknown func([]string) bool) (setting,
 }
 
 // isMainSetting reports whether the user has set the mail server or the sign-in providers. The warning then points to
-// that value instead of its map, because released ignores name the value's key, line or fingerprint.
+// that value instead of its map, because the value is what the user has written.
 func isMainSetting(entry setting) bool {
 	isMain := isOneOf(entry.dottedPath(), smtpPrefix+"address", omniAuthPrefix+"providers")
 	return isMain && entry.isTruthy() && entry.isExplicit()
