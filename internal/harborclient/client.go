@@ -200,7 +200,7 @@ func (c *Client) exchange(ctx context.Context, r call) (answer, error) {
 		return answer{}, unanswered(r, ctx.Err())
 	}
 	if session := c.options.Session; session != nil {
-		return session.watch(ctx, c.options.Timeout, func(ctx context.Context) (answer, error) { return c.roundTrip(ctx, r) })
+		return session.watch(ctx, r, c.options.Timeout, c.roundTrip)
 	}
 	return c.roundTrip(ctx, r)
 }

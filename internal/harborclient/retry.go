@@ -3,6 +3,7 @@ package harborclient
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strconv"
 	"time"
@@ -62,6 +63,10 @@ func (c *Client) readWithRetry(ctx context.Context, request call) (answer, error
 			return response, err
 		}
 
+		if session != nil && RetryAfter(err) > maxCommandPause {
+			return response, fmt.Errorf("%w; try again in %s", err, RetryAfter(err))
+		}
+
 		// A rate limit that lets other requests through is no failure, because this request gets its turn.
 		answers := session.answerCount()
 		isQueued := Is(err, Throttled) && answers > answersSeen
@@ -95,7 +100,7 @@ func (c *Client) canWait(ctx context.Context, pause time.Duration) bool {
 		return true
 	}
 	if session := c.options.Session; session != nil {
-		return pause <= maxCommandPause && session.mayPause()
+		return session.mayPause()
 	}
 
 	deadline, hasDeadline := ctx.Deadline()

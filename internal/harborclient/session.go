@@ -3,9 +3,16 @@ package harborclient
 import (
 	"context"
 	"errors"
+	"net/http"
+	"net/url"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/singleflight"
 )
+
+// probeTimeout is how long a Harbor that has let requests wait in vain gets to show that it works.
+const probeTimeout = 5 * time.Second
 
 // Session is the state that the requests of one command share. It ends the command when Harbor stops answering,
 // and lets concurrent requests share a check of the login. It is safe for concurrent use.
@@ -25,6 +32,9 @@ type Session struct {
 	slowFailures int
 	// pausesAreUseless is true if a read has failed since then, although it paused as Harbor had asked.
 	pausesAreUseless bool
+
+	// probes lets concurrent requests share the probe that decides whether the session gives up.
+	probes singleflight.Group
 
 	// loginMu is held during a check of the login, and guards loginCovers.
 	loginMu sync.Mutex
@@ -60,12 +70,13 @@ func (s *Session) answerCount() int {
 	return s.answers
 }
 
-// watch sends one request, and gives up at the second request that waits in vain while Harbor answers no other.
+// sender sends one request, without a retry.
+type sender func(context.Context, call) (answer, error)
+
+// watch sends one request, and may give up at the second request that waits in vain while Harbor answers no other.
 // So a Harbor that hangs costs concurrent reads one timeout, while a single lost request is still repeated.
 // A quick failure costs little, and ends nothing.
-func (s *Session) watch(
-	ctx context.Context, timeout time.Duration, send func(context.Context) (answer, error),
-) (answer, error) {
+func (s *Session) watch(ctx context.Context, request call, timeout time.Duration, send sender) (answer, error) {
 	if err := s.Err(); err != nil {
 		return answer{}, err
 	}
@@ -75,7 +86,7 @@ func (s *Session) watch(
 	defer context.AfterFunc(s.ended, cancel)()
 
 	sent := s.now()
-	response, err := send(ctx)
+	response, err := send(ctx, request)
 
 	switch {
 	case isAnswer(err):
@@ -85,10 +96,27 @@ func (s *Session) watch(
 	case ctx.Err() != nil:
 		// The caller has cancelled the request, which says nothing about Harbor.
 	case s.recordFailure(sent, timeout/2) > 1:
-		s.giveUp(err)
+		<-s.probes.DoChan("", func() (any, error) {
+			s.giveUpUnlessProbeIsAnswered(ctx, send, err)
+			return struct{}{}, nil
+		})
 	}
 
 	return response, err
+}
+
+// giveUpUnlessProbeIsAnswered asks for one project, which a working Harbor lists at once.
+// Without the probe, a healthy Harbor would look silent whenever only the slow requests of a batch are left.
+func (s *Session) giveUpUnlessProbeIsAnswered(ctx context.Context, send sender, cause error) {
+	probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+
+	probe := call{method: http.MethodGet, path: "/projects", query: url.Values{"page_size": {"1"}}}
+	if _, err := send(probeCtx, probe); isAnswer(err) {
+		s.recordAnswer()
+	} else if ctx.Err() == nil {
+		s.giveUp(cause)
+	}
 }
 
 // isAnswer reports whether the result of a request shows that Harbor works. Its own status 500 does, because that is

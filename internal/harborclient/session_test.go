@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"path"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -26,8 +28,8 @@ func TestACommandGivesUpAfterOneTimeoutIfHarborHangs(t *testing.T) {
 		start := time.Now()
 		errs := getConcurrently(t.Context(), client, 100)
 
-		if got := time.Since(start); got > requestTimeout+time.Second {
-			t.Errorf("the reads took %s, want about %s", got, requestTimeout)
+		if got, want := time.Since(start), requestTimeout+5*time.Second; got > want {
+			t.Errorf("the reads took %s, want one timeout and a probe, %s", got, want)
 		}
 		if got := requests.Load(); got > 2*harborclient.MaxInFlight {
 			t.Errorf("Harbor got %d requests, want only those of the first moment", got)
@@ -54,6 +56,69 @@ func TestACommandRepeatsOneRequestThatHangsWhileOthersAreAnswered(t *testing.T) 
 			}
 		}
 	})
+}
+
+func TestACommandGoesOnIfOnlySlowRequestsAreLeft(t *testing.T) {
+	tests := []struct {
+		name string
+		// fail handles the requests for the labels 0 and 1, of which this many fail.
+		fail       http.HandlerFunc
+		failures   int64
+		wantFailed int
+	}{
+		{
+			name:     "two requests are lost",
+			fail:     func(_ http.ResponseWriter, request *http.Request) { <-request.Context().Done() },
+			failures: 2,
+		},
+		{
+			name: "a gateway always gives up on two objects",
+			fail: func(w http.ResponseWriter, _ *http.Request) {
+				time.Sleep(16 * time.Second)
+				w.WriteHeader(http.StatusBadGateway)
+			},
+			failures:   100,
+			wantFailed: 2,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var requests atomic.Int64
+				client := dialHandler(t, true, func(w http.ResponseWriter, request *http.Request) {
+					if label := path.Base(request.URL.Path); label != "0" && label != "1" {
+						return
+					}
+					if requests.Add(1) <= tt.failures {
+						tt.fail(w, request)
+					}
+				})
+
+				errs := getConcurrently(t.Context(), client, 10)
+
+				failed := slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+				if len(failed) != tt.wantFailed {
+					t.Errorf("errors = %v, want %d", failed, tt.wantFailed)
+				}
+				if err := client.Err(); err != nil {
+					t.Errorf("Err() = %v, want the command to go on", err)
+				}
+			})
+		})
+	}
+}
+
+func TestACommandNamesAPauseThatItDoesNotWaitFor(t *testing.T) {
+	client := dialHandler(t, true, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "90")
+		w.WriteHeader(http.StatusTooManyRequests)
+	})
+
+	err := client.Get(t.Context(), "/labels/1", &named{})
+
+	if got, want := fmt.Sprint(err), "try again in 1m30s"; !strings.HasSuffix(got, want) {
+		t.Errorf("Get() error = %s, want it to end with %q", got, want)
+	}
 }
 
 func TestACommandOutlastsARateLimit(t *testing.T) {

@@ -83,8 +83,8 @@ func TestAPlanFailsAfterOneTimeoutIfHarborHangs(t *testing.T) {
 		start := time.Now()
 		_, err = plan.Make(t.Context(), options)
 
-		if got := time.Since(start); got != timeout {
-			t.Errorf("the plan took %s, want %s", got, timeout)
+		if got, want := time.Since(start), timeout+5*time.Second; got != want {
+			t.Errorf("the plan took %s, want one timeout and a probe, %s", got, want)
 		}
 		if got, want := fmt.Sprint(err), options.URL+" is unavailable"; !strings.HasPrefix(got, want) {
 			t.Errorf("Make() error = %s, want it to start with %q", got, want)
