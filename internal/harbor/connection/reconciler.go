@@ -97,8 +97,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl
 	if isUnused(before) && !status.NeverLoggedIn {
 		report = reconciler.ReportIntent // An address that was edited during the check must not become final.
 	}
-	if reported, result, err := report(ctx, r.Client, before, after, o, checkInterval); !reported || o.Stops() {
+	reported, result, err := report(ctx, r.Client, before, after, o, checkInterval)
+	if !reported || err != nil {
 		return result, err
+	}
+	if o.Stops() {
+		return ctrl.Result{RequeueAfter: max(result.RequeueAfter, LongPause(o))}, nil
 	}
 	return ctrl.Result{RequeueAfter: checkInterval}, nil
 }
@@ -146,6 +150,15 @@ func (r *Reconciler) check(ctx context.Context, d described) outcome.Outcome {
 		ask = c.Ping
 	}
 	return Outcome(ask(ctx))
+}
+
+// LongPause returns the pause that Harbor asked for with an outcome, if it exceeds the usual interval, or else zero.
+func LongPause(result outcome.Outcome) time.Duration {
+	wait, isWait := result.(outcome.Wait)
+	if isWait && wait.Reason == v1alpha1.ReasonHarborUnavailable && wait.After > retry {
+		return wait.After
+	}
+	return 0
 }
 
 // Outcome says what an error of Harbor means for a resource; nil is Continue.

@@ -48,6 +48,8 @@ func (r *Reconciler[P, R]) finalize(ctx context.Context, p *pass[P, R]) (ctrl.Re
 		}
 		if p.namespaceDeleted != nil {
 			wait.After = dependencyInterval
+		} else {
+			p.retry = cmp.Or(p.retry, connection.LongPause(o))
 		}
 		return r.report(ctx, p, wait)
 	}

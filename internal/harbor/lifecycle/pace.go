@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
@@ -54,7 +55,7 @@ func (r *Reconciler[P, R]) retryAfter(p *pass[P, R], result outcome.Outcome, usu
 	if isWatched && !isNew {
 		return cmp.Or(p.retry, r.next(p), stalledInterval)
 	}
-	return cmp.Or(p.retry, usual)
+	return cmp.Or(p.retry, connection.LongPause(result), usual)
 }
 
 // awaitRival returns a wait for another resource's object, which any change of that resource interrupts.

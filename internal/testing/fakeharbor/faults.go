@@ -20,6 +20,8 @@ type Fault struct {
 	Body  string
 	// After lets the request take effect first.
 	After bool
+	// RetryAfter is sent as the header Retry-After, unless it is empty.
+	RetryAfter string
 }
 
 // Fail lets requests fail from now on.
@@ -54,6 +56,9 @@ func (h *Harbor) hit(method, at string) *Fault {
 func fail(w http.ResponseWriter, f *Fault) {
 	if f.Status == 0 {
 		panic(http.ErrAbortHandler)
+	}
+	if f.RetryAfter != "" {
+		w.Header().Set("Retry-After", f.RetryAfter)
 	}
 	if f.Proxy {
 		w.WriteHeader(f.Status)
