@@ -3,7 +3,6 @@ package harborclient
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"strconv"
 	"time"
@@ -63,8 +62,9 @@ func (c *Client) readWithRetry(ctx context.Context, request call) (answer, error
 			return response, err
 		}
 
-		if session != nil && RetryAfter(err) > maxCommandPause {
-			return response, fmt.Errorf("%w; try again in %s", err, RetryAfter(err))
+		if harborErr, ok := errors.AsType[*Error](err); ok && session != nil && harborErr.RetryAfter > maxCommandPause {
+			harborErr.Advice = "try again in " + harborErr.RetryAfter.String()
+			return response, err
 		}
 
 		// A rate limit that lets other requests through is no failure, because this request gets its turn.

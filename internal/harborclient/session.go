@@ -11,8 +11,12 @@ import (
 	"golang.org/x/sync/singleflight"
 )
 
-// probeTimeout is how long a Harbor that has let requests wait in vain gets to show that it works.
-const probeTimeout = 5 * time.Second
+const (
+	// probeTimeout is how long a Harbor that has let requests wait in vain gets to show that it works.
+	probeTimeout = 5 * time.Second
+	// maxSlowAddresses ends a session although Harbor answers the probe, because each such address costs minutes.
+	maxSlowAddresses = MaxInFlight
+)
 
 // Session is the state that the requests of one command share. It ends the command when Harbor stops answering,
 // and lets concurrent requests share a check of the login. It is safe for concurrent use.
@@ -22,7 +26,7 @@ type Session struct {
 	ended  context.Context //nolint:containedctx // It signals the end of the session, and belongs to no request.
 	giveUp context.CancelCauseFunc
 
-	// mu guards the four fields below.
+	// mu guards the five fields below.
 	mu sync.Mutex
 	// answers counts the answers of Harbor.
 	answers int
@@ -32,6 +36,8 @@ type Session struct {
 	slowFailures int
 	// pausesAreUseless is true if a read has failed since then, although it paused as Harbor had asked.
 	pausesAreUseless bool
+	// slowAddresses holds the path and query of each request of the session that has waited in vain.
+	slowAddresses map[string]bool
 
 	// probes lets concurrent requests share the probe that decides whether the session gives up.
 	probes singleflight.Group
@@ -45,7 +51,7 @@ type Session struct {
 // NewSession returns the Session for the client of one command.
 func NewSession(now func() time.Time) *Session {
 	ended, giveUp := context.WithCancelCause(context.Background()) //nolint:forbidigo // It only signals the end.
-	return &Session{now: now, ended: ended, giveUp: giveUp, loginCovers: -1}
+	return &Session{now: now, ended: ended, giveUp: giveUp, slowAddresses: map[string]bool{}, loginCovers: -1}
 }
 
 // Err returns the error with which the session gave up. It is nil while Harbor answers, and for a nil Session.
@@ -95,28 +101,30 @@ func (s *Session) watch(ctx context.Context, request call, timeout time.Duration
 		return answer{}, s.Err()
 	case ctx.Err() != nil:
 		// The caller has cancelled the request, which says nothing about Harbor.
-	case s.recordFailure(sent, timeout/2) > 1:
-		<-s.probes.DoChan("", func() (any, error) {
-			s.giveUpUnlessProbeIsAnswered(ctx, send, err)
-			return struct{}{}, nil
-		})
+	default:
+		inARow, addresses := s.recordFailure(request, sent, timeout/2)
+		if addresses >= maxSlowAddresses || (inARow > 1 && !s.isWorking(ctx, send)) {
+			s.giveUp(err)
+		}
 	}
 
 	return response, err
 }
 
-// giveUpUnlessProbeIsAnswered asks for one project, which a working Harbor lists at once.
-// Without the probe, a healthy Harbor would look silent whenever only the slow requests of a batch are left.
-func (s *Session) giveUpUnlessProbeIsAnswered(ctx context.Context, send sender, cause error) {
-	probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
+// isWorking probes Harbor by asking for one project. Concurrent callers share the probe.
+// Without it, a healthy Harbor would look silent whenever only the slow requests of a batch are left.
+func (s *Session) isWorking(ctx context.Context, send sender) bool {
+	answersBefore := s.answerCount()
 
-	probe := call{method: http.MethodGet, path: "/projects", query: url.Values{"page_size": {"1"}}}
-	if _, err := send(probeCtx, probe); isAnswer(err) {
-		s.recordAnswer()
-	} else if ctx.Err() == nil {
-		s.giveUp(cause)
-	}
+	probed := <-s.probes.DoChan("", func() (any, error) {
+		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+		defer cancel()
+
+		return send(ctx, call{method: http.MethodGet, path: "/projects", query: url.Values{"page_size": {"1"}}})
+	})
+
+	isCancelled := errors.Is(probed.Err, context.Canceled) // That says nothing about Harbor.
+	return isAnswer(probed.Err) || isCancelled || s.answerCount() > answersBefore
 }
 
 // isAnswer reports whether the result of a request shows that Harbor works. Its own status 500 does, because that is
@@ -139,17 +147,21 @@ func (s *Session) recordAnswer() {
 	s.pausesAreUseless = false
 }
 
-// recordFailure notes a request without an answer. It returns the number of requests since the last answer that have
-// failed slowly: each took at least the given time, in which Harbor answered nothing.
-func (s *Session) recordFailure(sent time.Time, slow time.Duration) int {
+// recordFailure notes a request without an answer. It returns the number of slow failures since the last answer,
+// and the number of addresses that have had one. A slow failure takes at least the given time, in which Harbor answers
+// nothing.
+func (s *Session) recordFailure(request call, sent time.Time, slow time.Duration) (inARow, addresses int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	now := s.now()
-	if now.Sub(sent) >= slow && now.Sub(s.lastAnswer) >= slow {
-		s.slowFailures++
+	if now.Sub(sent) < slow || now.Sub(s.lastAnswer) < slow {
+		return 0, 0
 	}
-	return s.slowFailures
+
+	s.slowFailures++
+	s.slowAddresses[request.path+"?"+request.query.Encode()] = true
+	return s.slowFailures, len(s.slowAddresses)
 }
 
 // stopPausing keeps further reads from waiting for Retry-After, until Harbor answers again.

@@ -18,26 +18,43 @@ import (
 )
 
 func TestACommandGivesUpAfterOneTimeoutIfHarborHangs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var requests atomic.Int64
-		client := dialHandler(t, true, func(_ http.ResponseWriter, request *http.Request) {
-			requests.Add(1)
-			<-request.Context().Done()
+	tests := []struct {
+		name string
+		// hangs is a part of the paths that get no answer.
+		hangs    string
+		reads    int
+		wantTime time.Duration
+	}{
+		{name: "many reads", hangs: "/", reads: 100, wantTime: requestTimeout},
+		{name: "few reads wait for a probe", hangs: "/", reads: 3, wantTime: requestTimeout + 5*time.Second},
+		{name: "only the probe is answered", hangs: "/labels", reads: 100, wantTime: requestTimeout},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var requests atomic.Int64
+				client := dialHandler(t, true, func(_ http.ResponseWriter, request *http.Request) {
+					if strings.Contains(request.URL.Path, tt.hangs) {
+						requests.Add(1)
+						<-request.Context().Done()
+					}
+				})
+
+				start := time.Now()
+				errs := getConcurrently(t.Context(), client, tt.reads)
+
+				if got := time.Since(start); got > tt.wantTime+time.Second {
+					t.Errorf("the reads took %s, want about %s", got, tt.wantTime)
+				}
+				if got := requests.Load(); got > 2*harborclient.MaxInFlight {
+					t.Errorf("Harbor got %d requests, want only those of the first moment", got)
+				}
+				if got := fmt.Sprint(errs[len(errs)-1]); !strings.Contains(got, "no answer in time") {
+					t.Errorf("error = %s, want the timeout", got)
+				}
+			})
 		})
-
-		start := time.Now()
-		errs := getConcurrently(t.Context(), client, 100)
-
-		if got, want := time.Since(start), requestTimeout+5*time.Second; got > want {
-			t.Errorf("the reads took %s, want one timeout and a probe, %s", got, want)
-		}
-		if got := requests.Load(); got > 2*harborclient.MaxInFlight {
-			t.Errorf("Harbor got %d requests, want only those of the first moment", got)
-		}
-		if got := fmt.Sprint(errs[len(errs)-1]); !strings.Contains(got, "no answer in time") {
-			t.Errorf("error = %s, want the timeout", got)
-		}
-	})
+	}
 }
 
 func TestACommandRepeatsOneRequestThatHangsWhileOthersAreAnswered(t *testing.T) {
@@ -112,7 +129,7 @@ func TestACommandNamesAPauseThatItDoesNotWaitFor(t *testing.T) {
 	client := dialHandler(t, true, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Retry-After", "90")
 		w.WriteHeader(http.StatusTooManyRequests)
-	})
+	}).WithCache()
 
 	err := client.Get(t.Context(), "/labels/1", &named{})
 

@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
 // tokenKeeper keeps a working token in the Secret of a Robot, for the length of one reconcile.
@@ -208,7 +209,7 @@ func (k *tokenKeeper) rotateToken(ctx context.Context, reason string) (string, o
 		return "", outcome.Wait{
 			Reason:  v1alpha1.ReasonHarborUnavailable,
 			Message: "Harbor returned no token for the robot account",
-			After:   time.Minute,
+			After:   reconciler.Interval,
 		}
 	}
 
