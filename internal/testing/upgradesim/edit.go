@@ -48,7 +48,11 @@ const valuesFormat = `{
     "migrations": {"backoffLimit": 0, "ttlSecondsAfterFinished": 86400},
     "toolbox": {"backups": {"objectStorage": {"config": {"secret": "storage", "key": "connection"}}}}
   },
-  "registry": {"enabled": %[2]t, "database": {"enabled": true, "migrations": {"backoffLimit": 0}}},
+  "registry": {
+    "enabled": %[2]t,
+    "storage": {"secret": "storage", "key": "connection"},
+    "database": {"enabled": true, "migrations": {"backoffLimit": 0}}
+  },
   "extraResources": [%[3]s]
 }`
 
