@@ -20,11 +20,9 @@ var _ = Describe("An upgrade that the previous release has paused", Label("slow"
 	})
 
 	It("gives the old pods a user that was corrected meanwhile, and ends", func(ctx context.Context) {
-		gitlab := newInstance(ctx, "10.5.0")
-		gitlab.setValues(ctx, firstConnection().values("default"))
-		gitlab.install(ctx)
+		gitlab := runningWithConnection(ctx, "10.5.0")
 
-		By("moving the database with a mistyped user, and correcting the user")
+		By("moving the database with a mistyped user")
 		edited := firstConnection()
 		edited.databaseHost = "standby"
 		edited.user = "gitlap"
@@ -33,11 +31,9 @@ var _ = Describe("An upgrade that the previous release has paused", Label("slow"
 		gitlab.pauseWithPreviousManager(ctx)
 		Expect(gitlab.configMapData(ctx, "connection-default")).To(Equal(edited.files()))
 
+		By("correcting the user, and updating the operator")
 		edited.user = "gitlab"
 		gitlab.setValues(ctx, edited.values("default"))
-		gitlab.pauseWithPreviousManager(ctx)
-
-		By("updating the operator")
 		gitlab.restartWithTwinCharts()
 		gitlab.reconcile(ctx)
 		Expect(gitlab.configMapData(ctx, "connection-default")).To(Equal(edited.files()))

@@ -229,11 +229,11 @@ spec:
 	return extraResources(configMap, string(deployment))
 }
 
-// migratingWithConnection returns an instance whose first migrations are running. Its pod has the first connection,
-// and the given connection has come with the upgrade.
-func migratingWithConnection(ctx context.Context, c connection) *instance {
+// runningWithConnection returns an instance whose webservice has a pod with the first connection. A new user follows
+// the values only if a pod shows that it mounts the right password.
+func runningWithConnection(ctx context.Context, version string) *instance {
 	GinkgoHelper()
-	gitlab := newInstance(ctx, "10.3.0")
+	gitlab := newInstance(ctx, version)
 	for _, name := range []string{"first", "second"} {
 		passwords := map[string]string{"password": name}
 		mustCreate(ctx, &corev1.Secret{ObjectMeta: objectMeta(gitlab.namespace, name), StringData: passwords})
@@ -244,6 +244,14 @@ func migratingWithConnection(ctx context.Context, c connection) *instance {
 	deployment := &appsv1.Deployment{}
 	gitlab.mustGet(ctx, deployment, "webservice-default")
 	mustCreate(ctx, gitlab.newPod("web-", deployment.Spec.Template))
+	return gitlab
+}
+
+// migratingWithConnection returns an instance whose first migrations are running. Its pod has the first connection,
+// and the given connection has come with the upgrade.
+func migratingWithConnection(ctx context.Context, c connection) *instance {
+	GinkgoHelper()
+	gitlab := runningWithConnection(ctx, "10.3.0")
 
 	gitlab.setVersion(ctx, "10.4.1")
 	gitlab.setValues(ctx, c.values("default"))
