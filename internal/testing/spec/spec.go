@@ -52,6 +52,7 @@ func SideBySide[T any](inputs []T, trial func(T)) {
 // Configuration is ginkgo.GinkgoConfiguration. With go test -short, it leaves out the specs that have the label slow.
 func Configuration() (types.SuiteConfig, types.ReporterConfig) {
 	suite, reporter := ginkgo.GinkgoConfiguration()
+	suite.Timeout = 0 // Ginkgo would end the suite after an hour, whatever -timeout go test has.
 	if testing.Short() && suite.LabelFilter == "" {
 		suite.LabelFilter = "!slow"
 	}
