@@ -50,19 +50,18 @@ func warningsShownElsewhere() map[string]string {
 		"TokenSecretRenamed":  harborEdit,
 		"ProjectMadePublic":   harborEdit,
 		"ImmutabilityRemoved": harborEdit,
-		"DeletedByRename":     harborEdit,
 		"UntaggedDeleted":     harborEdit,
 		"RetentionKeepsLess":  harborEdit,
 	}
 }
 
-var _ = Describe("The manual's warning", Label("slow"), func() {
+var _ = Describe("The manual's warning", func() {
 	for code, entry := range entriesWithOurWarnings() {
 		if warningsShownElsewhere()[code] != "" {
 			continue
 		}
 
-		It(code+" is found on the stored resource", func(ctx context.Context) {
+		It(code+" is found on the stored resource", Label("slow"), func(ctx context.Context) {
 			gitlab := createFromEntry(ctx, code, entry)
 
 			// The apply fails for KindNotServed, and the warning has to be stored even then.
