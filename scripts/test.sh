@@ -81,7 +81,8 @@ product_packages=(./test/{cases,changes} ./{api,cmd,config,docs,internal,webhook
 
 product_tests() {
   echo "== the product's unit tests, and the cases"
-  bash "$record" product -tags bridge -timeout 30m -skip "$untagged_test" "${product_packages[@]}"
+  # On the published charts, the cases alone take almost half an hour.
+  bash "$record" product -tags bridge -timeout 1h -skip "$untagged_test" "${product_packages[@]}"
 }
 
 # packages_without PATTERN OTHER ... lists the packages of a pattern that the other patterns do not have.
