@@ -264,7 +264,7 @@ full | rest)
 all)
   unset KUBEBUILDER_ASSETS
   export TEST_CLUSTER_PINNED=1
-  # e2e gets kube-controller-manager, without which a spec of envtest skips.
+  # e2e comes before envtest because it gets kube-controller-manager, without which a spec of envtest skips.
   recorded run product_tests other_unit_tests e2e envtest untagged kwok_stages demo race
   ((EUID == 0)) && unshare --mount true 2>/dev/null || left_out "the operator's pods from the release image" "the same command as root"
   left_to_you

@@ -3,6 +3,7 @@
 package spec
 
 import (
+	"flag"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -52,11 +53,24 @@ func SideBySide[T any](inputs []T, trial func(T)) {
 // Configuration is ginkgo.GinkgoConfiguration. With go test -short, it leaves out the specs that have the label slow.
 func Configuration() (types.SuiteConfig, types.ReporterConfig) {
 	suite, reporter := ginkgo.GinkgoConfiguration()
-	suite.Timeout = 0 // Ginkgo would end the suite after an hour, whatever -timeout go test has.
+	if !hasGinkgoTimeout() {
+		suite.Timeout = 0 // The default would end the suite after an hour, whatever -timeout go test has.
+	}
 	if testing.Short() && suite.LabelFilter == "" {
 		suite.LabelFilter = "!slow"
 	}
 	return suite, reporter
+}
+
+// hasGinkgoTimeout reports whether -ginkgo.timeout is given. The command ginkgo passes it in place of go test's limit.
+func hasGinkgoTimeout() bool {
+	isGiven := false
+	flag.Visit(func(given *flag.Flag) {
+		if given.Name == "ginkgo.timeout" {
+			isGiven = true
+		}
+	})
+	return isGiven
 }
 
 // SlowUnless returns the label slow, except for the few specs of a long series that stand for it in a short run.
