@@ -81,7 +81,7 @@ product_packages=(./test/{cases,changes} ./{api,cmd,config,docs,internal,webhook
 
 product_tests() {
   echo "== the product's unit tests, and the cases"
-  # On the published charts, the cases alone take almost half an hour.
+  # On the published charts, the cases alone can take more than half an hour.
   bash "$record" product -tags bridge -timeout 1h -skip "$untagged_test" "${product_packages[@]}"
 }
 
