@@ -16,21 +16,11 @@ import (
 
 // movedFindings lists the cases with a finding that an ignore for the last release no longer matches.
 // Each move needs a step in CHANGELOG.md. A release empties the list.
-var movedFindings = []string{
-	"fails-closed/root-chart-excuses-invalid-object", // RenderSkipped became ObjectInvalid.
-	"fails-closed/split-root-prunes-claim",           // DataLoss moved from the removed root chart to its successor.
-}
+var movedFindings []string
 
 // newFingerprints lists the cases with a finding whose fingerprint has changed since the last release.
 // Each change needs a step in CHANGELOG.md. A release empties the list.
-var newFingerprints = []string{
-	"flux/rendered-duplicate-key",
-	"gitlab/binding-not-compared",
-	"gitlab/downgrade-under-flux",
-	"gitlab/move-blames-the-password",
-	"helm/schema-that-an-earlier-helm-may-read",
-	"helm/schema-that-flux-cannot-read",
-}
+var newFingerprints []string
 
 // An ignore that was written for the last release still matches: with one for each finding, as that release named it,
 // the exit code is 0.
