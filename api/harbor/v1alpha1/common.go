@@ -93,7 +93,7 @@ const (
 type SettingsSpec struct {
 	HarborSpec `json:",inline"`
 	// DeletionPolicy says what becomes of the remote object when this resource is deleted. Absent means that a created object is deleted, and
-	// that an adopted object stays, except that it loses the access, or the limited schedule, that the spec gave it.
+	// that an adopted object stays, except that it loses the access that the spec gave it, and a policy that the resource has changed is stopped.
 	// +optional
 	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
 }
@@ -134,7 +134,7 @@ type HarborStatus struct {
 	// Ownership identifies the object in Harbor beyond its id, and says how the resource came to manage it.
 	// +optional
 	Ownership *Ownership `json:"ownership,omitempty"`
-	// Conditions are Ready, and Reconciling, Stalled, Suspended, SpecWarning, UnmanagedFields, GroupMismatch or TokenUnavailable while they apply.
+	// Conditions are Ready, and Reconciling, Stalled, Suspended, SpecWarning, UnmanagedFields, Inactive, GroupMismatch or TokenUnavailable while they apply.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

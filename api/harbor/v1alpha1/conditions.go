@@ -59,6 +59,8 @@ const (
 	ConditionTokenUnavailable = "TokenUnavailable"
 	// ConditionUnmanagedFields names fields that are absent from the spec and do not have their default in Harbor.
 	ConditionUnmanagedFields = "UnmanagedFields"
+	// ConditionInactive says that an adopted policy is disabled or has no schedule, and that the spec leaves it so.
+	ConditionInactive = "Inactive"
 	// ConditionGroupMismatch says that Harbor stores an LDAP group under another DN than a login uses, so that it grants nothing.
 	ConditionGroupMismatch = "GroupMismatch"
 )
@@ -77,6 +79,10 @@ const (
 	ReasonTokenKept = "TokenKept"
 	// ReasonTokenRefused says that Harbor refuses a token, and that replacing it does not help.
 	ReasonTokenRefused = "TokenRefused"
+	// ReasonTokenRevoked says that the value of spec.tokenFrom was replaced in Harbor, and is not set again.
+	ReasonTokenRevoked = "TokenRevoked"
+	// ReasonOffInHarbor is the reason of Inactive.
+	ReasonOffInHarbor = "OffInHarbor"
 	// ReasonNotDefault is the reason of UnmanagedFields.
 	ReasonNotDefault = "NotDefault"
 	// ReasonDNNotNormalized is the reason of GroupMismatch.
@@ -90,6 +96,8 @@ const (
 	EventLeftInHarbor = "LeftInHarbor"
 	// EventDefaultScannerDeleted (Warning) says that Harbor is left without a default scanner.
 	EventDefaultScannerDeleted = "DefaultScannerDeleted"
+	// EventTokenRestored (Warning) says that a deleted or restored robot account got the value of spec.tokenFrom again.
+	EventTokenRestored = "TokenRestored"
 	// EventOwnershipNotSaved (Warning) says that the ownership Secret could not be written.
 	EventOwnershipNotSaved = "OwnershipNotSaved"
 )

@@ -17,6 +17,16 @@ const (
 	OriginMigrated Origin = "Migrated"
 )
 
+// Effect says whether a resource has changed what a retention, webhook or replication policy makes Harbor do.
+type Effect string
+
+const (
+	// EffectUnchanged is a policy that deletes or sends what it did before its adoption.
+	EffectUnchanged Effect = "Unchanged"
+	// EffectChanged is a policy that the resource has turned on, or has given something else to delete or send.
+	EffectChanged Effect = "Changed"
+)
+
 // Ownership identifies an object in Harbor. An id alone does not: Harbor reuses ids after it is restored from a backup.
 type Ownership struct {
 	// Origin is Created, Adopted or Migrated. It is absent while the resource manages no object.
@@ -35,6 +45,13 @@ type Ownership struct {
 	// +listType=atomic
 	// +optional
 	Fields []string `json:"fields,omitempty"`
+	// Effect is Changed or Unchanged, for a retention, webhook or replication policy. A changed policy stops with its resource.
+	// Absent means that an earlier release began to manage the policy.
+	// +optional
+	Effect Effect `json:"effect,omitempty"`
+	// UsedAcceptance is the last acceptRules that has allowed a change of an immutable tag rule. It allows no second one.
+	// +optional
+	UsedAcceptance string `json:"usedAcceptance,omitempty"`
 	// Salt is the salt of appliedSecretsHash. Unlike the UID of the resource, it survives a restore of the cluster.
 	// +optional
 	Salt string `json:"salt,omitempty"`
@@ -68,6 +85,12 @@ type PreviousObject struct {
 	// +listType=atomic
 	// +optional
 	Fields []string `json:"fields,omitempty"`
+	// Effect says whether the resource had changed what a policy deletes or sends.
+	// +optional
+	Effect Effect `json:"effect,omitempty"`
+	// UsedAcceptance is the last acceptRules that had allowed a change of an immutable tag rule.
+	// +optional
+	UsedAcceptance string `json:"usedAcceptance,omitempty"`
 	// SecretsHash is the appliedSecretsHash that the object had.
 	// +optional
 	SecretsHash string `json:"secretsHash,omitempty"`

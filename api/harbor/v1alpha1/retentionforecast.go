@@ -63,7 +63,7 @@ type RetentionForecast struct {
 	// +listType=atomic
 	// +optional
 	UnmatchedRules []int32 `json:"unmatchedRules,omitempty"`
-	// Digest identifies the rules, and the immutable tag rules that protect artifacts from them.
+	// Digest identifies the rules. The forecast of a change has the whole value of spec.acceptRules for that change.
 	Digest string `json:"digest"`
 	// Schedule is the cron of the run. Absent means by hand.
 	// +optional

@@ -59,7 +59,7 @@ type RetentionPolicySpec struct {
 	// +optional
 	DryRun bool `json:"dryRun,omitempty"`
 	// AcceptRules applies a change that is blocked because it deletes more, or may do so. Copy the value from the message of the blocked
-	// resource. It accepts only that change, so a later change is checked again.
+	// resource. It accepts that one change in that project, so a later change or a copy is checked again.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	AcceptRules string `json:"acceptRules,omitempty"`

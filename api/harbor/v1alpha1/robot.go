@@ -87,7 +87,7 @@ type RobotSpec struct {
 	TokenNonce string `json:"tokenNonce,omitempty"`
 	// TokenFrom names an existing Secret whose value becomes the token, in place of one that Harbor generates. The key defaults to secret.
 	// Harbor requires 8 to 128 characters with an upper-case letter, a lower-case letter and a digit. The token is copied into the Secret of
-	// secretRef, and is renewed only when the value changes.
+	// secretRef, and is renewed only when the value changes. A value that a person has replaced in Harbor is not set again.
 	// +optional
 	TokenFrom *SecretReference `json:"tokenFrom,omitempty"`
 }
@@ -137,6 +137,9 @@ type RobotStatus struct {
 	// LastRotatedAt is when its token was made, absent while the Secret does not have it. With tokenFrom, a change of duration sets it too.
 	// +optional
 	LastRotatedAt *metav1.Time `json:"lastRotatedAt,omitempty"`
+	// SuppliedTokenHash tells the last value of spec.tokenFrom from a new one, even if the Robot's Secret is lost. It is salted.
+	// +optional
+	SuppliedTokenHash string `json:"suppliedTokenHash,omitempty"`
 	// AppliedDuration is the last spec.duration that Harbor accepted, -1 for ever. It counts from lastRotatedAt.
 	// +optional
 	AppliedDuration int64 `json:"appliedDuration,omitempty"`

@@ -78,7 +78,7 @@ spec:
               deletionPolicy:
                 description: |-
                   DeletionPolicy says what becomes of the remote object when this resource is deleted. Absent means that a created object is deleted, and
-                  that an adopted object stays, except that it loses the access, or the limited schedule, that the spec gave it.
+                  that an adopted object stays, except that it loses the access that the spec gave it, and a policy that the resource has changed is stopped.
                 enum:
                 - Delete
                 - Orphan
@@ -189,7 +189,7 @@ spec:
                 type: string
               conditions:
                 description: Conditions are Ready, and Reconciling, Stalled, Suspended,
-                  SpecWarning, UnmanagedFields, GroupMismatch or TokenUnavailable
+                  SpecWarning, UnmanagedFields, Inactive, GroupMismatch or TokenUnavailable
                   while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
@@ -271,6 +271,11 @@ spec:
                       is.
                     format: date-time
                     type: string
+                  effect:
+                    description: |-
+                      Effect is Changed or Unchanged, for a retention, webhook or replication policy. A changed policy stops with its resource.
+                      Absent means that an earlier release began to manage the policy.
+                    type: string
                   fields:
                     description: Fields lists every field that the spec has ever named,
                       for an adopted object or a Configuration.
@@ -301,6 +306,10 @@ spec:
                       description: PreviousObject identifies an object that a resource
                         managed earlier.
                       properties:
+                        effect:
+                          description: Effect says whether the resource had changed
+                            what a policy deletes or sends.
+                          type: string
                         fields:
                           description: Fields lists the fields that the spec had named,
                             for an adopted object or a Configuration.
@@ -329,6 +338,10 @@ spec:
                           description: SecretsHash is the appliedSecretsHash that
                             the object had.
                           type: string
+                        usedAcceptance:
+                          description: UsedAcceptance is the last acceptRules that
+                            had allowed a change of an immutable tag rule.
+                          type: string
                       required:
                       - id
                       type: object
@@ -344,6 +357,10 @@ spec:
                   salt:
                     description: Salt is the salt of appliedSecretsHash. Unlike the
                       UID of the resource, it survives a restore of the cluster.
+                    type: string
+                  usedAcceptance:
+                    description: UsedAcceptance is the last acceptRules that has allowed
+                      a change of an immutable tag rule. It allows no second one.
                     type: string
                 type: object
               resolvedHarborConnection:

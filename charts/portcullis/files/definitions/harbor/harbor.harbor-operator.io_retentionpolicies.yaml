@@ -73,7 +73,7 @@ spec:
               acceptRules:
                 description: |-
                   AcceptRules applies a change that is blocked because it deletes more, or may do so. Copy the value from the message of the blocked
-                  resource. It accepts only that change, so a later change is checked again.
+                  resource. It accepts that one change in that project, so a later change or a copy is checked again.
                 maxLength: 64
                 type: string
               creationPolicy:
@@ -87,7 +87,7 @@ spec:
               deletionPolicy:
                 description: |-
                   DeletionPolicy says what becomes of the remote object when this resource is deleted. Absent means that a created object is deleted, and
-                  that an adopted object stays, except that it loses the access, or the limited schedule, that the spec gave it.
+                  that an adopted object stays, except that it loses the access that the spec gave it, and a policy that the resource has changed is stopped.
                 enum:
                 - Delete
                 - Orphan
@@ -317,7 +317,7 @@ spec:
                 type: string
               conditions:
                 description: Conditions are Ready, and Reconciling, Stalled, Suspended,
-                  SpecWarning, UnmanagedFields, GroupMismatch or TokenUnavailable
+                  SpecWarning, UnmanagedFields, Inactive, GroupMismatch or TokenUnavailable
                   while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
@@ -442,8 +442,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   digest:
-                    description: Digest identifies the rules, and the immutable tag
-                      rules that protect artifacts from them.
+                    description: Digest identifies the rules. The forecast of a change
+                      has the whole value of spec.acceptRules for that change.
                     type: string
                   newlyDeleted:
                     description: NewlyDeleted is how many of the deleted artifacts
@@ -570,6 +570,11 @@ spec:
                       is.
                     format: date-time
                     type: string
+                  effect:
+                    description: |-
+                      Effect is Changed or Unchanged, for a retention, webhook or replication policy. A changed policy stops with its resource.
+                      Absent means that an earlier release began to manage the policy.
+                    type: string
                   fields:
                     description: Fields lists every field that the spec has ever named,
                       for an adopted object or a Configuration.
@@ -600,6 +605,10 @@ spec:
                       description: PreviousObject identifies an object that a resource
                         managed earlier.
                       properties:
+                        effect:
+                          description: Effect says whether the resource had changed
+                            what a policy deletes or sends.
+                          type: string
                         fields:
                           description: Fields lists the fields that the spec had named,
                             for an adopted object or a Configuration.
@@ -628,6 +637,10 @@ spec:
                           description: SecretsHash is the appliedSecretsHash that
                             the object had.
                           type: string
+                        usedAcceptance:
+                          description: UsedAcceptance is the last acceptRules that
+                            had allowed a change of an immutable tag rule.
+                          type: string
                       required:
                       - id
                       type: object
@@ -643,6 +656,10 @@ spec:
                   salt:
                     description: Salt is the salt of appliedSecretsHash. Unlike the
                       UID of the resource, it survives a restore of the cluster.
+                    type: string
+                  usedAcceptance:
+                    description: UsedAcceptance is the last acceptRules that has allowed
+                      a change of an immutable tag rule. It allows no second one.
                     type: string
                 type: object
               pending:
@@ -661,8 +678,9 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       digest:
-                        description: Digest identifies the rules, and the immutable
-                          tag rules that protect artifacts from them.
+                        description: Digest identifies the rules. The forecast of
+                          a change has the whole value of spec.acceptRules for that
+                          change.
                         type: string
                       newlyDeleted:
                         description: NewlyDeleted is how many of the deleted artifacts

@@ -80,7 +80,7 @@ spec:
               deletionPolicy:
                 description: |-
                   DeletionPolicy says what becomes of the remote object when this resource is deleted. Absent means that a created object is deleted, and
-                  that an adopted object stays, except that it loses the access, or the limited schedule, that the spec gave it.
+                  that an adopted object stays, except that it loses the access that the spec gave it, and a policy that the resource has changed is stopped.
                 enum:
                 - Delete
                 - Orphan
@@ -265,7 +265,7 @@ spec:
                 description: |-
                   TokenFrom names an existing Secret whose value becomes the token, in place of one that Harbor generates. The key defaults to secret.
                   Harbor requires 8 to 128 characters with an upper-case letter, a lower-case letter and a digit. The token is copied into the Secret of
-                  secretRef, and is renewed only when the value changes.
+                  secretRef, and is renewed only when the value changes. A value that a person has replaced in Harbor is not set again.
                 properties:
                   key:
                     description: Key inside the Secret. Each field that refers to
@@ -332,7 +332,7 @@ spec:
                 type: string
               conditions:
                 description: Conditions are Ready, and Reconciling, Stalled, Suspended,
-                  SpecWarning, UnmanagedFields, GroupMismatch or TokenUnavailable
+                  SpecWarning, UnmanagedFields, Inactive, GroupMismatch or TokenUnavailable
                   while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
@@ -424,6 +424,11 @@ spec:
                       is.
                     format: date-time
                     type: string
+                  effect:
+                    description: |-
+                      Effect is Changed or Unchanged, for a retention, webhook or replication policy. A changed policy stops with its resource.
+                      Absent means that an earlier release began to manage the policy.
+                    type: string
                   fields:
                     description: Fields lists every field that the spec has ever named,
                       for an adopted object or a Configuration.
@@ -454,6 +459,10 @@ spec:
                       description: PreviousObject identifies an object that a resource
                         managed earlier.
                       properties:
+                        effect:
+                          description: Effect says whether the resource had changed
+                            what a policy deletes or sends.
+                          type: string
                         fields:
                           description: Fields lists the fields that the spec had named,
                             for an adopted object or a Configuration.
@@ -482,6 +491,10 @@ spec:
                           description: SecretsHash is the appliedSecretsHash that
                             the object had.
                           type: string
+                        usedAcceptance:
+                          description: UsedAcceptance is the last acceptRules that
+                            had allowed a change of an immutable tag rule.
+                          type: string
                       required:
                       - id
                       type: object
@@ -497,6 +510,10 @@ spec:
                   salt:
                     description: Salt is the salt of appliedSecretsHash. Unlike the
                       UID of the resource, it survives a restore of the cluster.
+                    type: string
+                  usedAcceptance:
+                    description: UsedAcceptance is the last acceptRules that has allowed
+                      a change of an immutable tag rule. It allows no second one.
                     type: string
                 type: object
               resolvedHarborConnection:
@@ -521,6 +538,10 @@ spec:
                 - name
                 - uid
                 type: object
+              suppliedTokenHash:
+                description: SuppliedTokenHash tells the last value of spec.tokenFrom
+                  from a new one, even if the Robot's Secret is lost. It is salted.
+                type: string
               username:
                 description: Username is the name the robot logs in with.
                 type: string
