@@ -597,6 +597,7 @@ components:
         duration: {type: integer}
         expires_at: {type: integer}
         creation_time: {type: string}
+        update_time: {type: string, description: Changes with each update and each new token.}
         permissions: {type: array, items: {$ref: "#/components/schemas/Permission"}}
     Permission:
       type: object
@@ -708,7 +709,9 @@ components:
         cron: {type: string}
         portcullis_owner: {type: string}
         portcullis_paused: {type: string}
+        portcullis_revision: {type: integer}
         portcullis_saved: {type: string}
+        portcullis_stopped: {type: string}
     Filter:
       type: object
       properties:

@@ -18,6 +18,8 @@ type robotBody struct {
 	Permissions []robotPermission `json:"permissions"`
 	// Duration is how many days after Created a token expires, whenever it was made.
 	Duration int64 `json:"duration"`
+	// Updated is the time of the last update or new token, by Harbor's clock.
+	Updated time.Time `json:"update_time,omitzero"`
 
 	// projectID and project are those of a robot of level project.
 	projectID, project string

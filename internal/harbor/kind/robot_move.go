@@ -111,7 +111,7 @@ func (k *tokenKeeper) moveToken(ctx context.Context) outcome.Outcome {
 	// Going on would replace the token, although Harbor may have refused it only for a moment.
 	wouldRevoke := k.mayRevoke() && k.want.givenToken == ""
 	if wouldRevoke && slices.ContainsFunc(secrets, k.mayHoldToken) {
-		return k.awaitLastingRefusal()
+		return k.awaitReplacement()
 	}
 
 	return outcome.Continue{}

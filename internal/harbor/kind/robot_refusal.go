@@ -22,7 +22,7 @@ func (k *tokenKeeper) replaceRefusedToken(ctx context.Context) (string, outcome.
 	if unavailable != nil && unavailable.Reason == v1alpha1.ReasonTokenRefused {
 		return "", k.reportRefusal(message)
 	}
-	if result := k.awaitLastingRefusal(); result.Stops() {
+	if result := k.awaitReplacement(); result.Stops() {
 		return "", result
 	}
 
@@ -42,14 +42,17 @@ func (k *tokenKeeper) replaceRefusedToken(ctx context.Context) (string, outcome.
 	return token, outcome.Continue{}
 }
 
-// awaitLastingRefusal waits until the first refusal of the token is refusalPeriod ago.
-// The condition TokenUnavailable keeps that time between reconciles, and an accepted login removes the condition.
-func (k *tokenKeeper) awaitLastingRefusal() outcome.Outcome {
+// awaitReplacement waits until a refused token may be replaced.
+func (k *tokenKeeper) awaitReplacement() outcome.Outcome {
 	if k.holdsTokenOfAnotherAccount() {
 		return outcome.Continue{}
 	}
+	return k.awaitLastingRefusal("Harbor refuses the token; it is replaced if Harbor still refuses it after 30 seconds")
+}
 
-	const message = "Harbor refuses the token; it is replaced if Harbor still refuses it after 30 seconds"
+// awaitLastingRefusal waits until the first refusal of the token is refusalPeriod ago.
+// The condition TokenUnavailable keeps that time between reconciles, and an accepted login removes the condition.
+func (k *tokenKeeper) awaitLastingRefusal(message string) outcome.Outcome {
 	wait := outcome.Wait{Reason: v1alpha1.ReasonTokenRefused, Message: message, After: refusalPeriod}
 
 	first := findCondition(k.Object, v1alpha1.ConditionTokenUnavailable)

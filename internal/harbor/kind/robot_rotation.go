@@ -132,36 +132,6 @@ func hasNewNonce(robot *v1alpha1.Robot, secret *corev1.Secret) bool {
 	return nonce != "" && nonce != secret.Annotations[v1alpha1.AnnotationTokenNonce]
 }
 
-// ensureGivenToken makes the value of spec.tokenFrom the account's token.
-// A value that is already in effect is not sent again, so it does not renew the account's lifetime.
-func (k *tokenKeeper) ensureGivenToken(ctx context.Context) (string, outcome.Outcome) {
-	inEffect, err := k.isGivenTokenInEffect(ctx)
-	if err != nil {
-		return "", connection.Outcome(err)
-	}
-	if !inEffect {
-		return k.rotateToken(ctx, "it is the value of spec.tokenFrom")
-	}
-
-	return k.want.givenToken, k.keepToken(ctx, k.want.givenToken)
-}
-
-// isGivenTokenInEffect reports whether the account already has the value of spec.tokenFrom as its token.
-func (k *tokenKeeper) isGivenTokenInEffect(ctx context.Context) (bool, error) {
-	isStored := k.storedToken() == k.want.givenToken
-
-	switch {
-	case k.isNewAccount():
-		return false, nil // Harbor has generated a token of its own.
-	case !k.canLogIn():
-		return isStored, nil
-	case isStored, k.storedToken() == "":
-		return k.tryLogin(ctx, k.want.givenToken)
-	default:
-		return false, nil // The Secret holds another token, so the value is new.
-	}
-}
-
 // useAdoptedToken returns the existing token of an adopted account, if the Secret holds it. It never rotates.
 // The token is managed from then on only if the Robot may write the Secret.
 func (k *tokenKeeper) useAdoptedToken(ctx context.Context, writable bool) (string, outcome.Outcome) {
@@ -213,7 +183,7 @@ func (k *tokenKeeper) rotateToken(ctx context.Context, reason string) (string, o
 		}
 	}
 
-	k.Tell(v1alpha1.EventTokenRotated, "issued a new token for Secret %s: %s", k.secret.Name, reason)
+	k.announceToken(reason)
 	if k.maySetSameToken() {
 		if result := k.keepToken(ctx, token); result.Stops() {
 			return token, result
@@ -225,6 +195,16 @@ func (k *tokenKeeper) rotateToken(ctx context.Context, reason string) (string, o
 		return "", result
 	}
 	return token, k.extendAccount(ctx)
+}
+
+// announceToken sends the event about a token that Harbor has just got.
+func (k *tokenKeeper) announceToken(reason string) {
+	if k.isKnownValue() {
+		k.Warn(v1alpha1.EventTokenRestored, "the account was deleted or restored in Harbor, and has the value of "+
+			"spec.tokenFrom again; if that token has leaked, "+k.adviseNewValue())
+		return
+	}
+	k.Tell(v1alpha1.EventTokenRotated, "issued a new token for Secret %s: %s", k.secret.Name, reason)
 }
 
 // maySetSameToken reports whether the account may already have had the value of spec.tokenFrom, which then gets no

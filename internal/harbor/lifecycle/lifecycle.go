@@ -227,6 +227,8 @@ type Scope[P Managed, R any] struct {
 	Warn func(reason, message string)
 	// RetryAfter says when to try again if the pass ends in a wait or a refusal.
 	RetryAfter func(Again)
+	// RetryAtNextCheck is RetryAfter with the time of the next drift detection.
+	RetryAtNextCheck func()
 }
 
 // Settings are those of the operator.

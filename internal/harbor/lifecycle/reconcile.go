@@ -172,6 +172,8 @@ func (r *Reconciler[P, R]) scope(p *pass[P, R]) *Scope[P, R] {
 		Planning:      p.planned != nil,
 		StoredInstead: p.storedInstead,
 		MarkApplied:   p.markApplied,
+
+		RetryAtNextCheck: func() { p.retry = r.next(p) },
 	}
 }
 

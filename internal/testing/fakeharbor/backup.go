@@ -28,17 +28,20 @@ func (h *Harbor) Backup() (restore func()) {
 // stamp gives an object a creation time that no other has, if Harbor shows one for its sort.
 func (h *Harbor) stamp(sort string, o Object) {
 	withCreationTime := []string{"projects", "labels", "quotas", "registries", "replications", "users", "webhooks"}
-	if !slices.Contains(withCreationTime, sort) {
-		return
+	if slices.Contains(withCreationTime, sort) {
+		o["creation_time"] = h.uniqueTime()
 	}
+}
 
+// uniqueTime returns the time as Harbor shows it, later than any that it has returned before.
+func (h *Harbor) uniqueTime() string {
 	now := h.now().Truncate(time.Millisecond)
 	if !now.After(h.created) {
 		now = h.created.Add(time.Millisecond)
 	}
 
 	h.created = now
-	o["creation_time"] = now.Format("2006-01-02T15:04:05.000Z")
+	return now.Format("2006-01-02T15:04:05.000Z")
 }
 
 // Advance moves Harbor's clock forward.

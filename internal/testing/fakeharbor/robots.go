@@ -43,11 +43,11 @@ func (h *Harbor) robots() {
 			if refusePassword(w, chosen) {
 				return
 			}
-			o["secret"] = chosen
+			o["secret"], o["update_time"] = chosen, h.uniqueTime()
 			send(w, Object{})
 			return
 		}
-		o["secret"] = newToken()
+		o["secret"], o["update_time"] = newToken(), h.uniqueTime()
 		send(w, Object{"secret": o["secret"]})
 	})
 	h.handle("DELETE /robots/{id}", func(w http.ResponseWriter, r *http.Request) {
@@ -117,6 +117,7 @@ func (h *Harbor) createRobot(w http.ResponseWriter, r *http.Request) {
 	}
 	now := h.now().UTC()
 	o["secret"], o["disable"], o["editable"], o["creation_time"] = newToken(), false, true, now.Format(time.RFC3339Nano)
+	o["update_time"] = h.uniqueTime()
 	expire(o)
 	id := h.add("robots", o)
 	w.Header().Set("Location", r.URL.Path+"/"+strconv.FormatInt(id, 10))
@@ -215,6 +216,7 @@ func (h *Harbor) updateRobot(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	o["description"], o["disable"], o["permissions"] = text(change, "description"), change["disable"] == true, change["permissions"]
+	o["update_time"] = h.uniqueTime()
 	if d := whole(change, "duration"); d != 0 && d != whole(o, "duration") {
 		o["duration"] = change["duration"]
 		expire(o)

@@ -156,7 +156,7 @@ func (h *robotHistory) judgeExpiry() {
 // act does one random thing, and reports whether that is a reason for a new token.
 func (h *robotHistory) act(ctx context.Context) (mayRotate bool) {
 	action := oneOf(h.random, "revoke", "revoke", "wait", "wait", "duration", "duration",
-		"drift", "drift", "disable", "project", "project", "permission", "none")
+		"drift", "drift", "disable", "revoke in Harbor", "project", "project", "permission", "none")
 	By(action)
 
 	switch action {
@@ -168,6 +168,11 @@ func (h *robotHistory) act(ctx context.Context) (mayRotate bool) {
 			patchSpec(ctx, h.ci, fmt.Sprintf(`"tokenNonce":"%d"`, len(h.issued)))
 		}
 		return true
+	case "revoke in Harbor":
+		if h.supplied {
+			h.revoked = slices.Clone(h.issued)
+			h.revokeInHarbor(ctx)
+		}
 	case "wait":
 		h.passTime(ctx, oneOf(h.random, time.Minute, 11*day, 21*day, 40*day))
 		return !h.supplied
