@@ -3,7 +3,6 @@ package kind
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
@@ -70,7 +69,7 @@ func explainKeptRule(ctx context.Context, scope *tagRuleScope, want tagRuleBody)
 }
 
 // explainExposureWithoutResource checks the change of a rule against a policy that only Harbor has. A deleted
-// RetentionPolicy leaves its adopted policy on the schedule, and the rule may change next. remedy is the way past.
+// RetentionPolicy may leave its policy on the schedule, and the rule may change next. remedy is the way past.
 func explainExposureWithoutResource(
 	ctx context.Context, scope *tagRuleScope, want tagRuleBody, remedy string,
 ) (message string, outage error) {
@@ -177,8 +176,10 @@ func activePolicies(ctx context.Context, scope *tagRuleScope) ([]*v1alpha1.Reten
 	return policies, err
 }
 
+// isBeingDeletedWithPolicy reports whether the deletion of a resource is about to delete or stop its policy.
 func isBeingDeletedWithPolicy(resource *v1alpha1.RetentionPolicy) bool {
-	return resource.DeletionTimestamp != nil && lifecycle.DeletesObject(resource)
+	stopsPolicy := resource.Spec.DeletionPolicy == "" && retentionAutomation().MustStop(resource)
+	return resource.DeletionTimestamp != nil && (stopsPolicy || lifecycle.DeletesObject(resource))
 }
 
 // onlyPreviews reports whether a resource has made nothing but dry runs.
@@ -190,7 +191,7 @@ func onlyPreviews(policy *v1alpha1.RetentionPolicy) bool {
 func explainExposureTo(
 	ctx context.Context, scope *tagRuleScope, policy *v1alpha1.RetentionPolicy, want tagRuleBody,
 ) (message string, outage error) {
-	digest := exposureDigest(policy, scope.Live, want)
+	digest := exposureDigest(scope, policy, want)
 	forecast, err := forecastUnallowedExposure(ctx, scope, policy, want, policy.Spec.AcceptRules == digest)
 	name := "RetentionPolicy " + client.ObjectKeyFromObject(policy).String()
 
@@ -336,17 +337,4 @@ func (b tagRuleBody) isChangedBy(resource *v1alpha1.ImmutableTagRule) bool {
 		return false
 	}
 	return resource.DeletionTimestamp != nil || resource.Spec.Disabled || !b.same(immutableSelectors(resource))
-}
-
-// exposureDigest is the value of spec.acceptRules that accepts one change of a rule under the policy's rules.
-// It differs from the digest of those rules, which may still be in the spec from an earlier change.
-func exposureDigest(policy *v1alpha1.RetentionPolicy, live, want tagRuleBody) string {
-	var remaining selectorsBody
-	if !want.Disabled {
-		remaining = want.selectorsBody
-	}
-
-	specRules, _ := retentionRules(policy.Spec.Rules) // Invalid rules count as none.
-	sum := sha256.Sum256(fmt.Append(nil, digestOf(specRules), live.selectorsBody, remaining))
-	return fmt.Sprintf("sha-%.6x", sum)
 }

@@ -65,7 +65,7 @@ func immutableTagRule() lifecycle.Registrable {
 		Preview: func(ctx context.Context, s *tagRuleScope, id string, want tagRuleBody, _ *lifecycle.Planned) outcome.Outcome {
 			return checkTagRuleChange(ctx, s, id, want)
 		},
-		Publish: publishTagMatch,
+		Publish: publishTagRule,
 		Project: func(o *v1alpha1.ImmutableTagRule) string { return o.Spec.ProjectRef.Name },
 	}
 }

@@ -132,7 +132,7 @@ func previewRetention(
 
 // previewOnNewProject predicts whether a policy is blocked in a project that the plan creates, and that is empty.
 func previewOnNewProject(policy *v1alpha1.RetentionPolicy, want retentionBody) outcome.Outcome {
-	forecast := &v1alpha1.RetentionForecast{Digest: digestOf(want.Rules), Schedule: want.Trigger.cron()}
+	forecast := &v1alpha1.RetentionForecast{Digest: acceptanceOfRules(want), Schedule: want.Trigger.cron()}
 	if decision := decideByForecast(forecast, policy, retentionBody{}, want); decision.Held != nil {
 		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: decision.Message}
 	}

@@ -79,6 +79,11 @@ func replicationPolicy() lifecycle.Registrable {
 		},
 		Fingerprint: replicationBody.fingerprint,
 		Identity:    func(o *v1alpha1.ReplicationPolicy) string { return o.HarborName() },
+		Publish:     publishReplication,
+
+		Automation:    replicationAutomation(),
+		Disable:       disableReplication,
+		DisabledState: disabledPolicyState,
 	}
 }
 

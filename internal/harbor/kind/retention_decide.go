@@ -36,7 +36,8 @@ func decideRetention(
 	live, want retentionBody,
 	now time.Time,
 ) retentionDecision {
-	forecast, err := forecastRun(ctx, harbor, want, now, rulesInEffect(policy, live, want))
+	change := retentionChange{inEffect: rulesInEffect(policy, live, want), live: live, want: want}
+	forecast, err := forecastChange(ctx, harbor, change, now)
 	if err != nil {
 		return decideAfterScanFailure(forecast, err, policy, live, want)
 	}
@@ -55,8 +56,11 @@ func decideByForecast(
 		return decision
 	}
 
+	// A rule that matches nothing stays accepted while Harbor has it, as when the limit restores the schedule.
+	keepsAcceptedRules := sameRules(live.Rules, want.Rules) && acceptsRules(policy, forecast)
+	objection := unmatchedRuleMessage(forecast, policy, keepsAcceptedRules || acceptsChange(policy, forecast))
+
 	overLimit := exceedsLimit(forecast, policy)
-	objection := unmatchedRuleMessage(forecast, policy)
 	if overLimit {
 		objection = limitMessage(forecast, policy)
 	}
@@ -107,7 +111,7 @@ func explainUnallowedChange(
 func isAllowed(forecast *v1alpha1.RetentionForecast, policy *v1alpha1.RetentionPolicy) bool {
 	limit := policy.Spec.MaxDeletions
 	isBounded := limit != nil && forecast.MostDeleted() <= *limit
-	return isBounded || acceptsForecast(policy, forecast)
+	return isBounded || acceptsChange(policy, forecast)
 }
 
 // decideAfterScanFailure decides with the partial forecast that was made before the scan failed.
@@ -125,7 +129,7 @@ func decideAfterScanFailure(
 		return decision
 	}
 
-	if want.dryRun || acceptsForecast(policy, partial) || !mightBeHeld(partial, policy, live, want) {
+	if want.dryRun || acceptsChange(policy, partial) || !mightBeHeld(partial, policy, live, want) {
 		decision.Warnings = []string{failure}
 		return decision
 	}

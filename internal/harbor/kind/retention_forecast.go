@@ -34,6 +34,39 @@ func forecastRun(
 	now time.Time,
 	earlier ...[]retentionRuleBody,
 ) (*v1alpha1.RetentionForecast, error) {
+	forecast, _, err := tallyRun(ctx, harbor, policy, now, earlier...)
+	return forecast, err
+}
+
+// forecastChange is forecastRun for a policy that is about to be written.
+// The digest of its forecast is the value of spec.acceptRules that accepts the change.
+func forecastChange(
+	ctx context.Context, harbor *harborclient.Client, change retentionChange, now time.Time,
+) (*v1alpha1.RetentionForecast, error) {
+	forecast, counter, err := tallyRun(ctx, harbor, change.want, now, change.inEffect)
+	change.immutableRules = counter.immutableRules
+
+	switch {
+	case err != nil:
+		forecast.Digest = change.acceptance() // The oldest artifact is unknown.
+	case forecast.NewlyDeleted == 0:
+		forecast.Digest = acceptanceOfRules(change.want)
+	default:
+		change.oldestDeleted = counter.oldestDeleted
+		forecast.Digest = change.acceptance()
+	}
+
+	return forecast, err
+}
+
+// tallyRun implements forecastRun, and also returns the tally behind the forecast.
+func tallyRun(
+	ctx context.Context,
+	harbor *harborclient.Client,
+	policy retentionBody,
+	now time.Time,
+	earlier ...[]retentionRuleBody,
+) (*v1alpha1.RetentionForecast, *tally, error) {
 	ctx, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel()
 
@@ -53,7 +86,6 @@ func forecastRun(
 	scanErr := tallyProject(ctx, harbor, policy, counter)
 
 	forecast := counter.forecast()
-	forecast.Digest = withProtection(forecast.Digest, counter.immutableRules)
 	forecast.Schedule = policy.Trigger.cron()
 	forecast.Time = metav1.NewTime(now)
 	if isScheduled {
@@ -61,7 +93,7 @@ func forecastRun(
 	}
 
 	firstErr := cmp.Or(scanErr, signatures.err, children.err, counter.matcher.Err())
-	return &forecast, firstErr //nolint:wrapcheck // all are our own errors
+	return &forecast, counter, firstErr //nolint:wrapcheck // all are our own errors
 }
 
 // tallyProject feeds the project's immutable tag rules and artifacts to the counter.
@@ -95,7 +127,7 @@ func listTagRules(ctx context.Context, harbor *harborclient.Client, projectID st
 func isForecastOf(forecast *v1alpha1.RetentionForecast, policy *v1alpha1.RetentionPolicy, body retentionBody) bool {
 	return forecast != nil &&
 		forecast.ObservedGeneration == policy.Generation &&
-		withoutProtection(forecast.Digest) == digestOf(body.Rules) &&
+		rulesPart(forecast.Digest) == digestOf(body.Rules) &&
 		forecast.Schedule == body.Trigger.cron()
 }
 
@@ -150,10 +182,10 @@ func waysToAllow(forecast *v1alpha1.RetentionForecast) string {
 }
 
 // unmatchedRuleMessage warns of a rule that matches nothing, such as "build_*" for tags named "build-1".
-// It returns "" if every rule matches, if nothing is deleted, or if spec.acceptRules accepts the rules.
-func unmatchedRuleMessage(forecast *v1alpha1.RetentionForecast, policy *v1alpha1.RetentionPolicy) string {
-	rulesDigest := withoutProtection(forecast.Digest)
-	isAccepted := withoutProtection(policy.Spec.AcceptRules) == rulesDigest
+// It returns "" if every rule matches, if nothing is deleted, or if the rule is accepted.
+func unmatchedRuleMessage(
+	forecast *v1alpha1.RetentionForecast, policy *v1alpha1.RetentionPolicy, isAccepted bool,
+) string {
 	if len(forecast.UnmatchedRules) == 0 || forecast.WouldDelete == 0 || isAccepted {
 		return ""
 	}
@@ -161,7 +193,7 @@ func unmatchedRuleMessage(forecast *v1alpha1.RetentionForecast, policy *v1alpha1
 	// The forecast is about Harbor's rules if the spec's rules are not applied, which includes an invalid spec.
 	specRules, _ := retentionRules(policy.Spec.Rules)
 	ruleList := "spec.rules"
-	if digestOf(specRules) != rulesDigest {
+	if digestOf(specRules) != rulesPart(forecast.Digest) {
 		ruleList = "Harbor's rules"
 	}
 

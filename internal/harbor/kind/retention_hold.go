@@ -102,7 +102,11 @@ func applyTriggerRemoval(ctx context.Context, scope *retentionScope, id string, 
 // so that a large project is not scanned again for each attempt to write the same rules.
 func decideChange(ctx context.Context, scope *retentionScope, want retentionBody) retentionDecision {
 	if pending := scope.Object.Status.Pending; pending != nil {
-		isSameChange := isForecastOf(pending.Forecast, scope.Object, want)
+		inEffect := rulesInEffect(scope.Object, scope.Live, want)
+		replacesSameRules := slices.ContainsFunc(decodeEarlierRules(&scope.Object.Status),
+			func(earlier []retentionRuleBody) bool { return sameRules(earlier, inEffect) })
+
+		isSameChange := replacesSameRules && isForecastOf(pending.Forecast, scope.Object, want)
 		if isSameChange && scope.Now().Before(freshUntil(pending.Forecast)) {
 			return decideByForecast(pending.Forecast, scope.Object, scope.Live, want)
 		}

@@ -112,23 +112,11 @@ func expectExactForecast(tb testing.TB, project *largeProject) *v1alpha1.Retenti
 		},
 	}
 
-	decision := decideRetention(
-		tb.Context(),
-		harbor,
-		&v1alpha1.RetentionPolicy{Spec: v1alpha1.RetentionPolicySpec{AcceptRules: digestOf(policy.Rules)}},
-		retentionBody{},
-		policy,
-		time.Unix(1e9, 0),
-	)
-
-	if decision.Held != nil || decision.Forecast == nil {
-		tb.Fatalf(
-			"decision = %q with warnings %v, want a forecast that is not held",
-			decision.Message,
-			decision.Warnings,
-		)
+	forecast, err := forecastChange(tb.Context(), harbor, retentionChange{want: policy}, time.Unix(1e9, 0))
+	if err != nil {
+		tb.Fatalf("forecastChange() error = %v", err)
 	}
-	forecast := decision.Forecast
+
 	if forecast.Total != int64(project.artifacts) {
 		tb.Fatalf("Total = %d, want %d", forecast.Total, project.artifacts)
 	}

@@ -55,12 +55,16 @@ type tally struct {
 	deleted artifactSample
 	// newlyDeleted collects the deleted artifacts that an earlier rule set keeps.
 	newlyDeleted artifactSample
+	// oldestDeleted is the earliest push time among the deleted artifacts, or zero.
+	oldestDeleted int64
 }
 
 // candidate is an artifact whose deletion may depend on artifacts that have not been read yet.
 type candidate struct {
 	name   string
 	tagged bool
+	// pushed is the time of the push, in seconds.
+	pushed int64
 	// protected is true if Harbor refuses to delete the artifact because of an immutable tag.
 	protected bool
 	// exposed is true if tally.lostRule protects the artifact.
@@ -114,6 +118,7 @@ func (t *tally) visit(item artifact) bool {
 	current := &candidate{
 		name:          artifactName(t.repository, item.Digest, strings.Join(tags, ",")),
 		tagged:        len(tags) > 0,
+		pushed:        item.Pushed.Unix(),
 		protected:     t.isImmutable(tags),
 		exposed:       t.isExposed(item),
 		signatures:    t.signaturesToCheck(item),
@@ -198,6 +203,7 @@ func (t *tally) closeDecision(current *candidate) {
 
 	current.deletable = true
 	t.deleted.add(current)
+	t.oldestDeleted = min(cmp.Or(t.oldestDeleted, current.pushed), current.pushed)
 
 	keptByEarlierRules := slices.Max(current.retainers) > 0
 	if keptByEarlierRules || current.exposed {

@@ -22,6 +22,8 @@ const (
 	dropSchedule
 	// pauseSchedule removes the schedule, and notes it in the policy.
 	pauseSchedule
+	// stopSchedule is like dropSchedule, but leaves a note for the next resource that adopts the policy.
+	stopSchedule
 )
 
 // savedPolicy is the backup of the policy that a trial replaced. It is stored inside the trial policy, in the same
@@ -67,9 +69,8 @@ func newTrialPolicy(live retentionBody, trialRules []retentionRuleBody) (retenti
 	trial := live
 	trial.ID = 0
 	trial.Rules = trialRules
-	trial.Trigger = scheduled("")
-	trial.Trigger.Settings.Owner = live.Trigger.Settings.Owner
-	trial.Trigger.Settings.Paused = live.Trigger.Settings.Paused
+	trial.Trigger.Kind = onSchedule
+	trial.Trigger.Settings.Cron = new("")
 	trial.Trigger.Settings.Saved = string(backup)
 	return trial, nil
 }
@@ -104,6 +105,10 @@ func restoreRetention(ctx context.Context, harbor *harborclient.Client, id strin
 		settings.Paused = restored.Trigger.cron()
 		settings.Cron = new("")
 	case action == dropSchedule && restored.adoptedCron() != "":
+		settings.Paused = ""
+		settings.Cron = new("")
+	case action == stopSchedule && restored.adoptedCron() != "":
+		settings.Stopped = restored.adoptedCron()
 		settings.Paused = ""
 		settings.Cron = new("")
 	case !restored.interrupted:

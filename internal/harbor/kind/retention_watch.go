@@ -20,6 +20,7 @@ func publishRetention(
 ) (lifecycle.Again, outcome.Outcome) {
 	stored := policyAfterUpdate(scope, want)
 	trackAdoptedSchedule(scope.Object, stored)
+	reportStoppedSchedule(scope, stored)
 	confirmPendingChange(scope, stored)
 
 	excessive, result := checkNextRun(ctx, scope, id, &stored)
@@ -202,7 +203,7 @@ func updateForecastConditions(scope *retentionScope) {
 
 	if forecast := policy.Status.Forecast; forecast != nil {
 		deletesMore := deletesMoreMessage(forecast)
-		unmatchedRule := unmatchedRuleMessage(forecast, policy)
+		unmatchedRule := unmatchedRuleMessage(forecast, policy, acceptsRules(policy, forecast))
 		setWarning(scope, v1alpha1.ConditionDeletesMore, runReason(forecast), deletesMore)
 		setWarning(scope, v1alpha1.ConditionRuleUnmatched, v1alpha1.ReasonNoMatch, unmatchedRule)
 	} else {

@@ -26,6 +26,8 @@ type retentionBody struct {
 	Scope     retentionScopeBody   `json:"scope"`
 
 	project, projectName string
+	// projectCreated tells the project from one with the same name on another Harbor.
+	projectCreated string
 	// owner is the marker that a written policy gets.
 	owner  string
 	dryRun bool
@@ -69,8 +71,12 @@ type retentionSettingsBody struct {
 	Saved string `json:"portcullis_saved,omitempty"`
 	// Paused is an adopted schedule, while the deletion limit has removed it.
 	Paused string `json:"portcullis_paused,omitempty"`
+	// Stopped is the schedule that was removed when a resource was deleted. It is only reported, and never resumed.
+	Stopped string `json:"portcullis_stopped,omitempty"`
 	// Owner marks a policy that a resource wrote. Harbor stores unknown settings, and its web page sends them back.
 	Owner string `json:"portcullis_owner,omitempty"`
+	// Revision counts the updates by resources, so that an acceptance does not fit the same change a second time.
+	Revision int64 `json:"portcullis_revision,omitempty"`
 }
 
 // fingerprint tells a policy from one that got its id in the same project: a policy has neither name nor creation time.
@@ -157,6 +163,6 @@ func flat(value apiextensionsv1.JSON) any {
 }
 
 func (r retentionRuleBody) same(other retentionRuleBody) bool {
-	return r.Disabled == other.Disabled && r.Template == other.Template && r.selectorsBody.same(other.selectorsBody) &&
+	return r.Disabled == other.Disabled && r.Template == other.Template && r.selectsSameAs(other.selectorsBody) &&
 		(len(r.Params)+len(other.Params) == 0 || reflect.DeepEqual(r.Params, other.Params))
 }

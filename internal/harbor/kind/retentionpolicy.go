@@ -41,13 +41,10 @@ func retentionPolicy() lifecycle.Registrable {
 		Undo:    undoTrial,
 		Project: func(o *v1alpha1.RetentionPolicy) string { return o.Spec.ProjectRef.Name },
 
-		// Without its resource, the policy would run without its limit.
-		EndsWithResource: func(o *v1alpha1.RetentionPolicy) bool { return o.Spec.MaxDeletions != nil },
-		Disable: func(ctx context.Context, s *retentionScope, id string, _ retentionBody) error {
-			return restoreRetention(ctx, s.Harbor.Client, id, dropSchedule)
-		},
+		Automation:       retentionAutomation(),
+		Disable:          unscheduleRetention,
 		DeletesIfRefused: true,
-		DisabledState:    "without a schedule, because nothing enforces spec.maxDeletions any more",
+		DisabledState:    "without a schedule; a resource that adopts it again needs a trigger",
 	}
 }
 
@@ -67,7 +64,7 @@ func (retentions) Desired(ctx context.Context, refs *lifecycle.References, o *v1
 	}
 	return retentionBody{
 		Algorithm: "or", Rules: rules, Trigger: scheduled(cronOf(o)), Scope: retentionScopeBody{Level: "project", Ref: number(project.ID)},
-		project: project.ID, projectName: project.Name, owner: string(o.UID), dryRun: o.Spec.DryRun,
+		project: project.ID, projectName: project.Name, projectCreated: project.Fingerprint(), owner: string(o.UID), dryRun: o.Spec.DryRun,
 		previewOnly: o.Spec.DryRun && o.Status.PreviewOnly,
 		recorded:    recordedPolicies(o),
 		proxyCache:  project.Resource != nil && project.Resource.Spec.RegistryRef != nil,
@@ -176,6 +173,7 @@ func (r retentions) Update(ctx context.Context, id string, live, want retentionB
 		return restoreRetention(ctx, r.harbor, id, keepSchedule)
 	}
 	want.Trigger.Settings.Owner = want.owner
+	want.Trigger.Settings.Revision = live.Trigger.Settings.Revision + 1
 	return putRetention(ctx, r.harbor, id, live.Trigger, want)
 }
 
@@ -225,6 +223,9 @@ func (retentions) Preserve(live, want retentionBody, named lifecycle.Fields) ret
 	want.owner = cmp.Or(live.Trigger.Settings.Owner, want.owner)
 	if !named.Has("trigger") {
 		want.Trigger = scheduled(live.adoptedCron())
+		if !want.hasSchedule() {
+			want.Trigger.Settings.Stopped = live.Trigger.Settings.Stopped
+		}
 	}
 	return want
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
 // repository is the one key of scope selectors that Harbor knows.
@@ -54,6 +55,20 @@ func complete(given []v1alpha1.Selector, matches, excludes string) []selectorBod
 
 func (s selectorsBody) same(other selectorsBody) bool {
 	return slices.Equal(s.Tags, other.Tags) && sameScope(s.Scope, other.Scope)
+}
+
+// selectsSameAs is like same, but compares the extras of retention rules by their meaning. Harbor's web page writes
+// extras into each rule, and an adoption must not rewrite the policy only for that.
+func (s selectorsBody) selectsSameAs(other selectorsBody) bool {
+	var matcher rules.Matcher
+	passesUntagged := func(selector selectorBody) bool { return matcher.PassesTags(v1alpha1.Selector(selector), nil) }
+
+	sameTags := slices.EqualFunc(s.Tags, other.Tags, func(a, b selectorBody) bool {
+		sameUntagged := passesUntagged(a) == passesUntagged(b)
+		a.Extras = b.Extras
+		return sameUntagged && a == b
+	})
+	return sameTags && sameScope(s.Scope, other.Scope)
 }
 
 func sameScope(a, b map[string][]selectorBody) bool {

@@ -61,6 +61,11 @@ func webhookPolicy() lifecycle.Registrable {
 		Fingerprint: webhookBody.fingerprint,
 		Identity:    func(o *v1alpha1.WebhookPolicy) string { return o.HarborName() },
 		Project:     func(o *v1alpha1.WebhookPolicy) string { return o.Spec.ProjectRef.Name },
+		Publish:     publishWebhook,
+
+		Automation:    webhookAutomation(),
+		Disable:       disableWebhook,
+		DisabledState: disabledPolicyState,
 	}
 }
 

@@ -28,24 +28,46 @@ func deletes(policy v1alpha1.Policy, origin v1alpha1.Origin) bool {
 	return policy.Deletion == v1alpha1.DeletionDelete
 }
 
-// wouldLeave reports whether the deletion policy of a resource leaves an object of some origin as it is.
-func (r *Reconciler[P, R]) wouldLeave(resource P, origin v1alpha1.Origin) bool {
+// wouldLeave reports whether the deletion policy of a resource leaves a recorded object as it is.
+func (r *Reconciler[P, R]) wouldLeave(resource P, record v1alpha1.PreviousObject) bool {
 	policy := resource.GetPolicy()
-	mustEnd := policy.Deletion == "" && r.Kind.EndsWithResource != nil && r.Kind.EndsWithResource(resource)
-	return !deletes(policy, origin) && !mustEnd
+
+	switch {
+	case policy.Deletion != "" || record.Origin != v1alpha1.OriginAdopted:
+		return !deletes(policy, record.Origin)
+	case r.Kind.Automation != nil:
+		return !r.Kind.Automation.isChanged(resource, record)
+	default:
+		return r.Kind.EndsWithResource == nil || !r.Kind.EndsWithResource(resource)
+	}
 }
 
-// origin says how the resource came to manage the object that it deletes or leaves.
-func (p *pass[P, R]) origin() v1alpha1.Origin { return cmp.Or(p.foundOrigin, p.own().Origin) }
+// departing returns the record of the object that the resource deletes or leaves.
+func (p *pass[P, R]) departing() v1alpha1.PreviousObject {
+	if p.found != nil {
+		return *p.found
+	}
+	return p.current()
+}
+
+// leaves reports whether the deletion policy leaves the object as it is, or the object has nothing left to stop.
+func (r *Reconciler[P, R]) leaves(p *pass[P, R]) bool {
+	if r.wouldLeave(p.object, p.departing()) {
+		return true
+	}
+
+	isFoundPolicy := r.Kind.Automation != nil && p.found != nil
+	return isFoundPolicy && r.disables(p) && !r.Kind.Automation.NeedsStop(p.live)
+}
 
 // leavesAdopted reports whether a deleted resource leaves its object only because it adopted that object.
 func (r *Reconciler[P, R]) leavesAdopted(p *pass[P, R]) bool {
-	return p.object.GetPolicy().Deletion == "" && !r.Kind.Keeps && r.wouldLeave(p.object, p.origin())
+	return p.object.GetPolicy().Deletion == "" && !r.Kind.Keeps && r.leaves(p)
 }
 
 // disables reports whether an object that must not stay as it is gets disabled instead of deleted.
 func (r *Reconciler[P, R]) disables(p *pass[P, R]) bool {
-	return r.Kind.Disable != nil && !deletes(p.object.GetPolicy(), p.origin())
+	return r.Kind.Disable != nil && !deletes(p.object.GetPolicy(), p.departing().Origin)
 }
 
 // disableObject takes an adopted object out of effect.
@@ -95,6 +117,8 @@ func (r *Reconciler[P, R]) reportAdoptedLeft(ctx context.Context, p *pass[P, R],
 // describeDeletionOfAdopted says what deleting the resource will do to the object that it has just adopted.
 func (r *Reconciler[P, R]) describeDeletionOfAdopted(p *pass[P, R]) string {
 	switch {
+	case r.Kind.Automation != nil && p.object.GetPolicy().Deletion == "":
+		return "deleting this resource leaves it in Harbor, but stops it if a resource has changed what it deletes or sends"
 	case r.keeps(p):
 		return "deleting this resource leaves it in Harbor"
 	case r.disables(p):

@@ -54,6 +54,7 @@ func (r *Reconciler[P, R]) recoverOwnership(ctx context.Context, p *pass[P, R]) 
 	}
 	if created {
 		p.own().Origin = v1alpha1.OriginCreated
+		r.setEffect(p, v1alpha1.EffectChanged)
 		p.object.SetRemoteID(p.id)
 		return nil
 	}
@@ -132,6 +133,7 @@ func (r *Reconciler[P, R]) checkAdoption(p *pass[P, R], foreignState string) out
 // markAdopted notes the adoption in the status, and queues an event that explains the consequences.
 func (r *Reconciler[P, R]) markAdopted(p *pass[P, R]) {
 	p.own().Origin = v1alpha1.OriginAdopted
+	r.setEffect(p, v1alpha1.EffectUnchanged)
 	p.adopted = true
 
 	message := r.describeDeletionOfAdopted(p)

@@ -34,7 +34,7 @@ func (r *Reconciler[P, R]) otherManager(ctx context.Context, p *pass[P, R]) (Man
 		}
 
 		// A resource that would leave the object wants it to stay, even if that resource is deleted too.
-		orphansObject := owns(other) && r.wouldLeave(other, ownershipOf(other).Origin)
+		orphansObject := owns(other) && r.wouldLeave(other, recordOf(other))
 		keepsObject := r.active(other) || orphansObject
 		if keepsObject && r.sameObject(p, other) && r.sameHarbor(ctx, p, other) {
 			return other, nil

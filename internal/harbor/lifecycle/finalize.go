@@ -218,10 +218,13 @@ func (r *Reconciler[P, R]) mustStay(ctx context.Context, p *pass[P, R]) (string,
 // keeps reports whether the object of a deleted resource stays in Harbor.
 func (r *Reconciler[P, R]) keeps(p *pass[P, R]) bool {
 	hasSuccessor := p.successor != ""
-	if hasSuccessor || r.Kind.Keeps || r.wouldLeave(p.object, p.origin()) {
+	if hasSuccessor || r.Kind.Keeps || r.leaves(p) {
 		return true
 	}
-	return r.Kind.Borrowed != nil && r.Kind.Borrowed(p.object)
+
+	// The status of a renamed resource does not show that its predecessor has changed the object, but its record does.
+	isChanged := p.departing().Effect == v1alpha1.EffectChanged
+	return r.Kind.Borrowed != nil && r.Kind.Borrowed(p.object) && !isChanged
 }
 
 // namespaceDeletion is when the namespace of a resource was deleted, nil if it was not or cannot be read.
@@ -312,7 +315,7 @@ func (r *Reconciler[P, R]) findRecorded(ctx context.Context, p *pass[P, R], reco
 	p.want, _ = p.adapter.Desired(ctx, p.refs, p.object)
 	err := r.lookUp(ctx, p, record)
 	if err == nil {
-		p.foundOrigin = record.Origin
+		p.found = &record
 	}
 	if harborclient.Is(err, harborclient.Forbidden) && p.refs.projectGone() {
 		return harborclient.Missing("/projects")

@@ -205,7 +205,7 @@ func (r *Reconciler[P, R]) hasSameProject(ctx context.Context, old, next P) bool
 // That is acceptable only if next could have adopted the object anyway.
 func (r *Reconciler[P, R]) endangersOrphan(old, next P, nextHarbor connection.Connection) bool {
 	oldOrphans := old.GetPolicy().Deletion == v1alpha1.DeletionOrphan
-	nextDeletes := !r.Kind.Keeps && !r.wouldLeave(next, ownershipOf(old).Origin)
+	nextDeletes := !r.Kind.Keeps && !r.wouldLeave(next, recordOf(old))
 	if !oldOrphans || !nextDeletes {
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 )
 
@@ -16,11 +17,6 @@ import (
 // succession. With the status filled in, its Harbor object is handed over, deleted or reported like any other.
 func (r *Reconciler[P, R]) inheritOwnership(ctx context.Context, p *pass[P, R]) error {
 	if p.mayHaveObject() || r.Kind.Identity == nil {
-		return nil
-	}
-
-	// An object that was only borrowed for a dry run must not be deleted, and a record does not show borrowing.
-	if r.Kind.Borrowed != nil {
 		return nil
 	}
 
@@ -38,6 +34,11 @@ func (r *Reconciler[P, R]) inheritOwnership(ctx context.Context, p *pass[P, R]) 
 	// Harbor reuses ids after a restore, so an id without its fingerprint could be another object's.
 	missesFingerprint := record.Fingerprint == "" && r.Kind.Fingerprint != nil
 	if record.ID == "" || missesFingerprint {
+		return nil
+	}
+
+	// An object that may only have been borrowed for a dry run must not be deleted.
+	if r.Kind.Borrowed != nil && record.Effect != v1alpha1.EffectChanged {
 		return nil
 	}
 

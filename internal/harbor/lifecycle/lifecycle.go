@@ -147,6 +147,8 @@ type Kind[P Managed, R any] struct {
 	ReadOnly bool
 	// EndsWithResource says that an adopted object must not stay in effect if a resource without deletionPolicy is deleted. It may be nil.
 	EndsWithResource func(P) bool
+	// Automation is set for a kind whose objects make Harbor delete or send on its own. It takes the place of EndsWithResource.
+	Automation *Automation[P, R]
 	// Disable takes such an object out of effect. Nil means that the object is deleted.
 	Disable func(ctx context.Context, s *Scope[P, R], id string, want R) error
 	// DeletesIfRefused says that the object is deleted if Harbor refuses Disable, because a revocation must not wait.

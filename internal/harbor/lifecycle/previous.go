@@ -67,6 +67,8 @@ func (r *Reconciler[P, R]) resumePrevious(p *pass[P, R]) {
 
 	current.Origin = record.Origin
 	current.Fields = record.Fields
+	current.Effect = record.Effect
+	current.UsedAcceptance = record.UsedAcceptance
 	current.Salt = record.Salt
 	current.ProjectFingerprint = record.ProjectFingerprint
 	p.object.GetHarborStatus().AppliedSecretsHash = record.SecretsHash
@@ -107,8 +109,11 @@ func (p *pass[P, R]) rememberPrevious(record v1alpha1.PreviousObject) {
 }
 
 // current returns the record of the object that the status names.
-func (p *pass[P, R]) current() v1alpha1.PreviousObject {
-	return newObjectRecord(p.object.GetRemoteID(), *p.own(), p.object.GetHarborStatus().AppliedSecretsHash)
+func (p *pass[P, R]) current() v1alpha1.PreviousObject { return recordOf(p.object) }
+
+// recordOf returns the record of the object that the status of any resource names.
+func recordOf(resource Managed) v1alpha1.PreviousObject {
+	return newObjectRecord(resource.GetRemoteID(), ownershipOf(resource), resource.GetHarborStatus().AppliedSecretsHash)
 }
 
 // newObjectRecord collects the data that is needed to recognize an object and to manage it again.
@@ -119,6 +124,8 @@ func newObjectRecord(id string, owned v1alpha1.Ownership, secretsHash string) v1
 		Fingerprint:        owned.Fingerprint,
 		ProjectFingerprint: owned.ProjectFingerprint,
 		Fields:             owned.Fields,
+		Effect:             owned.Effect,
+		UsedAcceptance:     owned.UsedAcceptance,
 		SecretsHash:        secretsHash,
 		Salt:               owned.Salt,
 	}

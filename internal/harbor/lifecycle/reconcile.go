@@ -51,8 +51,8 @@ type pass[P Managed, R any] struct {
 	// successor names the resource that gets the object of a deleted one. deleted says that the object was deleted instead.
 	successor string
 	deleted   bool
-	// foundOrigin is the origin of the object that a deletion has found, which may be a previous object.
-	foundOrigin v1alpha1.Origin
+	// found is the record of the object that a deletion has found, which may be a previous object. It is nil until then.
+	found *v1alpha1.PreviousObject
 	// planned is nil unless the pass only plans.
 	planned *Planned
 	// namespaceDeleted is set while the resource is deleted with its namespace.

@@ -75,6 +75,9 @@ type Project struct {
 	repositories int64
 }
 
+// Fingerprint returns the project's creation time. It is empty for a project that exists only in a plan.
+func (p Project) Fingerprint() string { return p.fingerprint }
+
 // Project resolves a reference to a Project from that resource's status. Verify later confirms the id with Harbor.
 func (r *References) Project(
 	ctx context.Context, field string, ref v1alpha1.ResourceReference, reach Reach,

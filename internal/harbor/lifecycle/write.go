@@ -47,6 +47,7 @@ func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Ou
 
 	p.created = true
 	status.Ownership.Origin = v1alpha1.OriginCreated
+	r.setEffect(p, v1alpha1.EffectChanged)
 	r.setIdentity(p)
 	return r.recordWith(ctx, p, reconciler.WriteStatus)
 }
@@ -109,7 +110,15 @@ func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Ou
 	if result := r.runBeforeWrite(ctx, p); result.Stops() {
 		return result
 	}
+
+	earlierEffect := p.own().Effect
+	if result := r.recordChangedEffect(ctx, p); result.Stops() {
+		return result
+	}
 	if err := p.adapter.Update(ctx, p.id, p.live, body); err != nil {
+		if hadNoEffect(err) {
+			p.own().Effect = earlierEffect
+		}
 		return connection.Outcome(err)
 	}
 

@@ -75,21 +75,6 @@ var _ = Describe("On any Harbor, deleting a resource that adopted its object", f
 		env.expectNoWrites(func() { env.deleteAndExpectGone(ctx, renamed) })
 	})
 
-	It("removes the schedule of a retention policy that had a limit", func(ctx context.Context) {
-		env := open(ctx)
-		project := env.alphaProject().(*v1alpha1.Project)
-		env.createReady(ctx, project)
-		env.createPolicyByHand(ctx, project, "v*")
-		policy := env.retentionPolicy(adopting + `,"maxDeletions":1,` + ruleKeeping("v*"))
-		env.createReady(ctx, policy)
-
-		env.deleteAndExpectGone(ctx, policy)
-
-		rules, cron := env.retentionInHarbor()
-		Expect(rules).To(HaveLen(1))
-		Expect(cron).To(BeEmpty(), "the schedule in Harbor")
-	})
-
 	Context("as a Robot", func() {
 		var (
 			env   *robotStage
