@@ -125,3 +125,59 @@ func TestMovingHarborResourcesToAnotherNamespace(t *testing.T) {
 		},
 	})
 }
+
+// A policy that a resource has adopted stays in Harbor, but may stop. A created policy is deleted, as expected.
+func TestRemovingAnAdoptedHarborPolicy(t *testing.T) {
+	const (
+		adopts      = "creationPolicy: Adopt, "
+		retention   = "projectRef: {name: shop}, rules: [{template: latestPushedK, params: {latestPushedK: 8}}]"
+		webhook     = "projectRef: {name: shop}, eventTypes: [PUSH_ARTIFACT], name: hook"
+		replication = "destinationRegistryRef: {name: partner}"
+	)
+	parents := projectYAML("shop") + harborYAML("Registry", "partner", "type: harbor, url: 'https://partner.example.com'")
+
+	validateHarborChanges(t, []harborChange{
+		{
+			name:        "reports a retention policy",
+			before:      parents + harborYAML("RetentionPolicy", "keep", adopts+retention),
+			after:       parents,
+			wantFinding: "PolicyStopped",
+		},
+		{
+			name:        "reports a webhook",
+			before:      parents + harborYAML("WebhookPolicy", "hook", adopts+webhook),
+			after:       parents,
+			wantFinding: "PolicyStopped",
+		},
+		{
+			name:        "reports a replication that may have been adopted",
+			before:      parents + harborYAML("ReplicationPolicy", "mirror", "creationPolicy: CreateOrAdopt, "+replication),
+			after:       parents,
+			wantFinding: "PolicyStopped",
+		},
+		{
+			name:        "accepts a policy that the resource created",
+			before:      parents + harborYAML("RetentionPolicy", "keep", retention),
+			after:       parents,
+			wantFinding: noFinding,
+		},
+		{
+			name:        "accepts an orphaned policy",
+			before:      parents + harborYAML("WebhookPolicy", "hook", adopts+"deletionPolicy: Orphan, "+webhook),
+			after:       parents,
+			wantFinding: noFinding,
+		},
+		{
+			name:        "accepts a disabled policy",
+			before:      parents + harborYAML("WebhookPolicy", "hook", adopts+"enabled: false, "+webhook),
+			after:       parents,
+			wantFinding: noFinding,
+		},
+		{
+			name:        "accepts a rename",
+			before:      parents + harborYAML("WebhookPolicy", "hook", adopts+webhook),
+			after:       parents + harborYAML("WebhookPolicy", "renamed", adopts+webhook),
+			wantFinding: noFinding,
+		},
+	})
+}

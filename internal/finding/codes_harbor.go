@@ -30,6 +30,8 @@ const (
 	// DeletedByMove reports a resource that moves to another namespace in one step, so that its object may be
 	// deleted in Harbor.
 	DeletedByMove Code = "DeletedByMove"
+	// PolicyStopped reports a deleted retention, webhook or replication policy whose adopted object may stop.
+	PolicyStopped Code = "PolicyStopped"
 	// UntaggedDeleted reports a garbage collection that begins to delete untagged artifacts.
 	UntaggedDeleted Code = "UntaggedDeleted"
 )

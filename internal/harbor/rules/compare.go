@@ -134,15 +134,16 @@ func deletesObject(resource *unstructured.Unstructured) bool {
 	return !isOrphaned && !specBool(resource, "suspend")
 }
 
-// checkDeletion warns if deleting a resource's object revokes a token or ends the protection of tags.
+// checkDeletion warns if deleting a resource's object revokes a token, ends the protection of tags, or stops a policy.
 func (c *comparison) checkDeletion(resource *unstructured.Unstructured) []finding.Fault {
 	switch {
 	case resource.GetKind() == "Robot":
 		return warnRobotDeleted(resource)
 	case resource.GetKind() == "ImmutableTagRule" && !specBool(resource, "disabled"):
 		return warnImmutableTagRuleDeleted(c.findDeletedProject(resource))
+	default:
+		return warnPolicyStopped(resource)
 	}
-	return nil
 }
 
 // findDeletedProject returns the Project of a resource if the change deletes it without a successor, or else nil.

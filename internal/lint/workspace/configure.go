@@ -161,6 +161,7 @@ func codesOfChanges() []finding.Code {
 		finding.DeletedByMove,
 		finding.DeletedByRename,
 		finding.ImmutabilityRemoved,
+		finding.PolicyStopped,
 		finding.ProjectMadePublic,
 		finding.RetentionKeepsLess,
 		finding.TokenRevoked,

@@ -48,6 +48,7 @@ func warningsShownElsewhere() map[string]string {
 		"ConnectionRefused":   "a Harbor resource has it in Ready, with this reason",
 		"TokenRevoked":        harborEdit,
 		"TokenSecretRenamed":  harborEdit,
+		"PolicyStopped":       harborEdit,
 		"ProjectMadePublic":   harborEdit,
 		"ImmutabilityRemoved": harborEdit,
 		"UntaggedDeleted":     harborEdit,
