@@ -39,6 +39,11 @@ func (h *Harbor) listArtifacts(w http.ResponseWriter, r *http.Request) {
 	}
 
 	artifacts := h.listed(repository)
+	if len(artifacts) == 0 && !h.olderThan(Development) {
+		refuse(w, http.StatusNotFound, "repository "+repository+" not found")
+		return
+	}
+
 	if r.URL.Query().Get("with_accessory") != "true" {
 		for i, artifact := range artifacts {
 			artifacts[i] = maps.Clone(artifact)

@@ -40,9 +40,7 @@ func (h *Harbor) people() {
 			o[field] = text(change, field)
 		}
 	}))
-	h.handle("PUT /users/{id}/sysadmin", h.changePerson(func(_ http.ResponseWriter, o, change Object) {
-		o["sysadmin_flag"] = change["sysadmin_flag"] == true
-	}))
+	h.handle("PUT /users/{id}/sysadmin", h.setSysAdmin)
 	h.handle("PUT /users/{id}/password", h.changePerson(func(w http.ResponseWriter, o, change Object) {
 		switch {
 		case refusePassword(w, text(change, "new_password")):
@@ -64,6 +62,18 @@ func (h *Harbor) people() {
 			})
 		}
 	})
+}
+
+// setSysAdmin grants or revokes the administrator role. No permission lets a robot do that on a patched Harbor.
+func (h *Harbor) setSysAdmin(w http.ResponseWriter, r *http.Request) {
+	if name, _, _ := r.BasicAuth(); name == Robot && !h.olderThan(securityPatch) {
+		refuse(w, http.StatusForbidden, "forbidden")
+		return
+	}
+
+	h.changePerson(func(_ http.ResponseWriter, o, change Object) {
+		o["sysadmin_flag"] = change["sysadmin_flag"] == true
+	})(w, r)
 }
 
 // person is an account as Harbor shows it: without its password.

@@ -39,7 +39,7 @@ func (h *Harbor) registries() {
 			refuse(w, http.StatusBadRequest, "name cannot be empty, or longer than 64")
 		case !slices.Contains(registryTypes, text(o, "type")):
 			refuse(w, http.StatusInternalServerError, "internal server error")
-		case !healthy(w, o):
+		case !h.healthy(w, o):
 		case h.taken("registries", o, 0, "name"):
 			refuse(w, http.StatusConflict, "registry "+text(o, "name")+" already exists")
 		default:
@@ -69,7 +69,7 @@ func (h *Harbor) registries() {
 }
 
 // healthy refuses a registry that does not answer, with whatever change.
-func healthy(w http.ResponseWriter, o Object) bool {
+func (h *Harbor) healthy(w http.ResponseWriter, o Object) bool {
 	_, host, found := strings.Cut(text(o, "url"), "://")
 	if !found || host == "" {
 		refuse(w, http.StatusBadRequest, "invalid URL")
@@ -87,7 +87,7 @@ func healthy(w http.ResponseWriter, o Object) bool {
 		refuse(w, http.StatusBadRequest, "the registry is unhealthy")
 		return false
 	}
-	o["url"] = normalizeURL(text(o, "url"))
+	o["url"] = h.normalizeURL(text(o, "url"))
 	return true
 }
 
@@ -128,7 +128,7 @@ func (h *Harbor) updateRegistry(w http.ResponseWriter, r *http.Request) {
 			next[field] = value
 		}
 	}
-	if !healthy(w, next) {
+	if !h.healthy(w, next) {
 		return
 	}
 	if next["url"] != o["url"] && !h.olderThan(Development) {
@@ -144,12 +144,16 @@ func (h *Harbor) updateRegistry(w http.ResponseWriter, r *http.Request) {
 }
 
 // normalizeURL returns the address of a registry or a scanner as Harbor stores it.
-func normalizeURL(address string) string {
+func (h *Harbor) normalizeURL(address string) string {
 	address = strings.TrimRight(strings.Trim(address, " "), "/")
 
 	parsed, err := url.Parse(address)
 	if err != nil || parsed.Host == "" {
 		return address
+	}
+
+	if !h.olderThan(securityPatch) {
+		parsed.Host = strings.ToLower(parsed.Host)
 	}
 
 	return parsed.Scheme + "://" + parsed.Host + parsed.Path

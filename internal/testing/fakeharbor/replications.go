@@ -105,6 +105,7 @@ func (h *Harbor) replicable(w http.ResponseWriter, o Object, id int64) bool {
 		refuse(w, http.StatusBadRequest, "invalid trigger type")
 	case kind == "scheduled" && (len(cron) != 6 || cron[0] != "0" || cron[1] == "*"):
 		refuse(w, http.StatusBadRequest, "invalid cron string for scheduled trigger")
+	case kind == "scheduled" && h.refuseDatelessCron(w, text(settings, "cron")):
 	case kind == "event_based" && o["single_active_replication"] == true:
 		refuse(w, http.StatusInternalServerError, "internal server error")
 	case h.taken("replications", o, id, "name"):

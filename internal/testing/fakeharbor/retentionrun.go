@@ -91,15 +91,6 @@ func (h *Harbor) hasParent(child Object, gone map[int64]bool) bool {
 	return false
 }
 
-// isImmutable reports whether an immutability rule protects an artifact with these tags.
-func (h *Harbor) isImmutable(project int64, repository string, tags []string) bool {
-	return slices.ContainsFunc(h.sorted("tagrules"), func(rule Object) bool {
-		selectors := entriesOf(rule, "tag_selectors")
-		applies := whole(rule, "project") == project && rule["disabled"] != true && inScope(rule, repository)
-		return applies && len(selectors) > 0 && passes(selectors[0], tags, `{"untagged":false}`)
-	})
-}
-
 // retainedBy returns the artifacts that a rule keeps: all that it selects, the latest n, or those of the last n days.
 func (h *Harbor) retainedBy(rule Object, artifacts []Object) []Object {
 	for _, selector := range entriesOf(rule, "tag_selectors") {
@@ -156,7 +147,7 @@ func inScope(rule Object, repository string) bool {
 
 // passes reports whether a selector chooses something with these names. Without a name, the extras decide.
 func passes(selector Object, names []string, extras string) bool {
-	excludes := strings.HasSuffix(text(selector, "decoration"), "xcludes") // "excludes" or "repoExcludes".
+	excludes := isExclusion(selector)
 	if len(names) == 0 {
 		var given struct{ Untagged bool }
 		return json.Unmarshal([]byte(extras), &given) != nil || given.Untagged != excludes
@@ -165,4 +156,9 @@ func passes(selector Object, names []string, extras string) bool {
 		matched, err := doublestar.Match(text(selector, "pattern"), name)
 		return err == nil && matched != excludes
 	})
+}
+
+// isExclusion reports whether a selector has the decoration "excludes" or "repoExcludes".
+func isExclusion(selector Object) bool {
+	return strings.HasSuffix(text(selector, "decoration"), "xcludes")
 }

@@ -67,6 +67,7 @@ func (h *Harbor) addRetention(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusInternalServerError)
 	case len(rules) > 15 || text(scope, "level") != "project" || !known:
 		refuse(w, http.StatusBadRequest, "invalid Project id, or more than 15 rules")
+	case h.refuseDatelessCron(w, text(settings(o), "cron")):
 	case h.retentionOf(project) != "":
 		refuse(w, http.StatusBadRequest, "project already has retention policy "+h.retentionOf(project))
 	default:
@@ -89,6 +90,7 @@ func (h *Harbor) changeRetention(w http.ResponseWriter, r *http.Request) {
 		refuse(w, http.StatusNotFound, "the retention policy id "+r.PathValue("id")+" does not match")
 	case was == is && is == "Schedule" && (noCron(o) || noCron(change)), was == is && is != "Schedule" && is != "", was != is && is == "Schedule" && cron == "":
 		w.WriteHeader(http.StatusInternalServerError)
+	case h.refuseDatelessCron(w, cron):
 	default:
 		for _, field := range []string{"rules", "trigger", "algorithm"} {
 			o[field] = change[field]

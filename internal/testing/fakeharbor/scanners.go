@@ -105,7 +105,7 @@ func (h *Harbor) registration(w http.ResponseWriter, r *http.Request, id int64) 
 	if out["auth"] != "" && out["access_credential"] == "" {
 		out["access_credential"] = text(h.objects["scanners"][id], "access_credential")
 	}
-	out["url"] = normalizeURL(text(out, "url"))
+	out["url"] = h.normalizeURL(text(out, "url"))
 	switch auth := text(out, "auth"); {
 	case text(out, "name") == "" || text(out, "name") == "Trivy" || !strings.HasPrefix(text(out, "url"), "http"):
 		refuse(w, http.StatusBadRequest, "missing or reserved name, or invalid URL")

@@ -82,6 +82,7 @@ func (h *Harbor) setSchedule(w http.ResponseWriter, r *http.Request, job string)
 		// Harbor answers that all is well, and does nothing.
 	case len(strings.Fields(text(schedule, "cron"))) != 6:
 		refuse(w, http.StatusBadRequest, "invalid cron string")
+	case h.refuseDatelessCron(w, text(schedule, "cron")):
 	default:
 		if delete(h.objects, job); job == "gc" && workers == nil {
 			parameters["workers"] = 0.0

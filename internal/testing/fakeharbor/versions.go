@@ -17,8 +17,13 @@ type Version string
 const (
 	Release212  Version = "2.12.4"
 	Release215  Version = "2.15.2"
+	Patched215  Version = "2.15.5"
 	Development Version = "2.16.0"
 )
+
+// securityPatch is the first version that reads every selector of an immutability rule, stores hosts in lower case,
+// and lets only an administrator set sysadmin.
+const securityPatch Version = "2.15.3"
 
 // SetVersion makes the simulator answer as another version. It keeps its objects, as in an upgrade.
 // It has no effect on a real Harbor.

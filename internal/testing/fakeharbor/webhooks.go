@@ -3,7 +3,9 @@ package fakeharbor
 import (
 	"cmp"
 	"net/http"
+	"net/url"
 	"slices"
+	"strings"
 )
 
 func (h *Harbor) webhooks() {
@@ -59,6 +61,9 @@ func (h *Harbor) webhook(w http.ResponseWriter, r *http.Request, project, id int
 		if kind == "http" && format == "" {
 			target["payload_format"] = "Default"
 		}
+		if h.version == Patched215 {
+			target["address"] = rewriteWebhookAddress(text(target, "address"))
+		}
 	}
 	o["project"], o["enabled"] = float64(project), o["enabled"] == true
 	if h.taken("webhooks", o, id, "project", "name") {
@@ -66,4 +71,17 @@ func (h *Harbor) webhook(w http.ResponseWriter, r *http.Request, project, id int
 		return nil, false
 	}
 	return o, true
+}
+
+// rewriteWebhookAddress returns an address as Harbor 2.15.5 stores it: without a login or a trailing slash, with its
+// host in lower case, and with its path escaped.
+func rewriteWebhookAddress(address string) string {
+	parsed, err := url.ParseRequestURI(strings.TrimRight(strings.Trim(address, " "), "/"))
+	if err != nil {
+		return address
+	}
+
+	parsed.Host = strings.ToLower(parsed.Host)
+	parsed.User = nil
+	return parsed.String()
 }
