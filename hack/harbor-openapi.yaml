@@ -161,7 +161,7 @@ paths:
         - {name: page_size, in: query, schema: {type: integer}}
       responses: {"200": {description: OK, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/ImmutableRule"}}}}}}
     post:
-      description: Ignores disabled. Only the first selector of each list is ever evaluated.
+      description: Ignores disabled. Before 2.13.6, 2.14.5 and 2.15.3, only the first selector of each list is evaluated.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/ImmutableRule"}}}}
       responses: {"201": {description: Location ends in the id}}
   /projects/{project}/immutabletagrules/{id}:

@@ -50,12 +50,12 @@ type ImmutableTagRuleSpec struct {
 	// +kubebuilder:validation:Enum=immutable_template;repoMatches
 	// +optional
 	Template string `json:"template,omitempty"`
-	// TagSelectors choose the tags. Absent means all.
+	// TagSelectors choose the tags. Absent means all. Harbor before 2.13.6, 2.14.5 and 2.15.3 reads only the first selector.
 	// +kubebuilder:validation:MaxItems=15
 	// +listType=atomic
 	// +optional
 	TagSelectors []Selector `json:"tagSelectors,omitempty"`
-	// ScopeSelectors choose the repositories, under the key repository. Absent means all.
+	// ScopeSelectors choose the repositories, under the key repository. Absent means all. Harbor before 2.13.6, 2.14.5 and 2.15.3 reads only the first selector.
 	// +kubebuilder:validation:MaxProperties=1
 	// +kubebuilder:validation:XValidation:rule="self.all(k, k == 'repository')",message="knows one key: repository"
 	// +optional

@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
@@ -78,10 +79,21 @@ func scanTags(ctx context.Context, scope *tagRuleScope, rule tagRuleBody) *v1alp
 		return match
 	}
 
-	message := fmt.Sprintf("the rule matches no tag of the project, so tags such as %.200s can be overwritten; "+
-		"check its patterns", search.firstTaggedArtifact)
+	message := describeUnmatched(rule, search.firstTaggedArtifact)
 	setWarning(scope, v1alpha1.ConditionRuleUnmatched, v1alpha1.ReasonNoMatch, message)
 	return match
+}
+
+// describeUnmatched warns of a rule that protects no tag for certain. example is an artifact with a tag.
+func describeUnmatched(rule tagRuleBody, example string) string {
+	hasSeveralSelectors := len(rule.Tags) > 1 || len(rule.Scope[repository]) > 1
+	if hasSeveralSelectors {
+		return fmt.Sprintf("no tag of the project passes both the rule's first selectors and its whole lists, "+
+			"so on some versions of Harbor, tags such as %.200s can be overwritten; check its patterns", example)
+	}
+
+	return fmt.Sprintf("the rule matches no tag of the project, so tags such as %.200s can be overwritten; "+
+		"check its patterns", example)
 }
 
 // searchProtectedTag scans the rule's project up to the first protected tag.
@@ -97,7 +109,7 @@ func searchProtectedTag(ctx context.Context, harbor *harborclient.Client, rule t
 	return search, search.matcher.Err()
 }
 
-// tagSearch is an artifactVisitor that looks for a tag which an immutable tag rule protects.
+// tagSearch is an artifactVisitor that looks for a tag which an immutable tag rule protects on every Harbor.
 type tagSearch struct {
 	matcher *matcher
 	rule    tagRuleBody
@@ -119,9 +131,7 @@ func (t *tagSearch) enter(name string) bool {
 		return true
 	}
 
-	// Harbor reads only the first selector.
-	selectors := t.rule.Scope[repository]
-	return len(selectors) > 0 && t.matcher.PassesName(v1alpha1.Selector(selectors[0]), name)
+	return t.matcher.scopeReadings(t.rule, name) == rules.BothReadings
 }
 
 // visit ends the scan at the first protected artifact, or when a pattern cannot be evaluated.
@@ -133,7 +143,7 @@ func (t *tagSearch) visit(item artifact) bool {
 		if t.firstTaggedArtifact == "" {
 			t.firstTaggedArtifact = name
 		}
-		if t.matcher.protects(t.rule, t.repository, tags) {
+		if t.matcher.protection(t.repository, tags, t.rule) == rules.BothReadings {
 			t.protectedArtifact = name
 		}
 	}

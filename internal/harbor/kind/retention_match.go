@@ -137,18 +137,35 @@ func (m *matcher) selectsTags(rule retentionRuleBody, tags []string) bool {
 	return true
 }
 
-// protects reports whether an immutable tag rule keeps a retention run from deleting an artifact with these tags.
-func (m *matcher) protects(rule tagRuleBody, repositoryName string, tags []string) bool {
-	if rule.Disabled || len(rule.Tags) == 0 || len(rule.Scope[repository]) == 0 {
-		return false
+// protection returns the readings in which one of the immutable tag rules keeps a retention run from deleting an
+// artifact with these tags.
+func (m *matcher) protection(repositoryName string, tags []string, immutableRules ...tagRuleBody) rules.Readings {
+	readings := rules.NoReading
+	for _, rule := range immutableRules {
+		if inScope := m.scopeReadings(rule, repositoryName); inScope != rules.NoReading {
+			readings |= inScope & m.ReadingsOfTags(asSelectors(rule.Tags), tags)
+		}
 	}
+	return readings
+}
 
-	// Harbor reads only the first selector of each list.
-	repositorySelector := v1alpha1.Selector(rule.Scope[repository][0])
-	tagSelector := v1alpha1.Selector(rule.Tags[0])
-	tagSelector.Extras = `{"untagged":false}`
+// scopeReadings returns the readings in which an immutable tag rule applies to a repository.
+func (m *matcher) scopeReadings(rule tagRuleBody, repositoryName string) rules.Readings {
+	if rule.Disabled {
+		return rules.NoReading
+	}
+	return m.ReadingsOfName(asSelectors(rule.Scope[repository]), repositoryName)
+}
 
-	return m.PassesName(repositorySelector, repositoryName) && m.PassesTags(tagSelector, tags)
+// asSelectors converts the selectors of an immutable tag rule. Like Harbor, it skips a null in the list.
+func asSelectors(stored []selectorBody) []v1alpha1.Selector {
+	selectors := make([]v1alpha1.Selector, 0, len(stored))
+	for _, selector := range stored {
+		if selector != (selectorBody{}) {
+			selectors = append(selectors, v1alpha1.Selector(selector))
+		}
+	}
+	return selectors
 }
 
 // isProvenBy reports whether a selected artifact shows that the rule's patterns match something. By default, Harbor

@@ -67,7 +67,7 @@ type candidate struct {
 	pushed int64
 	// protected is true if Harbor refuses to delete the artifact because of an immutable tag.
 	protected bool
-	// exposed is true if tally.lostRule protects the artifact.
+	// exposed is true if the artifact loses a protection with tally.lostRule.
 	exposed bool
 	// deletable is true once the artifact has been counted as deleted.
 	deletable bool

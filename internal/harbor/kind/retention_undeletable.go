@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
@@ -32,26 +33,28 @@ func (t *tally) artifactQuery() url.Values {
 	return url.Values{"with_accessory": {"true"}}
 }
 
-// isImmutable reports whether an immutable tag rule protects an artifact with these tags in the current repository.
-// Up to Harbor 2.15.2, a rule for the repository "web" also protects the tags of "team/web", because a run drops the
-// first segment of a nested name. The forecast counts those tags as deleted.
+// isImmutable reports whether every version of Harbor protects an artifact with these tags in the current repository.
+// A rule for the repository "web" also protects the tags of "team/web", because a run drops the first segment of a
+// nested name. The forecast counts those tags as deleted.
 func (t *tally) isImmutable(tags []string) bool {
-	return slices.ContainsFunc(t.immutableRules, func(rule tagRuleBody) bool {
-		return t.matcher.protects(rule, t.repository, tags)
-	})
+	return t.matcher.protection(t.repository, tags, t.immutableRules...) == rules.BothReadings
 }
 
-// isExposed reports whether the lost rule protects a tag of the artifact, or may protect the tag of its signature.
+// isExposed reports whether the artifact loses its protection on any version of Harbor. The lost rule counts if it
+// protects a tag of the artifact, or may protect the tag of its signature.
 func (t *tally) isExposed(item artifact) bool {
 	if t.lostRule == nil {
 		return false
 	}
 
 	tags := item.tagNames()
+	remaining := t.matcher.protection(t.repository, tags, t.immutableRules...)
 	if len(item.Accessories) > 0 {
 		tags = append(tags, item.signatureTag())
 	}
-	return t.matcher.protects(*t.lostRule, t.repository, tags)
+
+	lost := t.matcher.protection(t.repository, tags, *t.lostRule)
+	return lost.Without(remaining) != rules.NoReading
 }
 
 // signatureTag returns the tag that Cosign gives a signature: "sha256-abc.sig" for the artifact "sha256:abc".

@@ -1,12 +1,14 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/finding/accept"
 )
 
 // unprotectedTagsFormat is the warning about a rule that is "disabled" or "deleted in Harbor".
@@ -33,23 +35,30 @@ func checkImmutableTagRule(spec v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
 	return findings
 }
 
-// checkSingleSelector rejects a list of several selectors. Harbor stores them all, but evaluates only the first.
+// checkSingleSelector warns about a list of several selectors, because its meaning depends on Harbor's version.
 func checkSingleSelector(selectors selectorList) []finding.Fault {
 	if len(selectors.items) <= 1 {
 		return nil
 	}
 
-	rejection := reject(finding.RuleMisread, selectors.itemField(1),
-		"Harbor ignores every %s selector of an immutable tag rule but the first", selectors.kind)
+	field := selectors.itemField(1)
+	warning := warn(finding.RuleMisread, field,
+		"Harbor before 2.13.6, 2.14.5 and 2.15.3 reads only the first %s selector of an immutable tag rule, "+
+			"and later versions read all", selectors.kind)
 
 	matching, excluding := partitionPatterns(selectors.items)
-	if len(matching) > 0 && len(excluding) > 0 {
-		return withRemedy(rejection, "one rule cannot both match %q and exclude %q, so write one narrower pattern",
-			joinPatterns(matching...), joinPatterns(excluding...))
+	if len(matching) == 0 || len(excluding) == 0 {
+		patterns := slices.Concat(matching, excluding)
+		return withRemedy(warning, "write one selector with pattern %q", joinPatterns(patterns...))
 	}
 
-	patterns := slices.Concat(matching, excluding)
-	return withRemedy(rejection, "write one selector with pattern %q", joinPatterns(patterns...))
+	acceptance := fmt.Sprintf("%s %s", finding.RuleMisread, field)
+	return withFixes(warning,
+		finding.Fix{When: "on an older Harbor", Do: "write one narrower pattern"},
+		finding.Fix{
+			When: "on a later Harbor",
+			Do:   fmt.Sprintf("add %q to the annotation %s", acceptance, accept.Annotation),
+		})
 }
 
 // checkImmutableTagRuleChange warns when an update disables a rule or narrows its selectors.
@@ -69,42 +78,55 @@ func checkImmutableTagRuleChange(before, after *unstructured.Unstructured) []fin
 }
 
 // checkProtectsLess tries both versions of a rule on sample names, and warns about the first image that loses its
-// protection. For example, changing the pattern "v*" to "v9*" leaves app:v1 unprotected.
+// protection on any Harbor. For example, changing the pattern "v*" to "v9*" leaves app:v1 unprotected.
 func checkProtectsLess(before, after v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
 	if before.Disabled || after.Disabled {
 		return nil
 	}
 
-	// Samples are evaluated on retention rules, which have the same selectors.
-	versions := []v1alpha1.RetentionRule{
+	// Samples are derived from retention rules, which have the same selectors.
+	samples := newSampleSet([]v1alpha1.RetentionRule{
 		{TagSelectors: before.TagSelectors, ScopeSelectors: before.ScopeSelectors},
 		{TagSelectors: after.TagSelectors, ScopeSelectors: after.ScopeSelectors},
-	}
-	samples := newSampleSet(versions)
-	evaluated := samples.evaluate(versions)
+	})
+	oldTags := samples.readingsOf(before.TagSelectors, samples.tags)
+	newTags := samples.readingsOf(after.TagSelectors, samples.tags)
+	oldRepositories := samples.readingsOf(before.ScopeSelectors["repository"], samples.repositories)
+	newRepositories := samples.readingsOf(after.ScopeSelectors["repository"], samples.repositories)
 	if samples.isInconclusive() {
 		return nil
 	}
 
-	oldRule := evaluated[0]
-	newRule := evaluated[1]
 	for i, repository := range samples.repositories {
 		for j, tag := range samples.tags {
-			wasProtected := tag != untagged && oldRule.selectsRepository[i] && oldRule.selectsTag[j]
-			if !wasProtected {
+			if tag == untagged {
 				continue
 			}
 
-			if !newRule.selectsTag[j] {
+			protected := oldRepositories[i] & oldTags[j]
+			if protected.Without(newTags[j]) != NoReading {
 				return warnNoLongerProtected("spec.tagSelectors", repository, tag)
 			}
-			if !newRule.selectsRepository[i] {
+			if protected.Without(newRepositories[i]) != NoReading {
 				return warnNoLongerProtected("spec.scopeSelectors", repository, tag)
 			}
 		}
 	}
 
 	return nil
+}
+
+// readingsOf returns, for each name, the readings in which a list in the spec of an immutable tag rule accepts it.
+func (s *sampleSet) readingsOf(selectors []v1alpha1.Selector, names []string) []Readings {
+	if len(selectors) == 0 {
+		selectors = []v1alpha1.Selector{{Pattern: matchAll}}
+	}
+
+	readings := make([]Readings, 0, len(names))
+	for _, name := range names {
+		readings = append(readings, s.matcher.ReadingsOfName(selectors, name))
+	}
+	return readings
 }
 
 func warnNoLongerProtected(field, repository, tag string) []finding.Fault {

@@ -82,6 +82,61 @@ func TestAnImmutableRuleThatProtectsLessGetsAWarning(t *testing.T) {
 	}
 }
 
+func TestAChangeOfSeveralSelectorsGetsAWarningIfAnyHarborProtectsLess(t *testing.T) {
+	const (
+		versions      = "{pattern: 'v*'}"
+		releases      = "{pattern: 'release-*'}"
+		noCandidates  = "{pattern: 'v*-rc', decoration: excludes}"
+		joinedPattern = "{pattern: '{v*,release-*}'}"
+	)
+	tests := []struct {
+		name        string
+		before      []string
+		after       []string
+		wantExample string // An image that loses its protection, or empty for no warning.
+	}{
+		{
+			name:        "a removed second match, which a patched Harbor reads",
+			before:      []string{versions, releases},
+			after:       []string{versions},
+			wantExample: `"app:release-1"`,
+		},
+		{
+			name:        "an added exclusion, which a patched Harbor reads",
+			before:      []string{versions},
+			after:       []string{versions, noCandidates},
+			wantExample: `"app:v1-rc"`,
+		},
+		{
+			name:        "another order, which matters to an older Harbor",
+			before:      []string{versions, releases},
+			after:       []string{releases, versions},
+			wantExample: `"app:v1"`,
+		},
+		{name: "an added match", before: []string{versions}, after: []string{versions, releases}},
+		{name: "the advised pattern", before: []string{versions, releases}, after: []string{joinedPattern}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			const spec = "{projectRef: {name: shop}, tagSelectors: [%s]}"
+			before := resource(t, "ImmutableTagRule", fmt.Sprintf(spec, strings.Join(tt.before, ", ")))
+			after := resource(t, "ImmutableTagRule", fmt.Sprintf(spec, strings.Join(tt.after, ", ")))
+
+			findings := rules.Changes(before, after)
+
+			if tt.wantExample == "" {
+				if len(findings) > 0 {
+					t.Errorf("findings = %+v, want none", findings)
+				}
+				return
+			}
+			if got := onlyFinding(t, findings).Text(); !strings.Contains(got, tt.wantExample) {
+				t.Errorf("text = %q, want it to name %s", got, tt.wantExample)
+			}
+		})
+	}
+}
+
 // immutableRule returns an ImmutableTagRule with one pattern for tags and one for repositories.
 func immutableRule(t *testing.T, tags, repositories string) *unstructured.Unstructured {
 	t.Helper()

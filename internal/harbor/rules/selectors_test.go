@@ -72,27 +72,33 @@ func TestRetentionSelectorsThatRetainLessThanTheySeemToAreReported(t *testing.T)
 	})
 }
 
-// In an immutable tag rule, Harbor reads only the first selector of each list.
+// In an immutable tag rule, an older Harbor reads only the first selector of each list.
 func TestImmutableRuleSelectorsThatHarborIgnoresAreReported(t *testing.T) {
 	runSpecCases(t, "ImmutableTagRule", "{projectRef: {name: apps}, %s}", []specCase{
 		{
 			name:      "two tag patterns",
 			input:     twoTagPatterns,
-			want:      refused,
+			want:      warned,
 			wantField: "spec.tagSelectors[1]",
 			wantText:  `"{v*,main,latest}"`,
 		},
 		{
+			name:     "two exclusions",
+			input:    "tagSelectors: [{pattern: a, decoration: excludes}, {pattern: b, decoration: excludes}]",
+			want:     warned,
+			wantText: `"{a,b}"`,
+		},
+		{
 			name:      "a match and an exclusion",
 			input:     matchAndExclusion,
-			want:      refused,
+			want:      warned,
 			wantField: "spec.tagSelectors[1]",
-			wantText:  "cannot both",
+			wantText:  "2.15.3",
 		},
 		{
 			name:      "two repository patterns",
 			input:     twoRepositories,
-			want:      refused,
+			want:      warned,
 			wantField: "spec.scopeSelectors.repository[1]",
 		},
 		{

@@ -43,7 +43,21 @@ func (s *stage) runRetention(ctx context.Context) []string {
 func simulatedRun(ctx context.Context, images []image, immutable string, rules []keepRule) []string {
 	GinkgoHelper()
 
+	var immutableRules []keepRule
+	if immutable != "" {
+		immutableRules = append(immutableRules, keepTags(immutable))
+	}
+	return simulatedRunOn(ctx, fakeharbor.Development, images, immutableRules, rules)
+}
+
+// simulatedRunOn is simulatedRun for one version of Harbor. Only the selectors of the immutable rules count.
+func simulatedRunOn(
+	ctx context.Context, version fakeharbor.Version, images []image, immutable, rules []keepRule,
+) []string {
+	GinkgoHelper()
+
 	env := &stage{harbor: fakeharbor.Start(GinkgoTB())}
+	env.harbor.SetVersion(version)
 	post := func(path string, body any) {
 		_, err := env.asAdmin().Post(ctx, path, body, nil)
 		Expect(err).NotTo(HaveOccurred())
@@ -51,8 +65,7 @@ func simulatedRun(ctx context.Context, images []image, immutable string, rules [
 
 	post("/projects", fakeharbor.Object{"project_name": "alpha"})
 	addImages(env.harbor, time.Now(), images...)
-	if immutable != "" {
-		rule := keepTags(immutable) // An immutable tag rule has the same selectors as a retention rule.
+	for _, rule := range immutable {
 		post("/projects/1/immutabletagrules", fakeharbor.Object{
 			"tag_selectors":   rule.Tags,
 			"scope_selectors": rule.Scope,

@@ -178,7 +178,8 @@ spec:
                     type: object
                   type: array
                 description: ScopeSelectors choose the repositories, under the key
-                  repository. Absent means all.
+                  repository. Absent means all. Harbor before 2.13.6, 2.14.5 and 2.15.3
+                  reads only the first selector.
                 maxProperties: 1
                 type: object
                 x-kubernetes-validations:
@@ -189,7 +190,8 @@ spec:
                   Deleting a suspended resource leaves its object in Harbor.
                 type: boolean
               tagSelectors:
-                description: TagSelectors choose the tags. Absent means all.
+                description: TagSelectors choose the tags. Absent means all. Harbor
+                  before 2.13.6, 2.14.5 and 2.15.3 reads only the first selector.
                 items:
                   description: Selector chooses tags or repositories by a pattern.
                   properties:
