@@ -92,7 +92,7 @@ const (
 	NoIndexerPool Code = "NoIndexerPool"
 	// InstanceConflict is a hostname, a database or a Redis that two instances of a namespace use.
 	InstanceConflict Code = "InstanceConflict"
-	// CronInvalid is a schedule that Harbor refuses.
+	// CronInvalid is a schedule that Harbor refuses, or that never fires.
 	CronInvalid Code = "CronInvalid"
 	// PermissionUnknown is a resource or an action that Harbor gives no robot.
 	PermissionUnknown Code = "PermissionUnknown"

@@ -11,19 +11,45 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
+// The webhook and the reconciler refuse a cron that never fires with the same words.
+const (
+	// NeverFiresFormat describes the problem. Its argument is the cron.
+	NeverFiresFormat = "the cron %q never fires, which hangs the job service of Harbor before 2.16"
+	// NeverFiresRemedy says how to correct it.
+	NeverFiresRemedy = "choose a date that exists"
+)
+
 // cronFaults refuses a schedule that Harbor refuses: it has six fields, seconds first, and these must be 0. A replication may, besides, not run
-// every minute.
+// every minute. It also refuses a schedule that never fires.
 func cronFaults(u *unstructured.Unstructured, notEveryMinute bool, path ...string) []finding.Fault {
 	text, found, err := unstructured.NestedString(u.Object, path...)
 	if err != nil || !found || text == "" {
 		return nil
 	}
 	problem := cronProblem(text, notEveryMinute)
-	if problem == "" {
+	field := strings.Join(path, ".")
+
+	switch {
+	case problem != "":
+		return []finding.Fault{fault(finding.CronInvalid, field, text, fmt.Sprintf(
+			"must have six fields, seconds first, such as \"0 0 3 * * *\" for three in the morning: %s (found %q)",
+			problem, text))}
+	case NeverFires(text):
+		return withRemedy(reject(finding.CronInvalid, field, NeverFiresFormat, text), NeverFiresRemedy)
+	default:
 		return nil
 	}
-	return []finding.Fault{fault(finding.CronInvalid, strings.Join(path, "."), text, fmt.Sprintf(
-		"must have six fields, seconds first, such as \"0 0 3 * * *\" for three in the morning: %s (found %q)", problem, text))}
+}
+
+// NeverFires reports whether a well-formed cron matches no date, as "0 0 3 31 2 *" does.
+func NeverFires(text string) bool {
+	if cronProblem(text, allowEveryMinute) != "" {
+		return false
+	}
+
+	// The library searches five years ahead, and those after 1970 include a leap day.
+	_, fires := NextRun(text, time.Unix(0, 0))
+	return !fires
 }
 
 func cronProblem(text string, notEveryMinute bool) string {
