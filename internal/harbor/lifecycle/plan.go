@@ -298,6 +298,9 @@ func (r *Reconciler[P, R]) describeChanges(p *pass[P, R]) {
 
 // runPreview lets the kind add its own effects to the plan, such as the rotation of a token.
 func (r *Reconciler[P, R]) runPreview(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	if result := p.refuseDatelessCron(); result.Stops() {
+		return result
+	}
 	if r.Kind.Preview == nil {
 		return outcome.Continue{}
 	}

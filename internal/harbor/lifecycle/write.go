@@ -192,6 +192,9 @@ func (r *Reconciler[P, R]) confirmUpdate(ctx context.Context, p *pass[P, R], cha
 
 // runBeforeWrite lets the kind block a write, such as a retention policy that would delete too many artifacts.
 func (r *Reconciler[P, R]) runBeforeWrite(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	if result := p.refuseDatelessCron(); result.Stops() {
+		return result
+	}
 	if r.Kind.BeforeWrite == nil {
 		return outcome.Continue{}
 	}
