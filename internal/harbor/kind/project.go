@@ -85,7 +85,7 @@ func project() lifecycle.Registrable {
 	}
 }
 
-func explainDroppedContentTrust(stored projectBody, dropped lifecycle.Fields) string {
+func explainDroppedContentTrust(stored, _ projectBody, dropped lifecycle.Fields) string {
 	if stored.RegistryID == 0 || !slices.Contains(dropped, "metadata.enable_content_trust") {
 		return ""
 	}

@@ -162,8 +162,8 @@ type Kind[P Managed, R any] struct {
 	MustStay func(ctx context.Context, s *Scope[P, R], want R) (string, error)
 	// Undeletable says why Harbor refuses to delete an object for now, empty if that is not known. Only a plan asks. It may be nil.
 	Undeletable func(live R) string
-	// ExplainDropped says why no version of Harbor stores one of the fields, empty if that is not known. It may be nil.
-	ExplainDropped func(stored R, dropped Fields) string
+	// ExplainDropped says why Harbor does not store one of the fields, empty if that is not known. It may be nil.
+	ExplainDropped func(stored, want R, dropped Fields) string
 	// DeletionWarning returns the Warning event for an object that was deleted, with an empty message for none. It may be nil.
 	DeletionWarning func(live R) (reason, message string)
 	// Secrets are the parts of what is wanted that Harbor never shows. They are sent again when they change.

@@ -154,7 +154,7 @@ func (r *Reconciler[P, R]) rememberDropped(
 		pause:     firstRewritePause,
 	}
 	if r.Kind.ExplainDropped != nil {
-		write.cause = r.Kind.ExplainDropped(stored, dropped)
+		write.cause = r.Kind.ExplainDropped(stored, p.want, dropped)
 	}
 
 	last := r.dropped.get(p.object)
