@@ -156,6 +156,7 @@ func describeTargets(policy webhookBody) string {
 }
 
 // maskWebhookAddress keeps only the scheme and the host, because many services put their token into the path.
+// It shows that there is a login, so that a plan tells the address from the same address without it.
 func maskWebhookAddress(address string) string {
 	parsed, err := url.Parse(address)
 	if err != nil || parsed.Host == "" {
@@ -165,6 +166,9 @@ func maskWebhookAddress(address string) string {
 	origin := parsed.Scheme + "://" + parsed.Host
 	if strings.TrimSuffix(address, "/") == origin {
 		return origin
+	}
+	if parsed.User != nil {
+		origin = parsed.Scheme + "://" + lifecycle.Masked + "@" + parsed.Host
 	}
 	return origin + "/" + lifecycle.Masked
 }

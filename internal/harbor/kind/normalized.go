@@ -3,6 +3,8 @@ package kind
 import (
 	"net/url"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
 // Harbor rewrites some values before it stores them. The comparisons in this file keep that from counting as drift.
@@ -22,15 +24,20 @@ func trimAndLower(text string) string {
 	return strings.ToLower(strings.TrimSpace(text))
 }
 
+// sameAddress reports whether two URLs are equal, apart from the case of their hosts and the escaping of their paths.
+func sameAddress(live, want string) bool {
+	return rules.CanonicalAddress(live) == rules.CanonicalAddress(want)
+}
+
 // sameURL reports whether a registry or a scanner already has the desired URL.
 // Harbor removes trailing spaces and slashes, and decodes escapes: it stores "/%7Eteam/" as "/~team".
 func sameURL(live, want string) bool {
 	live = strings.TrimRight(live, " /")
 	want = strings.TrimRight(want, " /")
-	if live == want {
+	if sameAddress(live, want) {
 		return true
 	}
 
-	decoded, err := url.PathUnescape(want)
-	return err == nil && live == strings.TrimRight(decoded, " /")
+	decoded, err := url.PathUnescape(rules.CanonicalAddress(want))
+	return err == nil && sameAddress(live, strings.TrimRight(decoded, " /"))
 }

@@ -68,8 +68,8 @@ func (w webhooks) Find(ctx context.Context, id string, want webhookBody) (string
 
 // hasSameDelivery reports whether two policies send the same events to the same addresses.
 func (b webhookBody) hasSameDelivery(want webhookBody) bool {
-	sameAddress := func(live, want webhookTargetBody) bool { return live.Address == want.Address }
-	return sameEvents(b.EventTypes, want.EventTypes) && slices.EqualFunc(b.Targets, want.Targets, sameAddress)
+	sameAddresses := slices.EqualFunc(want.Targets, b.Targets, webhookTargetBody.isStoredAs)
+	return sameEvents(b.EventTypes, want.EventTypes) && sameAddresses
 }
 
 // findByID reads the object with the id, without comparing it with the desired object.

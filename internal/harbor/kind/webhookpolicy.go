@@ -12,6 +12,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
@@ -49,6 +50,10 @@ func webhookPolicy() lifecycle.Registrable {
 		Name: "WebhookPolicy",
 		New:  func() *v1alpha1.WebhookPolicy { return &v1alpha1.WebhookPolicy{} },
 		List: func() client.ObjectList { return &v1alpha1.WebhookPolicyList{} },
+
+		ExplainDropped: explainShortenedAddress,
+		Preview:        previewShortenedAddress,
+
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.WebhookPolicy, webhookBody] {
 			return webhooks{fields: webhookFields(), part: part[webhookBody]{
 				harbor: c, at: "/webhook/policies",
@@ -115,6 +120,7 @@ func sameEvents(live, want []string) bool {
 func sameTargets(live, want []webhookTargetBody) bool {
 	return len(want) == 0 || slices.EqualFunc(live, want, func(a, b webhookTargetBody) bool {
 		a.PayloadFormat, b.PayloadFormat = cmp.Or(a.PayloadFormat, "Default"), cmp.Or(b.PayloadFormat, "Default")
+		a.Address, b.Address = rules.CanonicalAddress(a.Address), rules.CanonicalAddress(b.Address)
 		return a == b
 	})
 }
@@ -134,7 +140,7 @@ func (w webhooks) Preserve(live, want webhookBody, named lifecycle.Fields) webho
 	unmatched := slices.Clone(live.Targets)
 	for i := range want.Targets {
 		target := &want.Targets[i]
-		at := slices.IndexFunc(unmatched, func(t webhookTargetBody) bool { return t.Address == target.Address && t.Type == target.Type })
+		at := target.indexOfLiveTarget(unmatched)
 		if at < 0 {
 			continue
 		}

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
 // Fields is a list of field paths below spec, such as "parameters.workers".
@@ -27,7 +29,7 @@ func (f Fields) union(other Fields) Fields {
 func ItemPath(list, address string) string {
 	const hashBytes = 4
 
-	sum := sha256.Sum256([]byte(address))
+	sum := sha256.Sum256([]byte(rules.CanonicalAddress(address)))
 	return fmt.Sprintf("%s[%x]", list, sum[:hashBytes])
 }
 

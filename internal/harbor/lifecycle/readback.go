@@ -25,6 +25,7 @@ import (
 // keeps listing a dropped field as an update.
 
 // Dropped fields are written again after a pause that doubles, because an upgrade may not show in Harbor's version.
+// A single field whose loss the kind can explain waits for another version instead.
 const (
 	firstRewritePause = time.Hour
 	maxRewritePause   = 24 * time.Hour
@@ -78,6 +79,8 @@ type droppedWrite[R any] struct {
 	fields Fields
 	// cause is the kind's explanation, empty if it has none.
 	cause string
+	// sent is the desired object of the write.
+	sent R
 	// stored is the object as Harbor showed it after the write.
 	stored R
 	// version is Harbor's version after the write, empty if it is unknown.
@@ -131,7 +134,14 @@ func (r *Reconciler[P, R]) wouldDropAgain(ctx context.Context, p *pass[P, R], ch
 		return false
 	}
 
-	if r.Now().Sub(last.writtenAt) >= last.pause {
+	// A referenced Secret can change such a field without a new generation of the spec.
+	changedInSecret := p.adapter.Diff(last.sent, p.want)
+	if slices.ContainsFunc(changedInSecret, last.fields.Has) {
+		return false
+	}
+
+	isExplained := last.cause != "" && len(last.fields) == 1
+	if !isExplained && r.Now().Sub(last.writtenAt) >= last.pause {
 		return false
 	}
 
@@ -148,6 +158,7 @@ func (r *Reconciler[P, R]) rememberDropped(
 	write := droppedWrite[R]{
 		target:    p.writeTarget(),
 		fields:    dropped,
+		sent:      p.want,
 		stored:    stored,
 		version:   p.harbor.Client.Version(ctx),
 		writtenAt: r.Now(),

@@ -185,7 +185,7 @@ func connectionKey(resource *unstructured.Unstructured) resourceKey {
 }
 
 func baseURL(connection *unstructured.Unstructured) string {
-	return strings.TrimSuffix(specString(connection, "baseURL"), "/")
+	return CanonicalAddress(strings.TrimSuffix(specString(connection, "baseURL"), "/"))
 }
 
 // harborName returns the name of a resource's object in Harbor, which defaults to the name of the resource.

@@ -1,0 +1,27 @@
+package kind
+
+import "testing"
+
+func TestSameURLIgnoresOnlyWhatHarborRewrites(t *testing.T) {
+	tests := []struct {
+		name     string
+		live     string
+		desired  string
+		wantSame bool
+	}{
+		{name: "capitals in the spec", live: "https://hub.io:8443", desired: "https://Hub.IO:8443/", wantSame: true},
+		{name: "capitals in an older Harbor", live: "https://Hub.io", desired: "https://hub.io", wantSame: true},
+		{name: "capitals and escapes", live: "https://hub.io/~a b", desired: "https://Hub.io/%7Ea%20b", wantSame: true},
+		{name: "an escaped percent sign", live: "https://hub.io/1%", desired: "https://Hub.io/1%25", wantSame: true},
+		{name: "capitals in the path", live: "https://hub.io/team", desired: "https://hub.io/Team"},
+		{name: "another scheme", live: "http://hub.io", desired: "https://hub.io"},
+		{name: "another port", live: "https://hub.io", desired: "https://hub.io:8443"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := sameURL(tt.live, tt.desired); got != tt.wantSame {
+				t.Errorf("sameURL(%q, %q) = %t, want %t", tt.live, tt.desired, got, tt.wantSame)
+			}
+		})
+	}
+}
