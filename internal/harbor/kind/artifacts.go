@@ -15,6 +15,9 @@ import (
 // scanTimeout limits the time for reading the artifacts of one project and matching rules against them.
 const scanTimeout = 10 * time.Minute
 
+// maxRepositories bounds the memory for the names of a project's repositories. So many cannot be read in scanTimeout.
+const maxRepositories = 200_000
+
 // artifactVisitor receives the artifacts of a project, one repository after the other.
 type artifactVisitor interface {
 	// enter starts a repository, and reports whether to read its artifacts.
@@ -25,7 +28,7 @@ type artifactVisitor interface {
 }
 
 // scanProject streams the artifacts of a project to a visitor. It reads page by page, so its memory use does not
-// grow with the project. The query is added to each request for artifacts.
+// grow with the number of artifacts. The query is added to each request for artifacts.
 // The caller must limit ctx to scanTimeout.
 func scanProject(
 	ctx context.Context, harbor *harborclient.Client, project string, query url.Values, visitor artifactVisitor,
@@ -38,26 +41,29 @@ func scanProject(
 }
 
 // visitArtifacts walks the repositories of a project until the visitor ends the scan or a request fails.
+// It skips a repository that is deleted in the meantime.
 func visitArtifacts(
 	ctx context.Context, harbor *harborclient.Client, project string, query url.Values, visitor artifactVisitor,
 ) error {
-	type repositoryBody struct {
-		Name string `json:"name"`
+	names, err := listRepositories(ctx, harbor, project)
+	if err != nil {
+		return err
 	}
-	byName := func(repo repositoryBody) string { return repo.Name }
+
 	byDigest := func(item artifact) string { return item.Digest }
-
-	for repo, err := range listEntries(ctx, harbor, "/projects/"+project+"/repositories", nil, byName) {
-		if err != nil {
-			return err
-		}
-
-		name := strings.TrimPrefix(repo.Name, project+"/")
+	for _, name := range names {
 		if !visitor.enter(name) {
 			continue
 		}
 
 		for item, err := range listEntries(ctx, harbor, artifactsPath(project, name), query, byDigest) {
+			if harborclient.Is(err, harborclient.NotFound) {
+				// Harbor 2.16 answers 404 for a deleted repository, but also for a deleted project.
+				if err := harbor.GetProject(ctx, project, &projectBody{}); err != nil {
+					return err
+				}
+				break
+			}
 			if err != nil {
 				return err
 			}
@@ -68,6 +74,28 @@ func visitArtifacts(
 	}
 
 	return nil
+}
+
+// listRepositories returns the names of a project's repositories, without the project. The list is read before any
+// artifact, because a deletion between two of its pages would hide another repository.
+func listRepositories(ctx context.Context, harbor *harborclient.Client, project string) ([]string, error) {
+	type repositoryBody struct {
+		Name string `json:"name"`
+	}
+	byName := func(repo repositoryBody) string { return repo.Name }
+
+	var names []string
+	for repo, err := range listEntries(ctx, harbor, "/projects/"+project+"/repositories", nil, byName) {
+		if err != nil {
+			return nil, err
+		}
+		if len(names) == maxRepositories {
+			return nil, fmt.Errorf("the project has more than %d repositories", maxRepositories)
+		}
+		names = append(names, strings.TrimPrefix(repo.Name, project+"/"))
+	}
+
+	return names, nil
 }
 
 // artifactsPath returns the API path of a repository's artifacts.
