@@ -62,6 +62,7 @@ type UserSpec struct {
 	// +optional
 	PasswordSecretRef SecretKeySelector `json:"passwordSecretRef,omitzero"`
 	// SysAdmin grants or revokes the Harbor administrator role. Removing it revokes the role; if it was never set, Harbor's value stays.
+	// The connection must log in as an administrator to change it.
 	// +optional
 	SysAdmin *bool `json:"sysadmin,omitempty"`
 }

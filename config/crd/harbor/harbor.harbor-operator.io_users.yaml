@@ -161,9 +161,9 @@ spec:
                   Deleting a suspended resource leaves its object in Harbor.
                 type: boolean
               sysadmin:
-                description: SysAdmin grants or revokes the Harbor administrator role.
-                  Removing it revokes the role; if it was never set, Harbor's value
-                  stays.
+                description: |-
+                  SysAdmin grants or revokes the Harbor administrator role. Removing it revokes the role; if it was never set, Harbor's value stays.
+                  The connection must log in as an administrator to change it.
                 type: boolean
             required:
             - email

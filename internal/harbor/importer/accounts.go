@@ -82,14 +82,23 @@ func (b *builder) addMember(ctx context.Context, project *v1alpha1.ResourceRefer
 	rolesByID := map[int64]string{1: "admin", 2: "developer", 3: "guest", 4: "maintainer", 5: "limitedGuest"}
 	spec := v1alpha1.MemberSpec{OwnedSpec: b.adoptionSpec(), ProjectRef: *project, Role: rolesByID[member.RoleID]}
 
+	name := member.EntityName
+	if member.isGroup() {
+		name = "group-" + name
+	}
+	id := b.reserveNameInProject("Member", project, name)
+
+	if spec.Role == "" {
+		b.omit(id, "it has a custom role, which a Member cannot express; manage this member in Harbor")
+		return
+	}
+
 	if !member.isGroup() {
-		id := b.reserveNameInProject("Member", project, member.EntityName)
 		spec.MemberUser = &v1alpha1.MemberUser{Username: member.EntityName}
 		b.addResource(ctx, id, &spec)
 		return
 	}
 
-	id := b.reserveNameInProject("Member", project, "group-"+member.EntityName)
 	groupClaim := b.groups.ensureImported(member.EntityID)
 	if groupClaim == nil {
 		b.omit(id, "its group is not imported")

@@ -91,7 +91,18 @@ func revokeSysAdmin(
 	if !valueOrZero(scope.Live.SysAdmin) || harbor.LogsInAs(scope.Live.Username) {
 		return nil
 	}
-	return harbor.Put(ctx, "/users/"+id+"/sysadmin", sysAdminBody{SysAdmin: false})
+	return setSysAdmin(ctx, harbor, id, false)
+}
+
+// setSysAdmin grants or revokes the administrator role. It replaces the usual advice for a 403, because more
+// permissions do not help a robot account here.
+func setSysAdmin(ctx context.Context, harbor *harborclient.Client, id string, isAdmin bool) error {
+	err := harbor.Put(ctx, "/users/"+id+"/sysadmin", sysAdminBody{SysAdmin: isAdmin})
+	if refusedWith(err, harborclient.Forbidden, "forbidden") {
+		return harborclient.WithAdvice(err, "a robot account cannot change spec.sysadmin, whatever its permissions: "+
+			"let the connection log in as an administrator")
+	}
+	return err
 }
 
 // Desired returns the account that the resource asks for.
@@ -135,7 +146,7 @@ func (u users) Update(ctx context.Context, id string, live, want userBody) error
 		}
 	}
 	if slices.Contains(u.Diff(live, want), "sysadmin") {
-		if err := u.harbor.Put(ctx, at+"/sysadmin", sysAdminBody{*want.SysAdmin}); err != nil {
+		if err := setSysAdmin(ctx, u.harbor, id, *want.SysAdmin); err != nil {
 			return err
 		}
 	}
