@@ -25,3 +25,12 @@ func TestSameURLIgnoresOnlyWhatHarborRewrites(t *testing.T) {
 		})
 	}
 }
+
+func TestSameAddressIgnoresOnlyALoneSlash(t *testing.T) {
+	if !sameAddress("https://ci.example.com", "https://ci.example.com/") {
+		t.Error("an address differs from itself with the path /")
+	}
+	if sameAddress("https://ci.example.com/hook", "https://ci.example.com/hook/") {
+		t.Error("a path equals itself with a trailing slash")
+	}
+}

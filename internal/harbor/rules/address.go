@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// CanonicalAddress returns a URL with its host in lower case and its path escaped, so that two spellings of one
-// address compare as equal. An address that cannot be parsed is returned as it is.
+// CanonicalAddress returns a URL with its host in lower case, its path escaped and no lone slash, so that two spellings
+// of one address compare as equal. An address that cannot be parsed is returned as it is.
 func CanonicalAddress(address string) string {
 	parsed, err := url.Parse(address)
 	if err != nil {
@@ -14,5 +14,8 @@ func CanonicalAddress(address string) string {
 	}
 
 	parsed.Host = strings.ToLower(parsed.Host)
+	if parsed.Path == "/" {
+		parsed.Path = "" // A client sends the same request for both.
+	}
 	return parsed.String()
 }
