@@ -69,7 +69,7 @@ var _ = Describe("On any Harbor, a Robot and every other kind from the previous 
 })
 
 var _ = Describe("On any Harbor, a RetentionPolicy that the previous manager armed", Label("slow"), func() {
-	DescribeTable("stays as it is", func(ctx context.Context, fields string, isAdopted bool) {
+	DescribeTable("stays as it is until its resource is deleted", func(ctx context.Context, fields string, isAdopted bool) {
 		if os.Getenv("PREVIOUS_MANAGER") == "" {
 			Skip("PREVIOUS_MANAGER is not set")
 		}
@@ -85,6 +85,11 @@ var _ = Describe("On any Harbor, a RetentionPolicy that the previous manager arm
 		stop := env.startPreviousManager(ctx)
 		policy := env.retentionPolicy(fields)
 		create(ctx, policy)
+		Eventually(func() *v1alpha1.RetentionHold {
+			reload(ctx, policy)
+			return policy.Status.Held
+		}).WithTimeout(time.Minute).ShouldNot(BeNil())
+		patchSpec(ctx, policy, `"acceptRules":"`+policy.Status.Held.Digest+`"`)
 		awaitReady(ctx, policy)
 		stop()
 
@@ -92,9 +97,39 @@ var _ = Describe("On any Harbor, a RetentionPolicy that the previous manager arm
 		env.later(day)
 		env.reconcileWithoutWrites(ctx, policy)
 		Expect(env.scheduleInHarbor()).To(Equal(yearly))
+		expectNoCondition(policy, v1alpha1.ConditionRuleUnmatched)
+
+		env.deleteAndExpectGone(ctx, policy)
+		Expect(env.scheduleInHarbor()).To(BeEmpty())
 	},
 		Entry("with misread rules that delete releases", retentionSpec(yearly, keepNewestOf(3, "pr-*")), false),
-		Entry("on an adopted schedule beyond its limit", adopting+`,"maxDeletions":1,`+ruleKeeping("pr-*"), true),
+		Entry("with a rule that matches nothing", retentionSpec(yearly, keepNewest(3), keepTags("lts-*")), false),
+		Entry("on an adopted schedule", adopting+","+retentionSpec(noSchedule, keepNewest(3)), true),
+	)
+})
+
+var _ = Describe("On any Harbor, a policy that sends and that the previous manager adopted", Label("slow"), func() {
+	DescribeTable("gets no write until its resource is deleted",
+		func(ctx context.Context, kindName, fields string, wantEnabled bool) {
+			if os.Getenv("PREVIOUS_MANAGER") == "" {
+				Skip("PREVIOUS_MANAGER is not set")
+			}
+
+			env := openPolicyStage(ctx, kindName, true)
+			stop := env.startPreviousManager(ctx)
+			policy := env.adopter(fields)
+			create(ctx, policy)
+			awaitReady(ctx, policy)
+			stop()
+
+			env.reconcileWithoutWrites(ctx, policy)
+			env.deleteAndExpectGone(ctx, policy)
+
+			Expect(env.runs()).To(Equal(wantEnabled), "the policy is enabled")
+		},
+		Entry("as a webhook with another target", "WebhookPolicy",
+			`,"targets":[{"type":"http","address":"https://partner.example.com/hook"}]`, false),
+		Entry("as a mirror with another description", "ReplicationPolicy", `,"description":"ours"`, true),
 	)
 })
 

@@ -48,7 +48,7 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 		env = openRobotStage(ctx)
 		env.supply(ctx, earlier)
 		env.createReadyRobot(ctx, fields)
-		restoreHarbor = env.backUpHarbor(ctx)
+		restoreHarbor = env.backUpHarbor(context.WithoutCancel(ctx)) // The restore runs after this node has ended.
 
 		env.supply(ctx, current)
 		env.reconcileToReady(ctx, env.ci)
