@@ -130,11 +130,13 @@ func TestMovingHarborResourcesToAnotherNamespace(t *testing.T) {
 func TestRemovingAnAdoptedHarborPolicy(t *testing.T) {
 	const (
 		adopts      = "creationPolicy: Adopt, "
+		mayAdopt    = "creationPolicy: CreateOrAdopt, "
 		retention   = "projectRef: {name: shop}, rules: [{template: latestPushedK, params: {latestPushedK: 8}}]"
 		webhook     = "projectRef: {name: shop}, eventTypes: [PUSH_ARTIFACT], name: hook"
 		replication = "destinationRegistryRef: {name: partner}"
 	)
-	parents := projectYAML("shop") + harborYAML("Registry", "partner", "type: harbor, url: 'https://partner.example.com'")
+	registry := harborYAML("Registry", "partner", "type: harbor, url: 'https://partner.example.com'")
+	parents := projectYAML("shop") + registry
 
 	validateHarborChanges(t, []harborChange{
 		{
@@ -151,7 +153,7 @@ func TestRemovingAnAdoptedHarborPolicy(t *testing.T) {
 		},
 		{
 			name:        "reports a replication that may have been adopted",
-			before:      parents + harborYAML("ReplicationPolicy", "mirror", "creationPolicy: CreateOrAdopt, "+replication),
+			before:      parents + harborYAML("ReplicationPolicy", "mirror", mayAdopt+replication),
 			after:       parents,
 			wantFinding: "PolicyStopped",
 		},

@@ -96,7 +96,7 @@ const (
 	EventLeftInHarbor = "LeftInHarbor"
 	// EventDefaultScannerDeleted (Warning) says that Harbor is left without a default scanner.
 	EventDefaultScannerDeleted = "DefaultScannerDeleted"
-	// EventTokenRestored (Warning) says that a deleted or restored robot account got the value of spec.tokenFrom again.
+	// EventTokenRestored (Warning) says that a robot account has a value of spec.tokenFrom again that it had lost.
 	EventTokenRestored = "TokenRestored"
 	// EventOwnershipNotSaved (Warning) says that the ownership Secret could not be written.
 	EventOwnershipNotSaved = "OwnershipNotSaved"

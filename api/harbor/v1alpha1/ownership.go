@@ -52,6 +52,9 @@ type Ownership struct {
 	// UsedAcceptance is the last acceptRules that has allowed a change of an immutable tag rule. It allows no second one.
 	// +optional
 	UsedAcceptance string `json:"usedAcceptance,omitempty"`
+	// SuppliedToken is what a Robot knows about the values of its spec.tokenFrom. It outlasts the account.
+	// +optional
+	SuppliedToken *SuppliedToken `json:"suppliedToken,omitempty"`
 	// Salt is the salt of appliedSecretsHash. Unlike the UID of the resource, it survives a restore of the cluster.
 	// +optional
 	Salt string `json:"salt,omitempty"`
@@ -66,6 +69,28 @@ type Ownership struct {
 	// +listType=atomic
 	// +optional
 	Previous []PreviousObject `json:"previous,omitempty"`
+}
+
+// SuppliedToken tells a value of spec.tokenFrom that Harbor has lost from one that a person has revoked.
+type SuppliedToken struct {
+	// Salt is the salt of the hashes.
+	Salt string `json:"salt"`
+	// Hash identifies the value that was applied last.
+	// +optional
+	Hash string `json:"hash,omitempty"`
+	// AccountCreated is the creation time of the account that had the value.
+	// +optional
+	AccountCreated string `json:"accountCreated,omitempty"`
+	// AccountUpdated is the time of that account's last update when it had the value, by Harbor's clock.
+	// +optional
+	AccountUpdated string `json:"accountUpdated,omitempty"`
+	// Lost says that Harbor may lack the value although nobody has revoked it.
+	// +optional
+	Lost bool `json:"lost,omitempty"`
+	// Revoked has the hashes of the last revoked values.
+	// +listType=atomic
+	// +optional
+	Revoked []string `json:"revoked,omitempty"`
 }
 
 // PreviousObject identifies an object that a resource managed earlier.

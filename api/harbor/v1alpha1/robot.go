@@ -137,9 +137,6 @@ type RobotStatus struct {
 	// LastRotatedAt is when its token was made, absent while the Secret does not have it. With tokenFrom, a change of duration sets it too.
 	// +optional
 	LastRotatedAt *metav1.Time `json:"lastRotatedAt,omitempty"`
-	// SuppliedTokenHash tells the last value of spec.tokenFrom from a new one, even if the Robot's Secret is lost. It is salted.
-	// +optional
-	SuppliedTokenHash string `json:"suppliedTokenHash,omitempty"`
 	// AppliedDuration is the last spec.duration that Harbor accepted, -1 for ever. It counts from lastRotatedAt.
 	// +optional
 	AppliedDuration int64 `json:"appliedDuration,omitempty"`

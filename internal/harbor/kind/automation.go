@@ -21,20 +21,33 @@ type (
 // disabledPolicyState describes a webhook or replication policy that was stopped with its resource.
 const disabledPolicyState = "disabled; a resource that adopts it again needs enabled: true"
 
-// retentionAutomation stops a policy that any resource has written, which its marker shows even after a move to
-// another namespace. It also keeps a schedule that the deletion limit has paused from ever coming back.
+// retentionAutomation stops a policy that the resource has written, which its marker confirms.
+// It also keeps a schedule that the deletion limit has paused from ever coming back.
 func retentionAutomation() *lifecycle.Automation[*v1alpha1.RetentionPolicy, retentionBody] {
 	return &lifecycle.Automation[*v1alpha1.RetentionPolicy, retentionBody]{
 		ChangesEffect: func(_, want retentionBody) bool { return !want.dryRun },
 		MayHaveChanged: func(policy *v1alpha1.RetentionPolicy, record v1alpha1.PreviousObject) bool {
 			isPaused := valueOrZero(policy.Status.AdoptedSchedule).Removed
-			return !policy.Status.PreviewOnly && (isMarker(record.Fingerprint) || isPaused)
+			wasWritten := record.Effect == "" && isMarker(record.Fingerprint)
+			return !policy.Status.PreviewOnly && (wasWritten || isPaused)
 		},
 		NeedsStop: func(live retentionBody) bool {
 			settings := live.Trigger.Settings
 			runsWrittenRules := settings.Owner != "" && live.hasSchedule()
 			return runsWrittenRules || settings.Paused != ""
 		},
+	}
+}
+
+// inheritWrittenPolicy lets a resource answer for a policy that it has taken over as another resource wrote it,
+// as after a move to another namespace. A schedule that a person has set since a stop is that person's.
+func inheritWrittenPolicy(scope *retentionScope, want retentionBody) {
+	settings := scope.Live.Trigger.Settings
+	record := scope.Object.Status.Ownership
+
+	isWritten := settings.Owner != "" && settings.Stopped == ""
+	if isWritten && !want.dryRun && record.Effect == v1alpha1.EffectUnchanged {
+		record.Effect = v1alpha1.EffectChanged
 	}
 }
 

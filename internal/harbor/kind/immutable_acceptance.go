@@ -18,16 +18,18 @@ func exposureDigest(scope *tagRuleScope, policy *v1alpha1.RetentionPolicy, want 
 		remaining = want.selectorsBody
 	}
 
+	// The last used acceptance tells this change from the same change before the rule was enabled again.
 	record := valueOrZero(scope.Object.Status.Ownership)
 	specRules, _ := retentionRules(policy.Spec.Rules) // Invalid rules count as none.
 	sum := sha256.Sum256(fmt.Appendln(nil,
-		record.ProjectFingerprint, scope.Live.ID, digestOf(specRules), scope.Live.selectorsBody, remaining))
-
-	// The rule may have been enabled again since this change was accepted.
-	if digest := fmt.Sprintf("sha-%.6x", sum); digest != record.UsedAcceptance {
-		return digest
-	}
-	return fmt.Sprintf("sha-%.6x", sha256.Sum256(sum[:]))
+		record.ProjectFingerprint,
+		record.UsedAcceptance,
+		scope.Live.ID,
+		scope.Live.selectorsBody,
+		remaining,
+		digestOf(specRules),
+	))
+	return fmt.Sprintf("sha-%.6x", sum)
 }
 
 // publishTagRule is the last step in the reconcile of an ImmutableTagRule.

@@ -20,6 +20,7 @@ func publishRetention(
 ) (lifecycle.Again, outcome.Outcome) {
 	stored := policyAfterUpdate(scope, want)
 	trackAdoptedSchedule(scope.Object, stored)
+	inheritWrittenPolicy(scope, want)
 	reportStoppedSchedule(scope, stored)
 	confirmPendingChange(scope, stored)
 

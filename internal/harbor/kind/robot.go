@@ -56,6 +56,7 @@ func robot() lifecycle.Registrable {
 			}
 			return o.Spec.Permissions[0].ProjectRef.Name
 		},
+		BeforeWrite:     recordLostToken,
 		Preview:         previewRobot,
 		Publish:         publishToken,
 		Urgent:          urgentRobot,

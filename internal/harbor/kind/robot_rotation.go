@@ -199,9 +199,9 @@ func (k *tokenKeeper) rotateToken(ctx context.Context, reason string) (string, o
 
 // announceToken sends the event about a token that Harbor has just got.
 func (k *tokenKeeper) announceToken(reason string) {
-	if k.isKnownValue() {
-		k.Warn(v1alpha1.EventTokenRestored, "the account was deleted or restored in Harbor, and has the value of "+
-			"spec.tokenFrom again; if that token has leaked, "+k.adviseNewValue())
+	if k.want.givenToken != "" && k.isKnownValue() {
+		k.Warn(v1alpha1.EventTokenRestored, "set the value of spec.tokenFrom again, which the account had lost, "+
+			"as after its deletion or a restore of Harbor; if that token has leaked, "+k.adviseNewValue())
 		return
 	}
 	k.Tell(v1alpha1.EventTokenRotated, "issued a new token for Secret %s: %s", k.secret.Name, reason)

@@ -4,10 +4,8 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"strings"
+	"slices"
 	"time"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
@@ -21,13 +19,11 @@ import (
 //	has another creation time                   was lost with a deleted account
 //	was last updated before the value worked    was lost in a restore of Harbor
 //	anything else                               was revoked
+//
+// The evidence is in the ownership record, which outlasts a rename, the Robot's Secrets and a restore of the cluster.
 
-// annotationAccount on a token Secret holds the account's times of creation and of update, with a space between them,
-// as they were when the supplied token was last in effect. Both are by Harbor's clock.
-const annotationAccount = "harbor.harbor-operator.io/token-account"
-
-// recordedAsRevoked is the value of annotationAccount once the token in the Secret is known to be revoked.
-const recordedAsRevoked = "revoked"
+// maxRevokedValues is the number of revoked values that a Robot remembers.
+const maxRevokedValues = 5
 
 // ensureGivenToken makes the value of spec.tokenFrom the account's token, unless a person has revoked that value.
 // A value that is already in effect is not sent again, so it does not renew the account's lifetime.
@@ -39,145 +35,154 @@ func (k *tokenKeeper) ensureGivenToken(ctx context.Context) (string, outcome.Out
 		return "", connection.Outcome(err)
 	case works:
 		return k.keepGivenToken(ctx)
-	case !k.isKnownValue():
-		return k.setGivenToken(ctx)
-	case k.wasFoundRevoked():
-		return "", k.reportRevocation(ctx)
-	case k.isNewAccount(), k.hasHarborLostValue():
+	case k.isRevokedValue():
+		return "", k.reportRevocation()
+	case !k.isKnownValue(), k.isNewAccount(), k.hasHarborLostValue():
 		return k.setGivenToken(ctx)
 	case !k.canLogIn():
 		return k.keepGivenToken(ctx)
 	default:
-		return "", k.judgeRefusal(ctx)
+		return "", k.judgeRefusal()
 	}
 }
 
-// judgeRefusal reports a revocation once Harbor has kept refusing the value. Until then, the Robot stays Ready
-// if its account has had no update since the value worked, because a revocation would have been one.
-func (k *tokenKeeper) judgeRefusal(ctx context.Context) outcome.Outcome {
-	wait := k.awaitLastingRefusal("Harbor refuses the value of spec.tokenFrom; if it was revoked, " + k.adviseNewValue())
-
-	switch {
-	case !wait.Stops():
-		return k.reportRevocation(ctx)
-	case k.secret.Annotations[annotationAccount] == accountRecord(k.account.live):
-		return outcome.Continue{}
-	default:
-		return wait
-	}
-}
-
-// tryGivenToken reports whether the value logs in. It tries no value that Harbor is known to refuse.
+// tryGivenToken reports whether the value logs in. It does not try a new value that replaces a stored token.
 func (k *tokenKeeper) tryGivenToken(ctx context.Context) (bool, error) {
-	replacesStoredToken := k.storedToken() != "" && k.storedToken() != k.want.givenToken
+	replacesStoredToken := k.storedToken() != "" && !k.isKnownValue() && !k.isRevokedValue()
 	if k.isNewAccount() || !k.canLogIn() || replacesStoredToken {
 		return false, nil
 	}
 	return k.tryLogin(ctx, k.want.givenToken)
 }
 
-// isKnownValue reports whether the operator has already applied the value of spec.tokenFrom.
-func (k *tokenKeeper) isKnownValue() bool {
-	if stored := k.storedToken(); stored != "" {
-		return stored == k.want.givenToken
-	}
-	return k.Object.Status.SuppliedTokenHash == k.hashGivenToken()
-}
-
-func (k *tokenKeeper) hashGivenToken() string {
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(string(k.Object.UID)+"/"+k.want.givenToken)))
-}
-
-// wasFoundRevoked reports whether an earlier reconcile has reported the revocation.
-// The value then stays revoked, even if the account is deleted or Harbor is restored.
-// Both the status and the Secret say so, because either may be lost.
-func (k *tokenKeeper) wasFoundRevoked() bool {
-	unavailable := findCondition(k.Object, v1alpha1.ConditionTokenUnavailable)
-	isInStatus := unavailable != nil && unavailable.Reason == v1alpha1.ReasonTokenRevoked
-	return isInStatus || k.secret.Annotations[annotationAccount] == recordedAsRevoked
-}
-
-// hasHarborLostValue reports whether the account is another one, or an older one, than that which had the value.
-func (k *tokenKeeper) hasHarborLostValue() bool {
-	created, updatedText, isRecorded := strings.Cut(k.secret.Annotations[annotationAccount], " ")
-	if !isRecorded {
-		return k.holdsTokenOfAnotherAccount()
-	}
-
-	live := k.account.live
-	updated, _ := time.Parse(time.RFC3339Nano, updatedText) // No account is older than a damaged time.
-	return created != live.fingerprint() || live.Updated.Before(updated)
-}
-
 // setGivenToken sends the value to Harbor.
 func (k *tokenKeeper) setGivenToken(ctx context.Context) (string, outcome.Outcome) {
 	token, result := k.rotateToken(ctx, "it is the value of spec.tokenFrom")
 	if token == "" {
+		// Unless Harbor has refused the value, it may have replaced the previous one.
+		if _, isRefused := result.(outcome.Refuse); !isRefused {
+			k.supplied().Lost = true
+		}
 		return "", result
 	}
 
-	// A later step may have failed, but a revocation of the previous value no longer applies.
-	k.Object.Status.SuppliedTokenHash = k.hashGivenToken()
+	// A later step may have failed, but a refusal of the previous value no longer applies.
 	k.Flag(v1alpha1.ConditionTokenUnavailable, "", "")
 
 	_, account, err := k.account.findByID(ctx, k.id, k.want)
 	if err != nil {
 		account = k.account.live // The next reconcile records the time of this update.
 	}
-	if recorded := k.recordAccount(ctx, accountRecord(account)); !result.Stops() {
-		return token, recorded
-	}
+	k.recordValueInEffect(account)
 	return token, result
 }
 
 // keepGivenToken stores a value that the account already has.
 func (k *tokenKeeper) keepGivenToken(ctx context.Context) (string, outcome.Outcome) {
-	token := k.want.givenToken
-	k.Object.Status.SuppliedTokenHash = k.hashGivenToken()
-
-	if result := k.keepToken(ctx, token); result.Stops() {
-		return token, result
+	if k.isRevokedValue() {
+		k.Warn(v1alpha1.EventTokenRestored, "Harbor accepts the value of spec.tokenFrom again, which counted as "+
+			"revoked; if that token has leaked, "+k.adviseNewValue())
 	}
-	return token, k.recordAccount(ctx, accountRecord(k.account.live))
+
+	k.recordValueInEffect(k.account.live)
+	return k.want.givenToken, k.keepToken(ctx, k.want.givenToken)
+}
+
+// judgeRefusal takes the value for revoked once Harbor has kept refusing it. Until then, the Robot stays Ready
+// if its account has had no update since the value worked, because a revocation would have been one.
+func (k *tokenKeeper) judgeRefusal() outcome.Outcome {
+	record := k.supplied()
+	record.Hash = k.hashGivenToken()
+
+	message := "Harbor refuses the value of spec.tokenFrom; if it was revoked, " + k.adviseNewValue()
+	wait := k.awaitLastingRefusal(message)
+
+	switch {
+	case !wait.Stops():
+		record.Revoked = append(record.Revoked, record.Hash)
+		record.Revoked = record.Revoked[max(len(record.Revoked)-maxRevokedValues, 0):]
+		return k.reportRevocation()
+	case record.AccountUpdated == k.account.live.updateTime():
+		return outcome.Continue{}
+	default:
+		return wait
+	}
 }
 
 // reportRevocation asks for a new value, and returns the outcome that ends the reconcile.
-func (k *tokenKeeper) reportRevocation(ctx context.Context) outcome.Outcome {
+func (k *tokenKeeper) reportRevocation() outcome.Outcome {
 	message := "Harbor refuses the value of spec.tokenFrom, so it counts as revoked and is not set again; " +
 		k.adviseNewValue()
+
 	k.Flag(v1alpha1.ConditionTokenUnavailable, v1alpha1.ReasonTokenRevoked, message)
-
-	if result := k.recordAccount(ctx, recordedAsRevoked); result.Stops() {
-		return result
-	}
-
 	k.RetryAtNextCheck()
 	return outcome.Refuse{Reason: v1alpha1.ReasonTokenRefused, Message: message}
-}
-
-// recordAccount sets annotationAccount on the token Secret, if that exists.
-func (k *tokenKeeper) recordAccount(ctx context.Context, record string) outcome.Outcome {
-	if k.secret.Annotations[annotationAccount] == record {
-		return outcome.Continue{}
-	}
-
-	// This reconcile may have written the Secret since it was read.
-	secret, result := ownSecret(ctx, k.robotScope, k.secret.Name, corev1.SecretTypeOpaque)
-	if result.Stops() || secret.ResourceVersion == "" {
-		return result
-	}
-
-	if err := annotateSecret(ctx, k.Client, secret, annotationAccount, record); err != nil {
-		return outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: err}
-	}
-	return outcome.Continue{}
-}
-
-// accountRecord returns the value of annotationAccount for an account.
-func accountRecord(account robotBody) string {
-	return account.fingerprint() + " " + account.Updated.UTC().Format(time.RFC3339Nano)
 }
 
 func (k *tokenKeeper) adviseNewValue() string {
 	return "put a new value into Secret " + k.Object.Spec.TokenFrom.Name
 }
+
+// supplied returns the record of the Robot's supplied values, and adds an empty one to the status if it has none.
+func (k *tokenKeeper) supplied() *v1alpha1.SuppliedToken {
+	ownership := k.Object.Status.Ownership
+	if ownership.SuppliedToken == nil {
+		ownership.SuppliedToken = &v1alpha1.SuppliedToken{Salt: string(k.Object.UID)}
+	}
+	return ownership.SuppliedToken
+}
+
+// recordValueInEffect notes that the account has the value of spec.tokenFrom.
+func (k *tokenKeeper) recordValueInEffect(account robotBody) {
+	record := k.supplied()
+	record.Hash = k.hashGivenToken()
+	record.AccountCreated = account.fingerprint()
+	record.AccountUpdated = account.updateTime()
+	record.Lost = false
+	record.Revoked = slices.DeleteFunc(record.Revoked, func(hash string) bool { return hash == record.Hash })
+}
+
+func (k *tokenKeeper) hashGivenToken() string {
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(k.supplied().Salt+"/"+k.want.givenToken)))
+}
+
+// isKnownValue reports whether the value of spec.tokenFrom is the one that the operator has applied last.
+func (k *tokenKeeper) isKnownValue() bool {
+	if stored := k.storedToken(); stored != "" {
+		return stored == k.want.givenToken
+	}
+	return k.supplied().Hash == k.hashGivenToken()
+}
+
+func (k *tokenKeeper) isRevokedValue() bool {
+	return slices.Contains(k.supplied().Revoked, k.hashGivenToken())
+}
+
+// hasHarborLostValue reports whether Harbor lacks the last value although nobody has revoked it.
+func (k *tokenKeeper) hasHarborLostValue() bool {
+	record := k.supplied()
+	if record.AccountCreated == "" {
+		return record.Lost || k.holdsTokenOfAnotherAccount()
+	}
+	return record.Lost || k.account.live.predates(record)
+}
+
+// recordLostToken runs before an account is written. That write would erase the sign that Harbor was restored,
+// and the value may not be set in the same reconcile.
+func recordLostToken(ctx context.Context, scope *robotScope, id string, _ robotBody) outcome.Outcome {
+	record := scope.Object.Status.Ownership.SuppliedToken
+	if id == "" || record == nil || record.AccountCreated == "" || record.Lost || !scope.Live.predates(record) {
+		return outcome.Continue{}
+	}
+
+	record.Lost = true
+	return scope.Record(ctx)
+}
+
+// predates reports whether a live account has never had the recorded value: it is another account, or an older state.
+func (b robotBody) predates(record *v1alpha1.SuppliedToken) bool {
+	updated, _ := time.Parse(time.RFC3339Nano, record.AccountUpdated) // No account is older than a damaged time.
+	return b.fingerprint() != record.AccountCreated || b.Updated.Before(updated)
+}
+
+func (b robotBody) updateTime() string { return b.Updated.UTC().Format(time.RFC3339Nano) }

@@ -42,9 +42,13 @@ func (r *Reconciler[P, R]) finalize(ctx context.Context, p *pass[P, R]) (ctrl.Re
 	o := r.delete(ctx, p)
 	cause := condition.Rule{}.From(o)
 	if o.Stops() && !r.givesUp(p, o) {
+		pending := "not deleted in Harbor yet: "
+		if r.Kind.Automation != nil && r.disables(p) {
+			pending = "not stopped in Harbor yet: "
+		}
 		wait := outcome.Wait{
 			Reason: v1alpha1.ReasonDeletionBlocked, After: reconciler.Interval,
-			Message: "not deleted in Harbor yet: " + cause.Message + "; to leave it there, set deletionPolicy to Orphan",
+			Message: pending + cause.Message + "; to leave it there, set deletionPolicy to Orphan",
 		}
 		if p.namespaceDeleted != nil {
 			wait.After = dependencyInterval

@@ -177,12 +177,16 @@ func (p *pass[P, R]) markApplied(field string) {
 	}
 }
 
-// forget removes the current object from the status. It keeps the managed fields and the previous objects.
+// forget removes the current object from the status. It keeps what outlasts an object.
 func (p *pass[P, R]) forget() {
 	p.object.SetRemoteID("")
 
 	status := p.object.GetHarborStatus()
-	status.Ownership = &v1alpha1.Ownership{Managed: p.own().Managed, Previous: p.own().Previous}
+	status.Ownership = &v1alpha1.Ownership{
+		Managed:       p.own().Managed,
+		Previous:      p.own().Previous,
+		SuppliedToken: p.own().SuppliedToken,
+	}
 	status.CreationStarted = false
 	status.AppliedSecretsHash = ""
 }

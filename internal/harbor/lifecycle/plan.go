@@ -220,7 +220,8 @@ func (r *Reconciler[P, R]) planDeletion(ctx context.Context, p *pass[P, R]) outc
 	if r.disables(p) {
 		p.planned.Action = Disable
 		if r.Kind.Automation != nil {
-			p.planned.Warnings = append(p.planned.Warnings, "the adopted policy stays in Harbor, but "+r.Kind.DisabledState)
+			warning := "the adopted policy stays in Harbor, but " + r.Kind.DisabledState
+			p.planned.Warnings = append(p.planned.Warnings, warning)
 		}
 		if r.Kind.DeletesIfRefused {
 			p.planned.Warnings = append(p.planned.Warnings, "the object is deleted if Harbor refuses to disable it")

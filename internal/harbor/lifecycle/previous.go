@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -29,6 +30,7 @@ func (r *Reconciler[P, R]) findPrevious(ctx context.Context, p *pass[P, R]) outc
 	}
 	p.rememberPrevious(newObjectRecord(saved.ID, saved.Ownership, saved.SecretsHash))
 	p.own().Managed = Fields(saved.Managed).union(p.own().Managed)
+	p.own().SuppliedToken = cmp.Or(p.own().SuppliedToken, saved.SuppliedToken)
 
 	if _, ok := p.adapter.(Renamable[R]); !ok {
 		return outcome.Continue{}

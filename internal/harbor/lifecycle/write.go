@@ -75,6 +75,7 @@ func (r *Reconciler[P, R]) recordCreationAttempt(ctx context.Context, p *pass[P,
 		CreationRequested:  &metav1.Time{Time: r.harborTime(p)},
 		Managed:            p.named.union(status.Ownership.Managed),
 		Previous:           status.Ownership.Previous,
+		SuppliedToken:      status.Ownership.SuppliedToken,
 	}
 	return r.record(ctx, p)
 }

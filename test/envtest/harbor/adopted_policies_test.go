@@ -23,6 +23,7 @@ var _ = Describe("On any Harbor, deleting a RetentionPolicy that adopted its pol
 		env     *stage
 		project lifecycle.Managed
 	)
+	const withExtras = `"rules":[{"template":"always","tagSelectors":[{"extras":"{\"untagged\":true}"}]}]`
 	newestTwo := adopting + "," + retentionSpec(yearly, keepNewest(2))
 
 	BeforeEach(func(ctx context.Context) {
@@ -62,9 +63,7 @@ var _ = Describe("On any Harbor, deleting a RetentionPolicy that adopted its pol
 		Entry("while its limit holds it", Label("guard"), newestTwo+`,"maxDeletions":1`, v1alpha1.ReasonRetentionHeld),
 		Entry("with the same rules and a limit",
 			adopting+`,"maxDeletions":1,`+ruleKeeping(everyTag), v1alpha1.ReasonReconciled),
-		Entry("with extras that mean the same",
-			adopting+`,"rules":[{"template":"always","tagSelectors":[{"pattern":"**","extras":"{\"untagged\":true}"}]}]`,
-			v1alpha1.ReasonReconciled),
+		Entry("with extras that mean the same", adopting+","+withExtras, v1alpha1.ReasonReconciled),
 	)
 
 	DescribeTable("goes by Harbor after a write that failed", func(ctx context.Context, arrived bool, want string) {
@@ -93,6 +92,25 @@ var _ = Describe("On any Harbor, deleting a RetentionPolicy that adopted its pol
 
 		Expect(env.scheduleInHarbor()).To(BeEmpty())
 	})
+
+	DescribeTable("keeps the schedule of a written policy", func(ctx context.Context, first, second string) {
+		earlier := env.retentionPolicy(newestTwo + first)
+		env.createAccepted(ctx, earlier)
+		env.deleteAndExpectGone(ctx, earlier)
+		env.harbor.Change("retentions", func(stored fakeharbor.Object) {
+			stored["rules"] = asObjects(keepNewest(50))
+			stored["trigger"].(fakeharbor.Object)["settings"].(fakeharbor.Object)["cron"] = yearly
+		})
+
+		policy := env.retentionPolicy(second)
+		env.expectNoWrites(func() {
+			env.createAndReconcile(ctx, policy)
+			env.deleteAndExpectGone(ctx, policy)
+		})
+	},
+		Entry("if it is held", `,"deletionPolicy":"Orphan"`, newestTwo),
+		Entry("if a person has set it since a stop", "", adopting+","+retentionSpec(yearly, keepNewest(50))),
+	)
 
 	DescribeTable("removes the schedule after a rename", func(ctx context.Context, fields string, isReconciled bool) {
 		old := env.retentionPolicy(newestTwo)
@@ -155,7 +173,8 @@ var _ = Describe("On any Harbor, deleting a RetentionPolicy that adopted its pol
 		env.deleteAndExpectGone(ctx, policy, rule)
 
 		Expect(env.harbor.Objects("tagrules")).To(BeEmpty())
-		Expect(planned).To(ContainElement(And(HaveField("Kind", "ImmutableTagRule"), HaveField("Action", lifecycle.Delete))))
+		deletesRule := And(HaveField("Kind", "ImmutableTagRule"), HaveField("Action", lifecycle.Delete))
+		Expect(planned).To(ContainElement(deletesRule))
 	})
 })
 
@@ -201,7 +220,7 @@ var _ = Describe("On any Harbor, deleting a resource that adopted a policy which
 		env.expectNoWrites(func() { env.deleteAndExpectGone(ctx, policy) })
 	},
 		Entry("if it described a webhook", webhook, described+`,"enabled":true`),
-		Entry("if it described and slowed a mirror", Label("guard"), replication, described+`,"enabled":true,"speed":10`),
+		Entry("if it slowed a mirror", Label("guard"), replication, described+`,"enabled":true,"speed":10`),
 		Entry("with Orphan", webhook, toPartner+`,"deletionPolicy":"Orphan"`),
 	)
 

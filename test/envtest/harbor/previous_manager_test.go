@@ -69,7 +69,7 @@ var _ = Describe("On any Harbor, a Robot and every other kind from the previous 
 })
 
 var _ = Describe("On any Harbor, a RetentionPolicy that the previous manager armed", Label("slow"), func() {
-	DescribeTable("stays as it is until its resource is deleted", func(ctx context.Context, fields string, isAdopted bool) {
+	DescribeTable("stays until its resource is deleted", func(ctx context.Context, fields string, isAdopted bool) {
 		if os.Getenv("PREVIOUS_MANAGER") == "" {
 			Skip("PREVIOUS_MANAGER is not set")
 		}
@@ -176,7 +176,7 @@ func (s *stage) oneOfEachKind() []lifecycle.Managed {
 	return append(resources, s.sampleResource("Configuration"))
 }
 
-// secretData returns the data of each Secret in the stage's namespace.
+// secretData returns the data of each Secret in the stage's namespace, except for the operator's own records.
 func (s *stage) secretData(ctx context.Context) map[string]map[string][]byte {
 	GinkgoHelper()
 
@@ -185,7 +185,9 @@ func (s *stage) secretData(ctx context.Context) map[string]map[string][]byte {
 
 	data := map[string]map[string][]byte{}
 	for i := range list.Items {
-		data[list.Items[i].Name] = list.Items[i].Data
+		if list.Items[i].Type != v1alpha1.SecretTypeOwnership {
+			data[list.Items[i].Name] = list.Items[i].Data
+		}
 	}
 	return data
 }

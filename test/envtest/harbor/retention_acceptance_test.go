@@ -114,11 +114,16 @@ var _ = Describe("On any Harbor, an acceptRules that stays in Git", func() {
 		rule := env.sampleResource("ImmutableTagRule")
 		env.createReady(ctx, rule)
 
+		used := []string{accepted}
 		for range 3 {
 			patchSpec(ctx, rule, `"disabled":true`)
-			env.expectNoWrites(func() { env.reconcileExpecting(ctx, rule, v1alpha1.ReasonRetentionHeld) })
+			for _, field := range used {
+				patchSpec(ctx, policy, field)
+				env.expectNoWrites(func() { env.reconcileExpecting(ctx, rule, v1alpha1.ReasonRetentionHeld) })
+			}
 
-			patchSpec(ctx, policy, adviceToAccept(readyMessage(rule)))
+			used = append(used, adviceToAccept(readyMessage(rule)))
+			patchSpec(ctx, policy, used[len(used)-1])
 			env.reconcileToReady(ctx, rule, policy)
 
 			patchSpec(ctx, rule, `"disabled":false`)

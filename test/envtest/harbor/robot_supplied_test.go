@@ -83,14 +83,24 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 			create(ctx, env.ci)
 			env.deleteAndExpectGone(ctx, old)
 		}),
+		Entry("after a rename that also renames its Secret", true, func(ctx context.Context) {
+			old := env.ci
+			env.ci = env.systemRobot("renamed", `"name":"ci",`+fromMine)
+			create(ctx, env.ci)
+			env.deleteAndExpectGone(ctx, old)
+		}),
+		Entry("after a revert of the new value", true, func(ctx context.Context) {
+			env.supply(ctx, "Given-token-4")
+			env.reconcileToReady(ctx, env.ci)
+			env.supply(ctx, current)
+		}),
 		Entry("after a restore of the cluster", true, func(ctx context.Context) {
 			deleteWithoutFinalizer(ctx, env.ci)
 			env.ci = env.systemRobot("ci", fields)
 			create(ctx, env.ci)
 		}),
-		Entry("if its Secret has no record of the account", false, func(ctx context.Context) {
-			patch(ctx, env.secret(ctx, "ci-secret"),
-				`{"metadata":{"annotations":{"harbor.harbor-operator.io/token-account":null}}}`)
+		Entry("if the status has no record of the value", false, func(ctx context.Context) {
+			patchStatus(ctx, env.ci, `"ownership":{"suppliedToken":null}`)
 		}),
 		Entry("after the account was disabled and enabled", true, func(ctx context.Context) {
 			patchSpec(ctx, env.ci, `"disable":true`)
@@ -112,6 +122,7 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 
 		env.reconcileWithoutWrites(ctx, env.ci)
 		expectNoCondition(env.ci, v1alpha1.ConditionTokenUnavailable)
+		Expect(env.drainEvents()).To(MatchRegexp("Warning TokenRestored .*counted as revoked"))
 	})
 
 	It("is replaced by a generated token once tokenFrom is removed", func(ctx context.Context) {
@@ -139,8 +150,24 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 			env.reconcileToReady(ctx, env.ci)
 			restoreHarbor()
 		}),
+		Entry("after such a restore, at the second attempt", func(ctx context.Context) {
+			patchSpec(ctx, env.ci, `"description":"pulls"`)
+			env.reconcileToReady(ctx, env.ci)
+			restoreHarbor()
+			env.harbor.Fail(fakeharbor.Fault{Path: "/permissions", Status: http.StatusServiceUnavailable})
+			env.reconcileExpecting(ctx, env.ci, v1alpha1.ReasonHarborUnavailable)
+			env.harbor.Heal()
+		}),
+		Entry("after the revert of a new value whose answer was lost", func(ctx context.Context) {
+			env.supply(ctx, next)
+			env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPatch, Status: http.StatusGatewayTimeout, After: true})
+			env.reconcileExpecting(ctx, env.ci, v1alpha1.ReasonHarborUnavailable)
+			env.harbor.Heal()
+			env.supply(ctx, current)
+		}),
 		Entry("after a restore of both Harbor and the cluster", func(ctx context.Context) {
 			restoreHarbor()
+			requestDeletion(ctx, &corev1.Secret{ObjectMeta: env.at("ci-secret")})
 			deleteWithoutFinalizer(ctx, env.ci)
 			env.ci = env.systemRobot("ci", fields)
 			create(ctx, env.ci)

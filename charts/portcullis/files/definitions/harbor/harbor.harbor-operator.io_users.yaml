@@ -358,6 +358,37 @@ spec:
                     description: Salt is the salt of appliedSecretsHash. Unlike the
                       UID of the resource, it survives a restore of the cluster.
                     type: string
+                  suppliedToken:
+                    description: SuppliedToken is what a Robot knows about the values
+                      of its spec.tokenFrom. It outlasts the account.
+                    properties:
+                      accountCreated:
+                        description: AccountCreated is the creation time of the account
+                          that had the value.
+                        type: string
+                      accountUpdated:
+                        description: AccountUpdated is the time of that account's
+                          last update when it had the value, by Harbor's clock.
+                        type: string
+                      hash:
+                        description: Hash identifies the value that was applied last.
+                        type: string
+                      lost:
+                        description: Lost says that Harbor may lack the value although
+                          nobody has revoked it.
+                        type: boolean
+                      revoked:
+                        description: Revoked has the hashes of the last revoked values.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      salt:
+                        description: Salt is the salt of the hashes.
+                        type: string
+                    required:
+                    - salt
+                    type: object
                   usedAcceptance:
                     description: UsedAcceptance is the last acceptRules that has allowed
                       a change of an immutable tag rule. It allows no second one.
