@@ -1,6 +1,10 @@
 package kind
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
+)
 
 func TestSameURLIgnoresOnlyWhatHarborRewrites(t *testing.T) {
 	tests := []struct {
@@ -32,5 +36,19 @@ func TestSameAddressIgnoresOnlyALoneSlash(t *testing.T) {
 	}
 	if sameAddress("https://ci.example.com/hook", "https://ci.example.com/hook/") {
 		t.Error("a path equals itself with a trailing slash")
+	}
+}
+
+// An ownership record names the fields of a target by a digest of the address as the spec spelled it.
+func TestARemovedHeaderIsNotPreservedForAHostWithCapitals(t *testing.T) {
+	const address = "https://CI.example.com/x"
+	recorded := lifecycle.Fields{"targets", "targets[ecee39cc].authHeader"}
+	live := webhookBody{Targets: []webhookTargetBody{{Type: "http", Address: address, AuthHeader: "removed"}}}
+	want := webhookBody{Targets: []webhookTargetBody{{Type: "http", Address: address}}}
+
+	preserved := webhooks{fields: webhookFields()}.Preserve(live, want, recorded)
+
+	if got := preserved.Targets[0].AuthHeader; got != "" {
+		t.Errorf("AuthHeader = %q, want none", got)
 	}
 }

@@ -144,15 +144,21 @@ func (w webhooks) Preserve(live, want webhookBody, named lifecycle.Fields) webho
 		if at < 0 {
 			continue
 		}
-		is, item := unmatched[at], lifecycle.ItemPath("targets", target.Address)
+		is := unmatched[at]
 		unmatched = slices.Delete(unmatched, at, at+1)
-		if !named.Has(item+".authHeader") && !named.Has(item+".authHeaderSecretRef") {
+
+		// The record of an earlier release has the address as the spec spelled it.
+		isNamed := func(field string) bool {
+			return named.Has(lifecycle.ItemPath("targets", rules.CanonicalAddress(target.Address))+"."+field) ||
+				named.Has(lifecycle.ItemPath("targets", target.Address)+"."+field)
+		}
+		if !isNamed("authHeader") && !isNamed("authHeaderSecretRef") {
 			target.AuthHeader = is.AuthHeader
 		}
-		if !named.Has(item + ".payloadFormat") {
+		if !isNamed("payloadFormat") {
 			target.PayloadFormat = is.PayloadFormat
 		}
-		if !named.Has(item + ".skipCertVerify") {
+		if !isNamed("skipCertVerify") {
 			target.SkipCertVerify = is.SkipCertVerify
 		}
 	}

@@ -29,7 +29,7 @@ func (f Fields) union(other Fields) Fields {
 func ItemPath(list, address string) string {
 	const hashBytes = 4
 
-	sum := sha256.Sum256([]byte(rules.CanonicalAddress(address)))
+	sum := sha256.Sum256([]byte(address))
 	return fmt.Sprintf("%s[%x]", list, sum[:hashBytes])
 }
 
@@ -74,7 +74,7 @@ func appendItemPaths(paths Fields, list string, items []any) Fields {
 	for _, item := range items {
 		children, _ := item.(map[string]any)
 		if address, ok := children["address"].(string); ok {
-			paths = appendChildPaths(paths, ItemPath(list, address), children)
+			paths = appendChildPaths(paths, ItemPath(list, rules.CanonicalAddress(address)), children)
 		}
 	}
 	return paths
