@@ -3,7 +3,10 @@ package storeddata
 import (
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
@@ -20,6 +23,10 @@ import (
 // errRecordUnread replaces the error from reading the record of another namespace, which would name that namespace.
 var errRecordUnread = errors.New("cannot tell whether another instance uses the database; see the operator's log")
 
+// wellFormedDataChange matches an entry of accept-data-change, such as "bucket.4c5af47d".
+// It keeps other text, such as "$(reboot)", out of a command that users paste into a shell.
+var wellFormedDataChange = regexp.MustCompile(`^[a-z0-9.-]+$`)
+
 // recordedDatabase is the database in a version record.
 type recordedDatabase struct {
 	// id is the result of plan.Plan.DatabaseID.
@@ -29,7 +36,8 @@ type recordedDatabase struct {
 }
 
 // CheckSharedDatabase stops a first installation whose database an instance of another namespace has used, because a
-// copied manifest would otherwise migrate the original's data.
+// copied manifest would otherwise migrate the original's data. Once the author has accepted the database, the
+// installation waits for the keys that decrypt it.
 //
 // The other namespace may belong to another tenant. So the message names nothing of it, the author can always accept
 // the database, and the webhook, which answers any caller, does not make this check.
@@ -39,10 +47,8 @@ func (o Observer) CheckSharedDatabase(ctx context.Context, inst Instance, planne
 		return outcome.Continue{}
 	}
 
-	// The entry names the instance's own namespace, so that a further copy of the manifest is stopped again.
-	entry := "shared-database." + inst.Core.Namespace
-	if slices.Contains(binding.Entries(inst.Core.Annotations[binding.AnnotationAccept]), entry) {
-		return outcome.Continue{}
+	if slices.Contains(acceptedDataChanges(inst.Core), sharedDatabaseEntry(inst.Core)) {
+		return o.waitForRailsKeys(ctx, inst.Core, planned)
 	}
 
 	isShared, err := o.isUsedInOtherNamespace(ctx, planned)
@@ -53,12 +59,65 @@ func (o Observer) CheckSharedDatabase(ctx context.Context, inst Instance, planne
 		return outcome.Continue{}
 	}
 
-	return outcome.Refuse{
-		Reason: v2alpha1.ReasonDatabaseInUse,
-		Message: "an instance in another namespace has used this PostgreSQL host, port and database, " +
-			"so nothing is applied. Give this instance its own database. To migrate that database anyway, run: " +
-			decision.AnnotateCommand(inst.Core, binding.AnnotationAccept, entry),
+	return refuseSharedDatabase(inst.Core, planned)
+}
+
+// sharedDatabaseEntry returns the entry of accept-data-change that accepts the database of another namespace.
+// It names the instance's own namespace, so that a further copy of the manifest is stopped again.
+func sharedDatabaseEntry(core *v2alpha1.GitLabCore) string {
+	return "shared-database." + core.Namespace
+}
+
+// acceptedDataChanges returns the entries of accept-data-change, without any text that cannot be an entry.
+func acceptedDataChanges(core *v2alpha1.GitLabCore) []string {
+	entries := binding.Entries(core.Annotations[binding.AnnotationAccept])
+	return slices.DeleteFunc(entries, func(entry string) bool { return !wellFormedDataChange.MatchString(entry) })
+}
+
+// refuseSharedDatabase asks the author to name another database, or to bring the keys and accept this database.
+func refuseSharedDatabase(core *v2alpha1.GitLabCore, planned *plan.Plan) outcome.Outcome {
+	// The command overwrites the annotation, so it repeats the other entries.
+	entries := append(acceptedDataChanges(core), sharedDatabaseEntry(core))
+	command := decision.AnnotateCommand(core, binding.AnnotationAccept, strings.Join(entries, ","))
+
+	railsSecret := keyNamesInValues(planned.Inputs).rails
+	message := fmt.Sprintf(
+		"an instance in another namespace has used this PostgreSQL host, port and database, so nothing is applied. "+
+			"Give this instance its own database. To migrate that database anyway, "+
+			"first copy the Rails keys of that instance to Secret %s, then run: %s",
+		railsSecret, command)
+
+	return outcome.Refuse{Reason: v2alpha1.ReasonDatabaseInUse, Message: message}
+}
+
+// waitForRailsKeys keeps a release from generating Rails keys for a database that another namespace has used.
+//
+// The acceptance alone shows that the database has data, because a move may have deleted the other namespace already.
+// The keys are not compared with those of the other namespace, which may belong to another tenant.
+func (o Observer) waitForRailsKeys(ctx context.Context, core *v2alpha1.GitLabCore, planned *plan.Plan) outcome.Outcome {
+	railsSecret := keyNamesInValues(planned.Inputs).rails
+	move := KeyMove{From: sharedDatabaseEntry(core), To: KeySecret{Name: railsSecret, Rails: true}}
+
+	generatesKeys := slices.Contains(persistentSecrets(planned), railsSecret)
+	if !generatesKeys || move.Accepted(core) {
+		return outcome.Continue{}
 	}
+
+	isFilled, err := o.isSecretFilled(ctx, core.Namespace, railsSecret)
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+	}
+	if isFilled {
+		return outcome.Continue{}
+	}
+
+	message := fmt.Sprintf(
+		"Secret %s is missing or has no keys. Copy the Rails Secret of the instance that has used this database "+
+			"to that name, because new keys cannot decrypt its data. "+
+			"If the database is empty, or to discard the data that depends on those keys, run: %s",
+		railsSecret, acceptMovesCommand(core, []KeyMove{move}))
+
+	return decision.Wait(v2alpha1.ReasonWaitingForSecrets, message)
 }
 
 // isUsedInOtherNamespace reports whether an instance outside the plan's namespace has run on the plan's database.

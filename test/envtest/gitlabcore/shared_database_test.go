@@ -46,6 +46,35 @@ var _ = Describe("A first installation beside an instance of another namespace",
 		Expect(waitsForDatabase(copied.reconcile(ctx))).To(BeFalse())
 	})
 
+	It("adds its entry to the accepted changes, and prints no text that is no entry", func(ctx context.Context) {
+		copied := createCopyWithHooks(ctx)
+		copied.acceptDataChange(ctx, "bucket.12345678, rails-keys\nserver.instance-postgresql,$(date)")
+
+		message := expectFalse(copied.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonDatabaseInUse)
+
+		want := "=bucket.12345678,rails-keys,server.instance-postgresql,shared-database." + copied.namespace
+		Expect(message).To(HaveSuffix(want))
+	})
+
+	// A move in one commit can delete the old namespace, with its version record, before the new instance is created.
+	DescribeTable("generates no Rails keys for an accepted database, even if the original has left no trace",
+		Label("guard"),
+		func(ctx context.Context, chartVersion string) {
+			moved := createWithHooksOnDatabase(ctx, "postgresql.OWN.example.com")
+			moved.setVersion(ctx, chartVersion)
+			moved.acceptDataChange(ctx, "shared-database."+moved.namespace)
+
+			core := moved.reconcileTwice(ctx)
+
+			expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonWaitingForSecrets)
+			expectNoCondition(core, v2alpha1.ConditionKeysPresent)
+			generators := []string{"batch/v1/Job", "apps.gitlab.com/v2alpha1/GitLabSecrets"}
+			Expect(inventory(ctx, moved.namespace, generators)).To(BeEmpty())
+		},
+		Entry("with the chart's hook", "10.4.0"),
+		Entry("with a GitLabSecrets", "10.5.0"),
+	)
+
 	It("compares only hosts that mean the same server in both namespaces", func(ctx context.Context) {
 		original := createOnDatabase(ctx, "postgresql")
 		original.reconcile(ctx)
@@ -71,6 +100,30 @@ func createOnDatabase(ctx context.Context, host string) *instance {
 		core.Spec.PostgreSQL.Host = strings.ReplaceAll(host, "OWN", namespace)
 		return core
 	})
+}
+
+// createWithHooksOnDatabase is createOnDatabase for a release that generates its Secrets.
+func createWithHooksOnDatabase(ctx context.Context, host string) *instance {
+	GinkgoHelper()
+	gitlab := createOnDatabase(ctx, host)
+	gitlab.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Chart = withHooks(gitlab.namespace).Spec.Chart })
+	return gitlab
+}
+
+// createCopyWithHooks creates a GitLabCore on a database that an instance of another namespace has used.
+func createCopyWithHooks(ctx context.Context) *instance {
+	GinkgoHelper()
+	original := createOnDatabase(ctx, "postgresql.OWN.example.com")
+	return createWithHooksOnDatabase(ctx, original.reconcile(ctx).Spec.PostgreSQL.Host)
+}
+
+// createAcceptedCopyWithHooks is createCopyWithHooks, followed by the command that accepts the database.
+func createAcceptedCopyWithHooks(ctx context.Context) *instance {
+	GinkgoHelper()
+	copied := createCopyWithHooks(ctx)
+	message := expectFalse(copied.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonDatabaseInUse)
+	copied.annotateAsAdvised(ctx, message)
+	return copied
 }
 
 func (i *instance) acceptDataChange(ctx context.Context, entry string) {

@@ -1,0 +1,66 @@
+package gitlabcore_test
+
+import (
+	"context"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	batchv1 "k8s.io/api/batch/v1"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+)
+
+// wayPast is a guard of the reconciler, with the steps that its message advises.
+type wayPast struct {
+	// stop returns an instance that the guard stops.
+	stop func(context.Context) *instance
+	// wantReason is the reason of the condition Initialized while the guard stops the instance.
+	wantReason string
+	// follow takes the steps of the message in that condition.
+	follow func(ctx context.Context, gitlab *instance, message string)
+}
+
+var _ = DescribeTable("The way past a guard of a shared database lets the hooks run",
+	func(ctx context.Context, way wayPast) {
+		gitlab := way.stop(ctx)
+		message := expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, way.wantReason)
+		gitlab.expectAbsent(ctx, &batchv1.Job{}, secretsJob)
+
+		way.follow(ctx, gitlab, message)
+
+		expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonHooksRunning)
+	},
+	Entry("copying the Rails Secret, and accepting the database", wayPast{
+		stop:       createCopyWithHooks,
+		wantReason: v2alpha1.ReasonDatabaseInUse,
+		follow: func(ctx context.Context, gitlab *instance, message string) {
+			copyRailsSecretAsAdvised(ctx, gitlab, message)
+			gitlab.annotateAsAdvised(ctx, message)
+		},
+	}),
+	Entry("naming another database", wayPast{
+		stop:       createCopyWithHooks,
+		wantReason: v2alpha1.ReasonDatabaseInUse,
+		follow: func(ctx context.Context, gitlab *instance, _ string) {
+			gitlab.setValues(ctx, "global: {psql: {database: staging}}")
+		},
+	}),
+	Entry("copying the Rails Secret after accepting the database", wayPast{
+		stop:       createAcceptedCopyWithHooks,
+		wantReason: v2alpha1.ReasonWaitingForSecrets,
+		follow:     copyRailsSecretAsAdvised,
+	}),
+	Entry("accepting new keys for an emptied database", wayPast{
+		stop:       createAcceptedCopyWithHooks,
+		wantReason: v2alpha1.ReasonWaitingForSecrets,
+		follow: func(ctx context.Context, gitlab *instance, message string) {
+			gitlab.annotateAsAdvised(ctx, message)
+		},
+	}),
+)
+
+func copyRailsSecretAsAdvised(ctx context.Context, gitlab *instance, message string) {
+	GinkgoHelper()
+	Expect(message).To(ContainSubstring("Secret " + railsSecretName))
+	mustCreate(ctx, gitlab.newRailsSecret(railsSecretName))
+}
