@@ -54,6 +54,24 @@ func (e *Engine) WriteRecord(ctx context.Context, key object.ReleaseKey, live, d
 	return e.createOrPatchRecord(ctx, key, "ConfigMap", live, desired.DeepCopy())
 }
 
+// DeleteRecord deletes a record ConfigMap that ReadRecord has returned as live.
+// It does nothing if the ConfigMap does not exist, or belongs to a user.
+func (e *Engine) DeleteRecord(ctx context.Context, key object.ReleaseKey, live *corev1.ConfigMap) error {
+	if live.ResourceVersion == "" || isForeign(live, key) {
+		return nil
+	}
+
+	tenant, err := e.ClientFor(key.Namespace)
+	if err != nil {
+		return err
+	}
+
+	if err := tenant.Delete(ctx, live); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete ConfigMap %s: %w", live.Name, err)
+	}
+	return nil
+}
+
 // readSecret reads a Secret. If the Secret does not exist, the result has only its namespace and name.
 func readSecret(ctx context.Context, reader client.Reader, namespace, name string) (*corev1.Secret, error) {
 	live := &corev1.Secret{Namespace: namespace, Name: name}

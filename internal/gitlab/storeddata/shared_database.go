@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -19,6 +20,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
+
+// stopRecordSuffix ends the name of the stop record, a ConfigMap with the database at which a first installation was
+// stopped. It keeps a copy stopped while the original has no version record, as during a restore.
+// The status cannot do that, because any other problem replaces the reason of its conditions.
+const stopRecordSuffix = "-database-in-use"
 
 // errRecordUnread replaces the error from reading the record of another namespace, which would name that namespace.
 var errRecordUnread = errors.New("cannot tell whether another instance uses the database; see the operator's log")
@@ -41,22 +47,61 @@ type recordedDatabase struct {
 //
 // The other namespace may belong to another tenant. So the message names nothing of it, the author can always accept
 // the database, and the webhook, which answers any caller, does not make this check.
-func (o Observer) CheckSharedDatabase(ctx context.Context, inst Instance, planned *plan.Plan) outcome.Outcome {
+func (g Guard) CheckSharedDatabase(ctx context.Context, inst Instance, planned *plan.Plan) outcome.Outcome {
 	hasRun := inst.Core.Status.RanVersion() != ""
-	if hasRun || !planned.HasQualifiedDatabaseHost() {
+	if hasRun {
 		return outcome.Continue{}
 	}
 
-	if slices.Contains(acceptedDataChanges(inst.Core), sharedDatabaseEntry(inst.Core)) {
-		return o.waitForRailsKeys(ctx, inst.Core, planned)
+	stopRecord, err := g.Reader.ReadRecord(ctx, inst.Core.Namespace, inst.Core.Name+stopRecordSuffix)
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
 
-	isShared, err := o.isUsedInOtherNamespace(ctx, planned)
+	var result outcome.Outcome
+	switch {
+	case !planned.HasQualifiedDatabaseHost():
+		result = outcome.Continue{}
+	case slices.Contains(acceptedDataChanges(inst.Core), sharedDatabaseEntry(inst.Core)):
+		result = g.waitForRailsKeys(ctx, inst.Core, planned)
+	case plan.ParseDatabase(stopRecord.Data).ID == planned.DatabaseID():
+		result = refuseSharedDatabase(inst.Core, planned)
+	default:
+		result = g.stopIfShared(ctx, inst, planned, stopRecord)
+	}
+	if result.Stops() {
+		return result
+	}
+
+	if err := g.Engine.DeleteRecord(ctx, inst.Owner.Release, stopRecord); err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
+	}
+	return result
+}
+
+// stopIfShared refuses a database that an instance of another namespace has used, and notes it in the stop record.
+func (g Guard) stopIfShared(
+	ctx context.Context,
+	inst Instance,
+	planned *plan.Plan,
+	stopRecord *corev1.ConfigMap,
+) outcome.Outcome {
+	isShared, err := g.isUsedInOtherNamespace(ctx, planned)
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
 	if !isShared {
 		return outcome.Continue{}
+	}
+
+	if err := release.CheckRecord(stopRecord, inst.Owner.Release); err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
+	}
+
+	desired := stopRecord.DeepCopy()
+	desired.Data = plan.Database{ID: planned.DatabaseID()}.Data()
+	if err := g.Engine.WriteRecord(ctx, inst.Owner.Release, stopRecord, desired); err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
 	}
 
 	return refuseSharedDatabase(inst.Core, planned)

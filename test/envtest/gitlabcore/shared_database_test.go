@@ -11,6 +11,9 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
+// stoppedCopyRecord is the ConfigMap that remembers the database at which a first installation was stopped.
+const stoppedCopyRecord = "instance-database-in-use"
+
 // All specs share one API server, so each host contains the namespace of its original.
 var _ = Describe("A first installation beside an instance of another namespace", func() {
 	It("waits for a database of its own, or until its author accepts the shared one", func(ctx context.Context) {
@@ -44,6 +47,38 @@ var _ = Describe("A first installation beside an instance of another namespace",
 		copied.acceptDataChange(ctx, "")
 		copied.restart()
 		Expect(waitsForDatabase(copied.reconcile(ctx))).To(BeFalse())
+	})
+
+	It("stays stopped while the original restores an older database", Label("guard"), func(ctx context.Context) {
+		original := createOnDatabase(ctx, "postgresql.OWN.example.com")
+		host := original.reconcile(ctx).Spec.PostgreSQL.Host
+		copied := createOnDatabase(ctx, host)
+		Expect(waitsForDatabase(copied.reconcile(ctx))).To(BeTrue())
+
+		By("deleting the original with its version record, and restarting the operator")
+		mustDelete(ctx, original.read(ctx))
+		original.reconcileAndExpectFinalizerRemoved(ctx)
+		original.deleteConfigMap(ctx, versionRecord)
+		copied.restartOperator()
+		Expect(waitsForDatabase(copied.reconcile(ctx))).To(BeTrue())
+
+		By("getting another reason for a while, and an edit that keeps the database")
+		copied.setValues(ctx, invalidEdition)
+		Expect(waitsForDatabase(copied.reconcile(ctx))).To(BeFalse())
+		copied.setValues(ctx, defaultEdition)
+		copied.setVersion(ctx, "10.4.1")
+		Expect(waitsForDatabase(copied.reconcile(ctx))).To(BeTrue())
+
+		By("losing the status")
+		copied.restoreAllFromBackup(ctx)
+		Expect(waitsForDatabase(copied.reconcile(ctx))).To(BeTrue())
+		Expect(inventory(ctx, copied.namespace, []string{"batch/v1/Job", "apps/v1/Deployment"})).To(BeEmpty())
+
+		By("letting the original start again")
+		recreated := small(original.namespace)
+		recreated.Spec.PostgreSQL.Host = host
+		mustCreate(ctx, recreated)
+		Expect(original.reconcile(ctx).Status.Version).NotTo(BeEmpty())
 	})
 
 	It("adds its entry to the accepted changes, and prints no text that is no entry", func(ctx context.Context) {

@@ -6,6 +6,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
@@ -29,6 +30,7 @@ var _ = DescribeTable("The way past a guard of a shared database lets the hooks 
 		way.follow(ctx, gitlab, message)
 
 		expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonHooksRunning)
+		gitlab.expectAbsent(ctx, &corev1.ConfigMap{}, stoppedCopyRecord)
 	},
 	Entry("copying the Rails Secret, and accepting the database", wayPast{
 		stop:       createCopyWithHooks,
@@ -43,6 +45,13 @@ var _ = DescribeTable("The way past a guard of a shared database lets the hooks 
 		wantReason: v2alpha1.ReasonDatabaseInUse,
 		follow: func(ctx context.Context, gitlab *instance, _ string) {
 			gitlab.setValues(ctx, "global: {psql: {database: staging}}")
+		},
+	}),
+	Entry("naming a server in the instance's own namespace", wayPast{
+		stop:       createCopyWithHooks,
+		wantReason: v2alpha1.ReasonDatabaseInUse,
+		follow: func(ctx context.Context, gitlab *instance, _ string) {
+			mustPatch(ctx, gitlab.read(ctx), "spec: {postgresql: {host: postgresql}}")
 		},
 	}),
 	Entry("copying the Rails Secret after accepting the database", wayPast{
