@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
@@ -78,6 +79,33 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		Expect(admin.core(ctx).Status.Version).To(Equal("10.2.4"))
 	})
 
+	// The old namespace still has its version record, and the restore deletes the record of the new namespace.
+	It("restores an older database after a move to another namespace", Label("slow"), func(ctx context.Context) {
+		old := newAdmin(ctx)
+		database := "spec: {postgresql: {host: postgresql." + old.namespace + ".example.com}}"
+		old.createAndSettle(ctx, "10.2.4", database)
+		moved := newAdmin(ctx)
+		moved.reconciler.Cached = w.Live // This operator has to see the old namespace too.
+		moved.createAndSettle(ctx, "10.2.4", database)
+
+		By("moving with the keys, and removing the annotation afterwards")
+		message := expectFalse(moved.core(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonDatabaseInUse)
+		_, acceptDatabase, _ := strings.Cut(message, "run: ")
+		copyRailsSecret := shellBlocksOf("backup.md", "Restore under another name or namespace")[1]
+		nameOldInstance := "old_namespace=" + old.namespace + " old_name=" + old.name + "\n"
+		moved.runShell(ctx, nameOldInstance+copyRailsSecret+acceptDatabase)
+		moved.patchAndSettle(ctx, "metadata: {annotations: {operator.gitlab.com/accept-data-change: null}}")
+		moved.expectReady(ctx)
+
+		By("restoring from a manifest that accepts another change")
+		const otherChange = "metadata: {annotations: {operator.gitlab.com/accept-data-change: bucket.12345678}}"
+		moved.restoreOlderDatabase(ctx, "10.2.1", database, otherChange)
+
+		Expect(moved.railsKeysInPod()).To(Equal(old.railsKeysInPod()))
+		accepted := moved.core(ctx).Annotations["operator.gitlab.com/accept-data-change"]
+		Expect(accepted).To(Equal("bucket.12345678,shared-database." + moved.namespace))
+	})
+
 	// No pod may use the database during a restore, but KEDA scales a Deployment up again unless it is paused.
 	It("restores while KEDA starts no pod", Label("slow"), func(ctx context.Context) {
 		admin := newAdminWithInstance(ctx, "10.3.0", withKEDA())
@@ -117,10 +145,12 @@ func (a *administrator) runRestoreSteps(ctx context.Context, steps ...string) {
 }
 
 // restoreOlderDatabase takes the instance back to a chart of 10.2, from a manifest that follows that minor's patches.
-func (a *administrator) restoreOlderDatabase(ctx context.Context, chart string) {
+// The manifest is the example with the YAML patches.
+func (a *administrator) restoreOlderDatabase(ctx context.Context, chart string, patches ...string) {
 	GinkgoHelper()
 	example := testfile.Text(GinkgoTB(), "../../../examples/gitlab.yaml")
-	a.writeFile("gitlab.yaml", string(mergeYAML(example, `spec: {version: {minor: "10.2"}}`)))
+	layers := append([]string{example, `spec: {version: {minor: "10.2"}}`}, patches...)
+	a.writeFile("gitlab.yaml", string(mergeYAML(layers...)))
 
 	const afterFindingTheChart = 2 // test/manual runs the search in a chart repository.
 	steps := shellBlocksOf("backup.md", "Restore an older database")[afterFindingTheChart:]
