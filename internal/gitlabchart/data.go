@@ -66,7 +66,7 @@ type dataBaseline struct {
 // reportChanges turns changed bindings into findings that reveal no hidden values.
 func (b dataBaseline) reportChanges(r *review, changes []binding.Change) []finding.Fault {
 	hasHiddenValues := r.HasHiddenValues || b.revision.HasHiddenValues
-	return binding.Faults(changes, binding.Context{
+	return binding.Faults(r.allowFirstDatabase(changes), binding.Context{
 		Before:     b.revision.Effective,
 		After:      r.Effective,
 		Field:      r.Fields.Spec,
@@ -80,6 +80,18 @@ func (b dataBaseline) reportChanges(r *review, changes []binding.Change) []findi
 			return b.lowerIfUncertain(r, fault, dataMove{changes: changes, edited: edited})
 		},
 	})
+}
+
+// allowFirstDatabase returns the changes with no database refused if GitLab has never served. The old database then
+// has no data, and its name may be the typo that made the installation fail.
+func (r *review) allowFirstDatabase(changes []binding.Change) []binding.Change {
+	allowed := slices.Clone(changes)
+	for i, change := range allowed {
+		if change.Refused && change.Kind == binding.Database && r.Previous.NeverServed() {
+			allowed[i].Refused = false
+		}
+	}
+	return allowed
 }
 
 // dataMove is the group of changed bindings that one DataDetached error reports.

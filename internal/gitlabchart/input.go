@@ -112,6 +112,8 @@ type Previous struct {
 	LastRender func() []*unstructured.Unstructured
 	// Bindings returns the recorded locations of GitLab's data, such as its database. It is empty without a record.
 	Bindings func() (binding.Set, error)
+	// NeverServed reports whether the release is known to be a first installation that has not served yet.
+	NeverServed func() bool
 }
 
 // withDefaults replaces each nil callback with one that answers "unknown", so that checks need no nil tests.
@@ -133,6 +135,9 @@ func (p Previous) withDefaults() Previous {
 	}
 	if p.Bindings == nil {
 		p.Bindings = func() (binding.Set, error) { return binding.Set{}, nil }
+	}
+	if p.NeverServed == nil {
+		p.NeverServed = func() bool { return false }
 	}
 	return p
 }

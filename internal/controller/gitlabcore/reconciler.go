@@ -92,7 +92,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 	observed := r.observer().observe(ctx, stored)
 	done := r.perform(ctx, observed)
-	return r.writeStatus(ctx, done, newReport(observed, done))
+	return r.writeStatus(ctx, observed, done, newReport(observed, done))
 }
 
 func (r *Reconciler) guard() storeddata.Guard {
@@ -165,7 +165,9 @@ func (r *Reconciler) perform(ctx context.Context, observed observation) results 
 }
 
 // writeStatus stores the status, and then sends the events and copies the version into the record.
-func (r *Reconciler) writeStatus(ctx context.Context, done results, report report) (ctrl.Result, error) {
+func (r *Reconciler) writeStatus(
+	ctx context.Context, observed observation, done results, report report,
+) (ctrl.Result, error) {
 	inst := done.deployed.inst
 	written, result, err := r.Engine.WriteStatus(ctx, inst.Instance, report.evidence, report.after)
 	if done.upgraded.Holds() || done.HeldValues != nil {
@@ -183,6 +185,11 @@ func (r *Reconciler) writeStatus(ctx context.Context, done results, report repor
 	}
 	if inst.RecordRead || inst.Suspended() {
 		if unsaved := r.guard().SaveRecord(ctx, report.after); unsaved != nil && err == nil {
+			return ctrl.Result{}, unsaved
+		}
+	}
+	if report.evidence.WebserviceServes() {
+		if unsaved := r.guard().RecordServing(ctx, inst, observed.data); unsaved != nil && err == nil {
 			return ctrl.Result{}, unsaved
 		}
 	}

@@ -81,7 +81,7 @@ func (r *Reconciler) prepare(ctx context.Context, inst instance, req deployReque
 		return deployed.endAt(decision.Planning.End(review.outcome)), rendered{}
 	}
 
-	if shared := r.guard().CheckSharedDatabase(ctx, inst, &review.Plan); shared.Stops() {
+	if shared := r.guard().CheckSharedDatabase(ctx, inst, &review.Plan, review.History); shared.Stops() {
 		return deployed.endAt(decision.Planning.End(shared)), rendered{}
 	}
 

@@ -34,6 +34,7 @@ func (s *subject) checkChart(ctx context.Context, releasePlan *plan.Plan, stage 
 	input := releasePlan.ChartInput()
 	input.Current.VersionRefused = !s.hasCallerBaseline() && finding.Refused(s.faultsByCheck[gitLabVersionCheck])
 	input.Previous = s.previousRelease(ctx)
+	input.Previous.NeverServed = func() bool { return s.hasNeverServed(ctx) }
 	input.Surroundings = releasePlan.Surroundings(ctx, s.Facts)
 
 	// The released versions enable the warning about an unmaintained minor, which is for the user who picks a version.
@@ -90,6 +91,16 @@ func (s *subject) lastRenderedObjects(ctx context.Context) []*unstructured.Unstr
 		return nil
 	}
 	return storedRender.Objects
+}
+
+// hasNeverServed reports whether the version record shows a first installation that has not served yet.
+func (s *subject) hasNeverServed(ctx context.Context) bool {
+	if _, isFromFiles := s.baseline.(Planned); isFromFiles {
+		return false // A version record among the files may be out of date.
+	}
+
+	record, _ := s.versionRecord(ctx) // checkDatabase reports a failed read.
+	return record.NeverServed
 }
 
 // readBindings returns the recorded locations of the previous release's data, such as its database and buckets.

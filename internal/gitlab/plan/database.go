@@ -29,6 +29,8 @@ type History struct {
 	// Owner names the GitLabCore that wrote the record. That is another resource if its database is being taken over.
 	// The name is empty if there is no record.
 	Owner string
+	// NeverServed is true for a first installation that has not served yet, and was neither adopted nor restored.
+	NeverServed bool
 }
 
 // ReadHistory reads the version record of a GitLabCore. A missing or invalid record gives an empty History.
@@ -41,6 +43,10 @@ func ReadHistory(ctx context.Context, objects Objects, core *v2alpha1.GitLabCore
 	var history History
 	if record, err := version.ParseRecord(content.Data); err == nil {
 		history = History{Database: ParseDatabase(content.Data), Owner: owner}
+
+		statusHasServed := core.Status.Serving || core.Status.Interruption != nil
+		history.NeverServed = record.NeverServed() && owner == core.Name && !statusHasServed
+
 		if version.RecordOf(&core.Status).IsAheadOf(record) {
 			history.Migrated = "" // The status is newer, so the recorded version is out of date.
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/health"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -92,6 +93,13 @@ func (r Rollout) hasOutage() bool { return r.unreachable || r.Down() }
 func (r Rollout) isServing() bool {
 	checked := r.Available != nil && !isUnknownHealth(r.Available)
 	return checked && !r.unreachable && r.Serves()
+}
+
+// WebserviceServes reports whether users can reach GitLab's UI and API, even if another component is down.
+func (e Evidence) WebserviceServes() bool {
+	rollout := e.rollout()
+	isUp := func(row health.Row) bool { return row.App() == layout.Webservice && !row.Down }
+	return rollout.isServing() || slices.ContainsFunc(rollout.Report, isUp)
 }
 
 func isMissingMount(row health.Row) bool { return row.State == health.Missing && row.IsMount() }

@@ -30,6 +30,8 @@ type keysSnapshot struct {
 	secrets []KeySecret
 	// listed is true if the version record has a list of Secrets.
 	listed bool
+	// neverServed is true if the version record shows a first installation that has not served yet.
+	neverServed bool
 
 	// recordVersion is the resource version of the version record.
 	recordVersion string
@@ -124,10 +126,12 @@ func (o Observer) readKeys(ctx context.Context, inst Instance, inputs plan.Input
 		return keysSnapshot{}, err
 	}
 
+	versions, _ := version.ParseRecord(record.Data) // A missing or invalid record shows no first installation.
 	snapshot := keysSnapshot{
 		owner:          inst.Core.UID,
 		mounted:        mounted,
 		listed:         database.Secrets != nil,
+		neverServed:    versions.NeverServed(),
 		recordVersion:  record.ResourceVersion,
 		secretVersions: map[string]string{},
 	}

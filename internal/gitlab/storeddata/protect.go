@@ -147,6 +147,8 @@ type Usage struct {
 	database plan.Database
 	// moves lists the keys that the plan reads from a different Secret than before.
 	moves []KeyMove
+	// neverServed is true for a first installation that has not served yet, and that began without data.
+	neverServed bool
 }
 
 // CheckPlan stops a plan that would generate new keys for an existing database.
@@ -168,6 +170,10 @@ func (g Guard) CheckPlan(
 		Secrets:  persistentSecrets(planned),
 		Bindings: planned.Bindings(),
 	}}
+
+	isFirstAttempt := inst.Core.Status.RanVersion() == "" && history.Owner == ""
+	bringsData := inst.Owner.AdoptHelm || acceptsSharedDatabase(inst.Core)
+	usage.neverServed = (isFirstAttempt || history.NeverServed) && !bringsData
 
 	// This GitLabCore has never run, but a version record shows that its database has been used.
 	inheritsDatabase := history.Owner != "" && inst.OldStatus.RanVersion() == ""

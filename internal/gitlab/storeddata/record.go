@@ -71,7 +71,7 @@ func (g Guard) RecordAttempt(ctx context.Context, inst Instance, status v2alpha1
 	}
 
 	// A Secret that the keys move to is guarded too. The record lists it only if it exists.
-	database := usage.database
+	database := &usage.database
 	database.Secrets = slices.Clip(database.Secrets) // Appending must not write into the caller's array.
 	for _, move := range usage.moves {
 		if !slices.Contains(database.Secrets, move.To.Name) {
@@ -80,7 +80,28 @@ func (g Guard) RecordAttempt(ctx context.Context, inst Instance, status v2alpha1
 	}
 
 	attempted := &v2alpha1.GitLabCore{ObjectMeta: inst.Core.ObjectMeta, Status: status}
-	return g.writeRecord(ctx, attempted, &database)
+	return g.writeRecord(ctx, attempted, &usage)
+}
+
+// RecordServing ends a first installation in the version record. From then on, its database counts as having data.
+func (g Guard) RecordServing(ctx context.Context, inst Instance, observed Observation) error {
+	if !observed.keysSnapshot.neverServed {
+		return nil
+	}
+
+	live, err := g.readVersionRecord(ctx, inst.Core)
+	if err != nil {
+		return err
+	}
+
+	stored, _ := version.ParseRecord(live.Data) // A missing or invalid record shows no first installation.
+	if !stored.NeverServed() {
+		return nil
+	}
+
+	desired := live.DeepCopy()
+	version.SetServed(desired.Data)
+	return g.Engine.WriteRecord(ctx, inst.Owner.Release, live, desired)
 }
 
 // RecordCurrent reports whether the version record was written for exactly this state of the resource.
@@ -110,7 +131,7 @@ func (o Observer) readVersionRecord(ctx context.Context, core *v2alpha1.GitLabCo
 
 // writeRecord updates the version record from the status, and from the database of a plan that is about to be applied.
 // If planned is nil, the record keeps its description of the database.
-func (g Guard) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore, planned *plan.Database) error {
+func (g Guard) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore, planned *Usage) error {
 	record := version.RecordOf(&core.Status)
 	if record.Floor() == "" { // No version has been applied yet.
 		return nil
@@ -133,15 +154,17 @@ func (g Guard) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore, plann
 	keepLatestBackup(&record, stored)
 
 	database := plan.ParseDatabase(live.Data)
+	neverServed := stored.NeverServed()
 	if planned != nil {
-		database, err = g.mergeDatabase(ctx, core.Namespace, database, *planned)
+		neverServed = planned.neverServed
+		database, err = g.mergeDatabase(ctx, core.Namespace, database, planned.database)
 		if err != nil {
 			return err
 		}
 	}
 
 	desired := live.DeepCopy()
-	desired.Data = record.Data()
+	desired.Data = record.WithNeverServed(neverServed).Data()
 	maps.Copy(desired.Data, database.Data())
 	version.SetClaims(desired.Data, version.ParseClaims(live.Data))
 

@@ -47,9 +47,15 @@ type recordedDatabase struct {
 //
 // The other namespace may belong to another tenant. So the message names nothing of it, the author can always accept
 // the database, and the webhook, which answers any caller, does not make this check.
-func (g Guard) CheckSharedDatabase(ctx context.Context, inst Instance, planned *plan.Plan) outcome.Outcome {
+func (g Guard) CheckSharedDatabase(
+	ctx context.Context,
+	inst Instance,
+	planned *plan.Plan,
+	history plan.History,
+) outcome.Outcome {
 	hasRun := inst.Core.Status.RanVersion() != ""
-	if hasRun {
+	correctsDatabase := history.NeverServed && history.ID != planned.DatabaseID()
+	if hasRun && !correctsDatabase {
 		return outcome.Continue{}
 	}
 
@@ -62,7 +68,7 @@ func (g Guard) CheckSharedDatabase(ctx context.Context, inst Instance, planned *
 	switch {
 	case !planned.HasQualifiedDatabaseHost():
 		result = outcome.Continue{}
-	case slices.Contains(acceptedDataChanges(inst.Core), sharedDatabaseEntry(inst.Core)):
+	case acceptsSharedDatabase(inst.Core):
 		result = g.waitForRailsKeys(ctx, inst.Core, planned)
 	case plan.ParseDatabase(stopRecord.Data).ID == planned.DatabaseID():
 		result = refuseSharedDatabase(inst.Core, planned)
@@ -111,6 +117,11 @@ func (g Guard) stopIfShared(
 // It names the instance's own namespace, so that a further copy of the manifest is stopped again.
 func sharedDatabaseEntry(core *v2alpha1.GitLabCore) string {
 	return "shared-database." + core.Namespace
+}
+
+// acceptsSharedDatabase reports whether the author has accepted a database that already has data.
+func acceptsSharedDatabase(core *v2alpha1.GitLabCore) bool {
+	return slices.Contains(acceptedDataChanges(core), sharedDatabaseEntry(core))
 }
 
 // acceptedDataChanges returns the entries of accept-data-change, without any text that cannot be an entry.

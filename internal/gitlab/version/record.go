@@ -21,7 +21,8 @@ type Record struct {
 	GitLabVersion string
 	// Attempted is the last chart version whose migrations may have started.
 	Attempted string
-	// Target is the chart version that the current upgrade leads to. It is empty outside an upgrade.
+	// Target is the chart version that the current upgrade leads to, or that a first installation has yet to serve
+	// with. It is empty at any other time.
 	Target string
 	// Upgrade is the upgrade step in progress, or nil.
 	Upgrade *v2alpha1.UpgradeStatus
@@ -82,6 +83,26 @@ func (r Record) Floor() string {
 	}
 	return r.Attempted
 }
+
+// NeverServed reports whether the record is of a first installation that has not served yet, and so has no data.
+// It is false for the records of earlier operators, which cannot tell.
+func (r Record) NeverServed() bool { return r.Target != "" && r.Upgrade == nil }
+
+// WithNeverServed returns the record with NeverServed set. A record with an upgrade in progress is returned unchanged.
+func (r Record) WithNeverServed(neverServed bool) Record {
+	if r.Upgrade != nil {
+		return r
+	}
+
+	r.Target = ""
+	if neverServed {
+		r.Target = r.Floor()
+	}
+	return r
+}
+
+// SetServed ends a first installation in the ConfigMap data of a record for which NeverServed is true.
+func SetServed(data map[string]string) { delete(data, keyTarget) }
 
 // IsAheadOf reports whether r has a higher Floor than other. Progress within one version is not compared, because
 // using the older record can at worst repeat an upgrade step, which is safe.
