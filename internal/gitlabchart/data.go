@@ -38,6 +38,13 @@ func checkDataLocations(r *review) []finding.Fault {
 		before := r.readBindings(previous)
 		changes := slices.DeleteFunc(binding.Compare(before, desired), recorded.Restores)
 		baseline := dataBaseline{revision: previous, hasRecord: hasRecord}
+
+		// Only the record knows where a component kept its data before it was switched off.
+		if !r.Incomplete && slices.ContainsFunc(changesFromRecord, before.IsSwitchedOff) {
+			changes = changesFromRecord
+			baseline = r.recordBaseline()
+		}
+
 		return slices.Concat(
 			baseline.reportChanges(r, changes),
 			binding.UnparsedFileFaults(before, desired, r.Fields.Spec),
@@ -49,9 +56,7 @@ func checkDataLocations(r *review) []finding.Fault {
 		return nil
 	}
 
-	// The values behind the record are unknown, so treat them as hidden from a caller of the webhook.
-	baseline := dataBaseline{revision: Revision{HasHiddenValues: r.Audience == AnyCaller}, hasRecord: true}
-	faults := baseline.reportChanges(r, changesFromRecord)
+	faults := r.recordBaseline().reportChanges(r, changesFromRecord)
 	return append(faults, binding.UnparsedFileFaults(recorded, desired, r.Fields.Spec)...)
 }
 
@@ -61,6 +66,12 @@ type dataBaseline struct {
 	revision Revision
 	// hasRecord is true if the old locations are recorded, and so do not depend on values that could not be read.
 	hasRecord bool
+}
+
+// recordBaseline returns the baseline for a comparison with the record alone.
+// The values behind the record are unknown, so they count as hidden from a caller of the webhook.
+func (r *review) recordBaseline() dataBaseline {
+	return dataBaseline{revision: Revision{HasHiddenValues: r.Audience == AnyCaller}, hasRecord: true}
 }
 
 // reportChanges turns changed bindings into findings that reveal no hidden values.

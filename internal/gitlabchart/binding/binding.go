@@ -143,6 +143,11 @@ func (s Set) Restores(change Change) bool {
 	return s.coarse && !place.IsZero() && place == change.coarseTo
 }
 
+// IsSwitchedOff reports whether s lacks the binding of a change because its component is switched off.
+func (s Set) IsSwitchedOff(change Change) bool {
+	return s.Places[change.ID].IsZero() && !s.isDroppedIfMissing(change.ID)
+}
+
 // MergeOver merges s over the recorded set, and returns the set to record next. The bindings of a component that is
 // switched off are kept, so that a move is still detected when the component is switched on again.
 func (s Set) MergeOver(recorded Set) Set {
