@@ -46,6 +46,8 @@ var harmfulChanges = []harm{
 		waysPast: acceptDataChange,
 		lookAlikes: map[string]string{
 			"a failover": `global: {psql: {host: replica.example.com, port: 5433}}`,
+			"a pooler's alias for Sidekiq": `
+gitlab: {sidekiq: {extraEnv: {DATABASE_URL: "postgresql://pgbouncer.example.com:6432/staging_sidekiq"}}}`,
 		},
 	},
 	{

@@ -215,8 +215,20 @@ func databaseEffect(changes []Change) string {
 		effect = "an empty database is set up as a new installation"
 	}
 
-	if keepsDatabaseName(changes[0]) {
+	switch {
+	case keepsDatabaseName(changes[0]):
 		return "unless this is a pooler or another address of the same server, " + effect
+	case !changes[0].Refused && isOfOneRailsApp(changes):
+		return "unless this is a pooler's alias of the same database, " + changes[0].Component +
+			" no longer finds GitLab's data"
+	default:
+		return effect
 	}
-	return effect
+}
+
+// isOfOneRailsApp reports whether all changes belong to the same Rails component, other than the migrations.
+func isOfOneRailsApp(changes []Change) bool {
+	app := changes[0].Component
+	isOfOtherComponent := func(change Change) bool { return change.Component != app }
+	return slices.Contains(railsApps(), app) && !slices.ContainsFunc(changes, isOfOtherComponent)
 }

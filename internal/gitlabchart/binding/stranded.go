@@ -1,5 +1,7 @@
 package binding
 
+import "slices"
+
 // A lost or mistyped value does not fail: the chart falls back to a default, and GitLab starts on an empty store. The
 // functions in this file tell such a change from a failover, a rotation or the move off a bundled server.
 
@@ -7,7 +9,7 @@ package binding
 const dependencyProxy = "dependency_proxy"
 
 // strandsDatabase reports whether GitLab would use a database with another name. A failover keeps the name.
-func strandsDatabase(change Change, before, _ Set) bool {
+func strandsDatabase(change Change, before, after Set) bool {
 	from, to := change.From, change.To
 	hasOtherName := from.Type == typeServer && to.Type == typeServer && from.Database != to.Database
 
@@ -15,7 +17,29 @@ func strandsDatabase(change Change, before, _ Set) bool {
 	wasBundled := !before.Places[ID{Kind: Volume, Name: from.Host}].IsZero()
 	leavesBundledServer := wasBundled && from.Host != to.Host
 
-	return hasOtherName && !leavesBundledServer
+	return hasOtherName && !leavesBundledServer && !mayBePoolerAlias(change, before, after)
+}
+
+// mayBePoolerAlias reports whether one Rails component alone gets another name for a database, as with a pool of its
+// own for Sidekiq. The migrations keep their database, so no new installation is set up.
+func mayBePoolerAlias(change Change, before, after Set) bool {
+	if !slices.Contains(railsApps(), change.Component) {
+		return false
+	}
+
+	hasOtherComponent := false
+	for _, app := range databaseApps() {
+		id := databaseID(app, change.Name)
+		from, to := before.Places[id], after.Places[id]
+		if app == change.Component || from.IsZero() || to.IsZero() {
+			continue
+		}
+		if from.Database != to.Database {
+			return false
+		}
+		hasOtherComponent = true
+	}
+	return hasOtherComponent
 }
 
 // strandsBucket reports whether GitLab would look for objects that it needs in another bucket.

@@ -5,6 +5,8 @@ import "testing"
 func TestOnlyALikelyFallBackIsRefused(t *testing.T) {
 	var (
 		database    = databaseID("webservice", mainDatabase)
+		ofSidekiq   = databaseID("sidekiq", mainDatabase)
+		migrated    = databaseID("migrations", mainDatabase)
 		bucket      = ID{Kind: Bucket, Name: "lfs"}
 		store       = ID{Kind: ObjectStore, Name: "lfs"}
 		volume      = ID{Kind: Volume, Name: "gitlab-postgresql"}
@@ -14,6 +16,7 @@ func TestOnlyALikelyFallBackIsRefused(t *testing.T) {
 		chartsClaim = Place{Type: typeClaimTemplate, Name: "data"}
 	)
 	server := func(host, name string) Place { return Place{Type: typeServer, Host: host, Database: name} }
+	direct, alias := server("db", "production"), server("pgbouncer", "production_pool")
 
 	tests := []struct {
 		name          string
@@ -30,6 +33,23 @@ func TestOnlyALikelyFallBackIsRefused(t *testing.T) {
 			name:   "another database name with the move off the bundled server",
 			before: map[ID]Place{database: server("gitlab-postgresql", "production"), volume: chartsClaim},
 			after:  map[ID]Place{database: server("db", "gitlab")},
+		},
+		{
+			name:   "a pooler's alias for one component",
+			before: map[ID]Place{database: direct, ofSidekiq: direct, migrated: direct},
+			after:  map[ID]Place{database: direct, ofSidekiq: alias, migrated: direct},
+		},
+		{
+			name:        "another database name for the migrations alone",
+			before:      map[ID]Place{database: direct, migrated: direct},
+			after:       map[ID]Place{database: direct, migrated: alias},
+			wantRefused: true,
+		},
+		{
+			name:        "another database name for all but the migrations",
+			before:      map[ID]Place{database: direct, ofSidekiq: direct, migrated: direct},
+			after:       map[ID]Place{database: alias, ofSidekiq: alias, migrated: direct},
+			wantRefused: true,
 		},
 		{
 			name:        "another bucket in the bundled MinIO",
