@@ -99,6 +99,8 @@ type Previous struct {
 	Migrated *semver.Version
 	// UpgradeBegun is true once the change can no longer be taken back.
 	UpgradeBegun bool
+	// ValuesPostponed is true if the operator applies no edit of the values before a waiting upgrade begins.
+	ValuesPostponed bool
 
 	// Edited returns the revision that was requested before the change, or the zero value if it is unknown.
 	Edited func() Revision

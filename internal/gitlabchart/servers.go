@@ -1,6 +1,7 @@
 package gitlabchart
 
 import (
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -40,7 +41,7 @@ func checkRemovedServers(r *review) []finding.Fault {
 
 		dataMoves := binding.Compare(previousBindings, r.readBindings(r.Revision))
 		if r.Operator {
-			removals = append(removals, binding.RemovedInUse(servers, dataMoves)...)
+			removals = append(removals, binding.RemovedInUse(removedWithUpgrade(r, servers, existing), dataMoves)...)
 		} else {
 			removals = append(removals, binding.RemovedWithData(servers, dataMoves)...)
 		}
@@ -53,6 +54,22 @@ func checkRemovedServers(r *review) []finding.Fault {
 		}
 	}
 	return faults
+}
+
+// removedWithUpgrade returns the servers that go in the first step of the operator's upgrade. It leaves out those that
+// an edit turns off while the upgrade waits and would keep them, because the running chart gets that edit first.
+func removedWithUpgrade(r *review, servers []removal.Server, existing []*unstructured.Unstructured) []removal.Server {
+	requested := r.Previous.Edited()
+	if r.Previous.ValuesPostponed || !isVersionRequestedEarlier(r) || requested.Rendered == nil {
+		return servers
+	}
+
+	removedAnyway := removal.Servers(existing, requested.Rendered.Objects)
+	return slices.DeleteFunc(slices.Clone(servers), func(server removal.Server) bool {
+		return !slices.ContainsFunc(removedAnyway, func(other removal.Server) bool {
+			return other.Service.GetName() == server.Service.GetName()
+		})
+	})
 }
 
 // removedServerFault returns the finding for a removed server. It is an error only if the removal is certain and

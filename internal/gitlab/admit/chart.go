@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
@@ -50,13 +51,14 @@ func (s *subject) checkChart(ctx context.Context, releasePlan *plan.Plan, stage 
 func (s *subject) previousRelease(ctx context.Context) gitlabchart.Previous {
 	status := &s.core().Status
 	return gitlabchart.Previous{
-		Version:      status.RanVersion(),
-		UpgradeBegun: s.hasCallerBaseline() && status.BegunHop() != nil,
-		Edited:       func() gitlabchart.Revision { return s.baseline.Plan(ctx).Revision() },
-		Running:      func() gitlabchart.Revision { return s.runningPlan(ctx).Revision() },
-		Objects:      func() ([]*unstructured.Unstructured, error) { return s.readOwnedObjects(ctx) },
-		LastRender:   func() []*unstructured.Unstructured { return s.lastRenderedObjects(ctx) },
-		Bindings:     func() (binding.Set, error) { return s.readBindings(ctx) },
+		Version:         status.RanVersion(),
+		UpgradeBegun:    s.hasCallerBaseline() && status.BegunHop() != nil,
+		ValuesPostponed: decision.ValuesPostponed(status),
+		Edited:          func() gitlabchart.Revision { return s.baseline.Plan(ctx).Revision() },
+		Running:         func() gitlabchart.Revision { return s.runningPlan(ctx).Revision() },
+		Objects:         func() ([]*unstructured.Unstructured, error) { return s.readOwnedObjects(ctx) },
+		LastRender:      func() []*unstructured.Unstructured { return s.lastRenderedObjects(ctx) },
+		Bindings:        func() (binding.Set, error) { return s.readBindings(ctx) },
 	}
 }
 

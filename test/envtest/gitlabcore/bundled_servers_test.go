@@ -212,6 +212,58 @@ var _ = Describe("A GitLabCore that moves off a bundled server with the annotati
 	})
 })
 
+var _ = Describe("A GitLabCore whose next minor waits, and still bundles its server", func() {
+	waitingInstance := func(ctx context.Context, valuesWithVersion string) *administrator {
+		GinkgoHelper()
+		admin := newAdmin(ctx)
+		admin.stopOperator()
+		archives := build.Archives(GinkgoTB(), charts.GitLab(), "9.10.0", "9.11.4")
+		admin.releases = engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), archives))
+		admin.startOperator()
+		admin.createAndSettle(ctx, "9.10.0", `
+spec:
+  upgrade: {requireApproval: true}
+  postgresql: {host: gitlab-postgresql}
+  chart: {values: {postgresql: {install: true}}}`)
+		admin.expectReady(ctx)
+		admin.patchAndSettle(ctx, "spec: {version: {version: 9.11.4}, chart: {values: "+valuesWithVersion+"}}")
+		return admin
+	}
+	findingsOfLeaving := func(ctx context.Context, admin *administrator) []reportedFinding {
+		edited := admin.core(ctx)
+		edited.Spec.PostgreSQL.Host = "postgresql"
+		edited.Spec.Chart.Values.Raw = mergeYAML(string(edited.Spec.Chart.Values.Raw), "postgresql: {install: false}")
+		return (&instance{reconciler: admin.reconciler}).webhookFindings(ctx, edited, admin.core(ctx))
+	}
+
+	It("leaves the server and turns it off in one edit, and then upgrades", func(ctx context.Context) {
+		admin := waitingInstance(ctx, "{}")
+
+		By("admitting the edit with a warning")
+		findings := findingsOfLeaving(ctx, admin)
+		Expect(findings).NotTo(ContainElement(HaveField("Severity", "error")))
+		Expect(findings).To(ContainElement(HaveField("Code", "DataDetached")))
+
+		By("applying it with the running chart")
+		admin.patchAndSettle(ctx,
+			"spec: {postgresql: {host: postgresql}, chart: {values: {postgresql: {install: false}}}}")
+		Expect(admin.core(ctx).Status.Version).To(Equal("9.10.0"))
+		gitlab := &instance{namespace: admin.namespace}
+		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "gitlab-postgresql")
+
+		By("upgrading after the approval")
+		admin.patchAndSettle(ctx, "metadata: {annotations: {"+v2alpha1.AnnotationApproveUpgrade+": 9.11.4}}")
+		admin.expectReady(ctx)
+		Expect(admin.core(ctx).Status.Version).To(Equal("9.11.4"))
+	})
+
+	It("is refused that edit if it would be postponed until the upgrade", func(ctx context.Context) {
+		admin := waitingInstance(ctx, "{global: {time_zone: Europe/Berlin}}")
+
+		Expect(findingsOfLeaving(ctx, admin)).To(ContainElement(serverRemoved("error")))
+	})
+})
+
 // runningOnChart9 installs chart 9.11.4, which bundles PostgreSQL, Redis and MinIO, after a change of the spec.
 func runningOnChart9(ctx context.Context, change func(*v2alpha1.GitLabCore)) *instance {
 	GinkgoHelper()
