@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/finding/accept"
 )
 
 // Stage is a group of checks that read the same parts of an Input. A caller runs each stage as soon as it has those
@@ -116,7 +117,17 @@ func isRenderedUpdate(r *review) bool {
 
 // checkSettings reports values that the chart accepts but GitLab cannot use, such as an unknown time zone.
 func checkSettings(r *review) []finding.Fault {
-	return r.Settings.Check(r.Incomplete)
+	var faults []finding.Fault
+	for _, fault := range r.Settings.Check(r.Incomplete) {
+		// The operator applies the annotation at the end of its review, to all findings.
+		switch {
+		case fault.Setting == "":
+			faults = append(faults, fault)
+		case r.Operator || !accept.Parse(r.Annotations).Accepts(fault):
+			faults = append(faults, fault.WithFix(r.acceptSettingFix(fault)))
+		}
+	}
+	return faults
 }
 
 // checkSwitches reports settings of a feature that is off by default, such as a backup schedule without "enabled".

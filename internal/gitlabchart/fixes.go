@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/finding/accept"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 )
 
@@ -33,6 +34,21 @@ func ignoreEntryFix(condition, selector string) finding.Fix {
 		When: condition,
 		Do:   `add this to "ignores" in .portcullis.yaml (a new file starts with "version: 1"):`,
 		Copy: "{" + selector + ", reason: REASON}",
+	}
+}
+
+// acceptSettingFix tells the user how to accept the error about an unsafe setting.
+func (i Installer) acceptSettingFix(fault finding.Fault) finding.Fix {
+	const condition = "to keep the setting"
+
+	canAnnotate := i.Kind != ""
+	if !canAnnotate {
+		return ignoreEntryFix(condition, fmt.Sprintf("code: %s, key: %s", fault.Code, fault.Setting))
+	}
+	return finding.Fix{
+		When: condition,
+		Do:   "add the annotation, or add this line to it",
+		Copy: accept.Annotation + ": " + accept.ForSetting(fault).String(),
 	}
 }
 

@@ -24,9 +24,6 @@ func (h harm) following(t *testing.T, past wayPast, refusal string) gitLabRevisi
 	if past.copies {
 		revision.copyFrom(refusal)
 	}
-	if past.accepts != "" {
-		revision.annotations = map[string]string{accept.Annotation: past.accepts}
-	}
 	return revision
 }
 
@@ -98,6 +95,7 @@ stringData: {config: %q}`
 
 var (
 	printedAnnotation = regexp.MustCompile(`(operator\.gitlab\.com/[\w-]+)(?:: |=)([\w.-]*\w)`)
+	printedAcceptance = regexp.MustCompile(regexp.QuoteMeta(accept.Annotation) + `: (\w+ [\w.]*\w)`)
 	printedFlag       = regexp.MustCompile(`--` + binding.FlagAccept + `=[\w.-]*\w`)
 	printedIgnore     = regexp.MustCompile(`\{code: [^}]*\}`)
 )
@@ -111,5 +109,8 @@ func (r *gitLabRevision) copyFrom(refusal string) {
 	for _, match := range printedAnnotation.FindAllStringSubmatch(refusal, -1) {
 		key, entry := match[1], match[2]
 		r.annotations[key] = strings.TrimPrefix(r.annotations[key]+","+entry, ",")
+	}
+	if match := printedAcceptance.FindStringSubmatch(refusal); match != nil {
+		r.annotations[accept.Annotation] = match[1]
 	}
 }

@@ -51,6 +51,9 @@ orbit:
 	imagesInMyBucket = "s3: {bucket: my-images, region: eu-west-1}"
 )
 
+// acceptSetting copies the annotation or the ignore entry that accepts an unsafe setting.
+var acceptSetting = wayPast{advice: "to keep the setting", copies: true}
+
 // harmfulStates leak a credential, or lose data later. They are refused at an install too.
 var harmfulStates = []harm{
 	{
@@ -68,6 +71,33 @@ var harmfulStates = []harm{
 		},
 	},
 	{
+		name:     "the SMTP password goes to the copied default server",
+		from:     "10.2.1",
+		to:       "10.2.1",
+		before:   withSMTP,
+		edit:     `global: {smtp: {address: smtp.mailgun.org, host: mail.example.com}}`,
+		wantCode: finding.SettingInvalid,
+		waysPast: []wayPast{
+			{
+				advice: "move this value to global.smtp.address",
+				edit:   `global: {smtp: {address: mail.example.com, host: null}}`,
+			},
+			{advice: "remove this key", edit: `global: {smtp: {host: null}}`},
+		},
+		lookAlikes: map[string]string{
+			"a customer of the default server": `global: {smtp: {address: smtp.mailgun.org, domain: example.com}}`,
+		},
+	},
+	{
+		name:     "the SMTP password is sent with the copied default of STARTTLS",
+		from:     "10.2.1",
+		to:       "10.2.1",
+		before:   withSMTP,
+		edit:     `global: {smtp: {port: 587, starttls_auto: false}}`,
+		wantCode: finding.SettingInvalid,
+		waysPast: []wayPast{acceptSetting},
+	},
+	{
 		name:     "the SMTP password is sent without STARTTLS",
 		from:     "10.2.1",
 		to:       "10.2.1",
@@ -76,7 +106,7 @@ var harmfulStates = []harm{
 		wantCode: finding.SettingInvalid,
 		waysPast: []wayPast{
 			{advice: "set starttls_auto: true", edit: `global: {smtp: {starttls_auto: true}}`},
-			{advice: "set starttls_auto: false", edit: `global: {smtp: {starttls_auto: false}}`},
+			acceptSetting,
 		},
 		lookAlikes: map[string]string{
 			"no password": `global: {smtp: {port: 587, authentication: ""}}`,
@@ -106,11 +136,7 @@ var harmfulStates = []harm{
 		wantCode: finding.SettingInvalid,
 		waysPast: []wayPast{
 			{advice: "a domain of its own", edit: `global: {pages: {host: example.io}}`},
-			{
-				advice:  "put this value into spec.chart.values",
-				ways:    []string{byWebhook, byOperator},
-				accepts: "SettingInvalid spec.chart.values.global.pages.host",
-			},
+			acceptSetting,
 		},
 		lookAlikes: map[string]string{
 			"Pages is off": `global: {pages: {enabled: false, host: gitlab.example.com}}`,

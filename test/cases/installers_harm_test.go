@@ -62,8 +62,6 @@ type wayPast struct {
 	advice string
 	// ways are the ways in for which the advice is meant. The default is all of them.
 	ways []string
-	// accepts is a line for the annotation portcullis.dev/accept.
-	accepts string
 	// copies is true if the user copies the annotation, flag or ignore entry that the error prints.
 	copies bool
 	// edit is applied after the harmful edit.

@@ -105,6 +105,16 @@ func TestAnEntryAcceptsOnlyTheFindingThatItNames(t *testing.T) {
 			want:       []string{"warning SettingInvalid"},
 		},
 		{
+			name:       "the setting of a finding that is withheld at its reference",
+			annotation: entry,
+			fault: finding.Fault{
+				Code:       finding.SettingInvalid,
+				Field:      "spec.chart.valuesFrom[0]",
+				Preventive: true,
+				Setting:    "global.time_zone",
+			},
+		},
+		{
 			name:       "a finding about a change",
 			annotation: entry,
 			fault:      finding.Fault{Code: finding.SettingInvalid, Field: field, Transition: true},

@@ -68,7 +68,8 @@ func (l List) Warnings(faults []finding.Fault, mayBeMissed func(Entry) bool) []f
 }
 
 func (e Entry) names(fault finding.Fault) bool {
-	return fault.Code == e.Code && fault.Field == e.Field
+	namesSetting := fault.Setting != "" && e == ForSetting(fault)
+	return namesSetting || (fault.Code == e.Code && fault.Field == e.Field)
 }
 
 func (l line) unacceptableWarning() finding.Fault {

@@ -35,6 +35,16 @@ type Entry struct {
 	Field string
 }
 
+// ForSetting returns the entry that accepts a finding with a Setting, even if its value is in valuesFrom.
+func ForSetting(fault finding.Fault) Entry {
+	return Entry{Code: fault.Code, Field: "spec.chart.values." + fault.Setting}
+}
+
+// String returns the entry as a line of the annotation.
+func (e Entry) String() string {
+	return string(e.Code) + " " + e.Field
+}
+
 // List is the content of the annotation. The zero value accepts nothing.
 type List struct {
 	// lines holds the valid entries in their order.

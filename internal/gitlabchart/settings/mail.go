@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -22,6 +23,10 @@ const (
 	imapPort       = "143"
 	imapsPort      = "993"
 )
+
+// serverKey matches the keys under which other programs take a mail server, such as "host" or "smtp_address".
+var serverKey = regexp.MustCompile(
+	`(?i)^(smtp|mail)?[_-]?(host|server|relay|smarthost|add?r(ess?)?|endpoint|url)[_-]?(name|host|address)?$`)
 
 // mailRules report settings with which GitLab runs normally but cannot send or fetch mail, such as a port that does
 // not match the kind of encryption.
@@ -46,6 +51,17 @@ func mailRules() []rule {
 			problem:        "is not set, so GitLab sends its mail and any SMTP password to " + defaultSMTPServer,
 			remedy:         "set " + smtpPrefix + "address to your mail server",
 			source:         smtpTemplateSource,
+		},
+		{
+			path:        smtpPrefix + "*",
+			severity:    finding.Error,
+			preventive:  true,
+			storedKey:   keySMTPIgnoredServer,
+			violatedBy:  namesServerInVain,
+			problem:     "is ignored by the chart, so mail and the SMTP password go to " + defaultSMTPServer,
+			remedy:      "move this value to " + smtpPrefix + "address",
+			alternative: "remove this key to use " + defaultSMTPServer,
+			source:      smtpTemplateSource,
 		},
 		{
 			path:       smtpPrefix + "authentication",
@@ -92,16 +108,16 @@ func mailRules() []rule {
 			source:     smtpLibrarySource,
 		},
 		{
-			path:           smtpPrefix + "port",
-			severity:       finding.Error,
-			preventive:     true,
-			storedKey:      keySMTPPlainText,
-			dependsOnUnset: true,
-			violatedBy:     ifSMTPEnabled(lacksStartTLS),
-			problem:        "STARTTLS is off by default, so the server refuses the password or gets it unencrypted",
-			remedy:         "set starttls_auto: true",
-			alternative:    "set starttls_auto: false to do without encryption",
-			source:         smtpTemplateSource,
+			path:            smtpPrefix + "port",
+			severity:        finding.Error,
+			preventive:      true,
+			needsAcceptance: true,
+			storedKey:       keySMTPPlainText,
+			dependsOnUnset:  true,
+			violatedBy:      ifSMTPEnabled(lacksStartTLS),
+			problem:         "STARTTLS is off, so the server refuses the password or gets it unencrypted",
+			remedy:          "set starttls_auto: true",
+			source:          smtpTemplateSource,
 		},
 		{
 			path:       smtpPrefix + "openssl_verify_mode",
@@ -129,6 +145,20 @@ func signsInToDefaultServer(smtp setting) bool {
 
 func usesDefaultServerAnonymously(smtp setting) bool {
 	return usesDefaultServer(smtp) && !sendsCredentials(smtp)
+}
+
+// namesServerInVain reports whether a key such as "host" names another server than the default address beside it.
+// That address alone is no mistake: a copy of the chart's defaults has it, but so does every customer of Mailgun.
+func namesServerInVain(field setting) bool {
+	smtp := field.parent()
+	address := smtp.get("address")
+	hasDefaultWritten := address.text() == defaultSMTPServer && address.isExplicit()
+	if !isEnabled(smtp) || !sendsCredentials(smtp) || !hasDefaultWritten {
+		return false
+	}
+
+	server, _ := field.value.(string)
+	return serverKey.MatchString(field.key()) && server != "" && !strings.Contains(server, defaultSMTPServer)
 }
 
 // ifSMTPEnabled turns a test of the whole section global.smtp into the test of a rule for one of its keys.
@@ -165,12 +195,13 @@ func usesImplicitTLSOnPlainPort(smtp setting) bool {
 	return isPlainPort && usesImplicitTLS(smtp) && !hasBothTLSModes(smtp)
 }
 
-// lacksStartTLS reports whether the password would go to the submission port unencrypted, only because of a default.
+// lacksStartTLS reports whether the password would go to the submission port unencrypted. A written
+// "starttls_auto: false" shows no intent, because every copy of the chart's defaults has it.
 func lacksStartTLS(smtp setting) bool {
 	if smtp.get("port").text() != submissionPort || !sendsCredentials(smtp) || smtp.get("tls").hasPlaceholder() {
 		return false
 	}
-	return !usesImplicitTLS(smtp) && smtp.get("starttls_auto").isFalseByDefault()
+	return !usesImplicitTLS(smtp) && smtp.get("starttls_auto").isFalse()
 }
 
 // hasUnknownVerifyMode is true for a mode that OpenSSL does not have, such as "full". It matters only with encryption.

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/finding/accept"
 )
 
 // pagesRules report GitLab Pages being served on GitLab's own hostname. Pages hosts websites that users publish, so it
@@ -21,17 +20,15 @@ func pagesRules() []rule {
 
 func sharedPagesHostRule(path string, violatedBy func(setting) bool) rule {
 	return rule{
-		path:       path,
-		severity:   finding.Error,
-		preventive: true,
-		storedKey:  keyPagesHost,
-		violatedBy: violatedBy,
+		path:            path,
+		severity:        finding.Error,
+		preventive:      true,
+		needsAcceptance: true,
+		storedKey:       keyPagesHost,
+		violatedBy:      violatedBy,
 		problem: "is GitLab's own host, so Pages gets requests that are meant for GitLab, " +
 			"and every site can read GitLab's session cookies",
 		remedy: "give Pages a domain of its own",
-		alternative: "to keep the host of a GitLabCore, put this value into spec.chart.values " +
-			"and accept the error with the annotation " + accept.Annotation +
-			"; with Flux, Argo CD or Helm, ignore the error in .portcullis.yaml",
 		source: "GitLab manual, Pages administration",
 	}
 }

@@ -33,6 +33,8 @@ type rule struct {
 	severity finding.Severity
 	// preventive marks a mistake with which GitLab runs, but leaks a credential; see finding.Fault.Preventive.
 	preventive bool
+	// needsAcceptance marks a preventive rule whose mistake no value can declare as intended. Its path has no "*".
+	needsAcceptance bool
 	// storedKey identifies an error in the digests that running instances store, so that the message can be reworded.
 	// A warning needs none.
 	storedKey string
@@ -115,6 +117,9 @@ func (r rule) report(invalid setting) finding.Fault {
 		Code:       finding.SettingInvalid,
 		Message:    message,
 		Value:      values.Digest(map[string]any{digestKey: invalid.value}),
+	}
+	if r.needsAcceptance {
+		fault.Setting = r.path
 	}
 	return fault.Advise(remedy).Advise(r.alternative).WithSource(r.source).At(origin)
 }

@@ -140,11 +140,6 @@ func (s setting) isExplicit() bool {
 	return found && value != nil
 }
 
-// isFalseByDefault reports whether a switch is off only because the release has not set it.
-func (s setting) isFalseByDefault() bool {
-	return s.isFalse() && !s.isExplicit()
-}
-
 // hasPlaceholder reports whether a part of the value is replaced later: a variable such as ${ZONE} by the GitOps
 // tool, {{ }} by Helm, or <% %> by ERB when GitLab starts.
 func (s setting) hasPlaceholder() bool {

@@ -5,16 +5,17 @@ package settings
 //
 // Do not edit a key. Its error would count as new, and would block the next change of every instance that has it.
 const (
-	keyLDAPEncryption = "unknown encryption, so every LDAP sign-in fails"
-	keyLDAPFilter     = "is not an LDAP filter, so LDAP sign-in cannot be set up"
-	keyLDAPUpperCase  = "LDAP encryption in upper case"
-	keyPagesHost      = "Pages on GitLab's host"
-	keySMTPNoAddress  = "SMTP password for the default server"
-	keySMTPPlainText  = "SMTP password without STARTTLS"
-	keySMTPStartTLS   = "tls and starttls_auto exclude each other, so no mail is sent"
-	keySMTPVerifyMode = "OpenSSL has no such mode, so no mail is sent"
-	keyWorkerQuery    = "is not a worker query, so webservice and Sidekiq fail when they route a job"
-	keyTimeZone       = "unknown time zone, so webservice and Sidekiq exit at start"
+	keyLDAPEncryption    = "unknown encryption, so every LDAP sign-in fails"
+	keyLDAPFilter        = "is not an LDAP filter, so LDAP sign-in cannot be set up"
+	keyLDAPUpperCase     = "LDAP encryption in upper case"
+	keyPagesHost         = "Pages on GitLab's host"
+	keySMTPIgnoredServer = "SMTP server under an ignored key"
+	keySMTPNoAddress     = "SMTP password for the default server"
+	keySMTPPlainText     = "SMTP password without STARTTLS"
+	keySMTPStartTLS      = "tls and starttls_auto exclude each other, so no mail is sent"
+	keySMTPVerifyMode    = "OpenSSL has no such mode, so no mail is sent"
+	keyWorkerQuery       = "is not a worker query, so webservice and Sidekiq fail when they route a job"
+	keyTimeZone          = "unknown time zone, so webservice and Sidekiq exit at start"
 
 	// keySharedSecret takes the path of the other setting, the needed Format and the other Format.
 	keySharedSecret = "names the same Secret key as %s, but needs %s, not %s"

@@ -47,6 +47,26 @@ gitlab: {toolbox: {backups: {cron: {enabled: true}}}}`,
 	}
 }
 
+// statesOfCopiedDefaults are values that the release 97b20817 took for the user's choice.
+func statesOfCopiedDefaults() warnedStates {
+	return warnedStates{
+		chart:     "10.2.1",
+		nextChart: "10.2.4",
+		spec:      "spec: {chart: {values: {global: {smtp: null}}}}",
+		values: `
+global:
+  smtp:
+    enabled: true
+    address: smtp.mailgun.org
+    host: mail.example.com
+    port: 587
+    starttls_auto: false
+    user_name: git
+    password: {secret: gitlab-smtp}`,
+		wantErrors: 2,
+	}
+}
+
 func stateOfImages() warnedStates {
 	return warnedStates{
 		chart:      "9.11.4",
@@ -118,6 +138,7 @@ var _ = DescribeTableSubtree("An instance in a state that has become an error", 
 	})
 },
 	Entry("of its settings", statesOfSettings()),
+	Entry("of its copied defaults", Label("slow"), statesOfCopiedDefaults()),
 	Entry("of its images", Label("slow"), stateOfImages()),
 	Entry("of its backups", Label("slow"), stateOfBackups()),
 )
