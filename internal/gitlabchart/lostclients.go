@@ -8,6 +8,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -15,9 +16,9 @@ import (
 // The checks in this file refuse a change that cuts all clients off because a value is lost. They compare with the
 // objects of the last render, since the operator's reconciler does not have the values of those objects.
 
-// selfSignedAlgorithm is the value with which a user gives up a named certificate. The self-signed certificate is on
-// by default, so writing one of its settings is how a user asks for it.
-const selfSignedAlgorithm = "shared-secrets.selfsign.keyAlgorithm"
+// lostCertificate starts the entry of binding.AnnotationAccept with which a user gives up a named certificate.
+// No value can do that, because a copy of the chart's defaults has every setting of the self-signed certificate.
+const lostCertificate binding.Kind = "certificate"
 
 // checkDroppedWebRoute refuses an edit that drops the last route to the hostname without turning it off.
 func checkDroppedWebRoute(r *review) []finding.Fault {
@@ -132,13 +133,32 @@ func checkReplacement(r *review, old, cert certificateRef) (finding.Fault, bool)
 
 	switch {
 	case wasUsersOwn && getsSelfSigned(r, cert):
-		askForIt := finding.Fix{When: "to use the self-signed one", Do: "set " + selfSignedAlgorithm + ": rsa"}
-		return selfSignedFault(r, askForIt), !r.isSetByUser(selfSignedAlgorithm)
+		askForIt, isAccepted := acceptanceOfSelfSigned(r)
+		return selfSignedFault(r, askForIt), !isAccepted
 	case wasUsersOwn && isListenerWithoutIssuer && old.isSameReference(cert):
 		return defaultListenerSecretFault(r, cert), true
 	default:
 		return checkDefaultCertificate(r, cert)
 	}
+}
+
+// acceptanceOfSelfSigned returns how the user accepts the self-signed certificate in place of the certificates of the
+// last render, and whether the user has done so.
+func acceptanceOfSelfSigned(r *review) (fix finding.Fix, isAccepted bool) {
+	var secretNames []string
+	for _, old := range certificatesOf(r.Previous.LastRender()) {
+		secretNames = append(secretNames, old.secretName)
+	}
+	slices.Sort(secretNames)
+	replaced := strings.Join(slices.Compact(secretNames), "\n")
+
+	hasHiddenValues := r.HasHiddenValues || r.Previous.Edited().HasHiddenValues
+	acceptance := binding.Context{
+		Accepted:   r.Annotations[binding.AnnotationAccept],
+		AcceptedBy: r.AcceptedBy,
+		NoDigest:   hasHiddenValues && r.Audience == AnyCaller,
+	}
+	return acceptance.AcceptanceOf(lostCertificate, replaced, "to use the self-signed one")
 }
 
 // defaultListenerSecretFault reports a listener that has lost its issuer, or the name of its Secret.

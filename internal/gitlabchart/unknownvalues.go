@@ -163,7 +163,7 @@ func certificateSwitches() []string {
 // certificateValues returns the values that can give a route a certificate.
 func certificateValues() []string {
 	return append(certificateSwitches(),
-		"global.ingress.tls.secretName", "global.ingress.annotations", selfSignedAlgorithm)
+		"global.ingress.tls.secretName", "global.ingress.annotations")
 }
 
 // serverValues returns the values that install the bundled server behind a Service, or that name another server.

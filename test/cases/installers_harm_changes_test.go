@@ -257,17 +257,15 @@ global:
 		waysPast: keepOrNameCertificate,
 	},
 	{
-		name:     "an edit loses the named certificate",
-		from:     "10.3.0",
-		to:       "10.3.0",
-		before:   `global: {ingress: {configureCertmanager: false, tls: {secretName: example-wildcard-tls}}}`,
+		name: "an edit loses the named certificate",
+		from: "10.3.0",
+		to:   "10.3.0",
+		before: `{global: {ingress: {configureCertmanager: false, tls: {secretName: example-wildcard-tls}}},
+  shared-secrets: {selfsign: {keyAlgorithm: rsa}}}`,
 		edit:     `global: {ingress: {tls: null}}`,
 		wantCode: finding.NotProvided,
 		waysPast: []wayPast{
-			{
-				advice: "set shared-secrets.selfsign.keyAlgorithm: rsa",
-				edit:   `shared-secrets: {selfsign: {keyAlgorithm: rsa}}`,
-			},
+			{advice: "to use the self-signed one", copies: true},
 			nameCertificate,
 		},
 		lookAlikes: map[string]string{

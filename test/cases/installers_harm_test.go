@@ -130,6 +130,29 @@ func TestInstallersAdmitAStateThatOnlyTheNewChartCauses(t *testing.T) {
 	})
 }
 
+func TestInstallersAcceptOnlyTheLossOfTheCertificateThatWasPrinted(t *testing.T) {
+	folder := harmChartFolder(t)
+	earlier := harm{
+		name:     "a named certificate",
+		from:     "10.3.0",
+		to:       "10.3.0",
+		edit:     `global: {ingress: {tls: null}}`,
+		wantCode: finding.NotProvided,
+	}
+
+	forEachWay(t, []harm{earlier}, func(t *testing.T, h harm, way string) {
+		t.Helper()
+
+		change := gitLabChange{charts: folder, before: h.revision(t, h.from), after: h.revision(t, h.to, h.edit)}
+		earlierRefusal := change.refusal(t, way)
+		h.requireRefusal(t, earlierRefusal)
+
+		change.before = h.revision(t, h.from, `global: {ingress: {tls: {secretName: renewed}}}`)
+		change.after.copyFrom(earlierRefusal)
+		h.requireRefusal(t, change.refusal(t, way))
+	})
+}
+
 // harmChartFolder returns PUBLISHED_CHARTS, or else a folder with stand-ins of all charts.
 func harmChartFolder(t *testing.T) string {
 	t.Helper()

@@ -51,7 +51,18 @@ func acceptEntryFor(changes []Change, kind Kind) string {
 		fmt.Fprintf(&text, "%q %q %q\n", change.releasedName(), from, to)
 	}
 
-	return string(kind) + "." + finding.Digest(text.String())[:acceptDigestLength]
+	return entryWithDigest(kind, text.String())
+}
+
+func entryWithDigest(kind Kind, description string) string {
+	return string(kind) + "." + finding.Digest(description)[:acceptDigestLength]
+}
+
+// AcceptanceOf returns how the user accepts a refused change that moves no binding, and whether the user has done so.
+// The description tells the change from others of its kind. The condition introduces the advice.
+func (c Context) AcceptanceOf(kind Kind, description, condition string) (fix finding.Fix, isAccepted bool) {
+	entry := entryWithDigest(kind, description)
+	return c.acceptFix(condition, "", kind, entry), c.isAccepted(kind, entry)
 }
 
 // fixFor tells the user where to write an entry. The condition introduces the advice, as in "to keep the change".
