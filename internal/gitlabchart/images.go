@@ -3,6 +3,7 @@ package gitlabchart
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
@@ -66,10 +67,23 @@ func checkPinnedImage(r *review, container gitLabContainer, appVersion *semver.V
 	fault := r.warn(warning{code: finding.ImagesHeldBack, id: container.tagPath, origin: origin, message: message})
 
 	const removePin = "remove the version from the values, so that the images follow the chart"
-	if versioning.SameMinor(imageVersion, appVersion) {
+	const hasRun = "if that version has run"
+	switch {
+	case !versioning.SameMinor(imageVersion, appVersion):
+		return fault.WithFix(r.unpinFixes(hasRun, removePin)...), true
+	case wouldUnpinningSkipGates(r, appVersion):
+		return fault.WithFix(unpinWithoutGates(hasRun, r.PatchGates, removePin)...), true
+	default:
 		return fault.Advise(removePin), true
 	}
-	return fault.WithFix(r.unpinFixes("if that version has run", removePin)...), true
+}
+
+// wouldUnpinningSkipGates reports whether removing the pin is refused, because it would migrate the database to the
+// chart's patch without the backup or the approval.
+func wouldUnpinningSkipGates(r *review, appVersion *semver.Version) bool {
+	migrated, isPinned := r.MigrationsVersion()
+	isBehind := isPinned && migrated != nil && migrated.LessThan(appVersion)
+	return isBehind && len(r.PatchGates) > 0 && len(r.Steps) == 0
 }
 
 // findPinningValue returns the origin of the user's value that sets a container's image to imageVersion. It compares
@@ -119,16 +133,18 @@ func (i Installer) unpinFixes(condition, removePin string) []finding.Fix {
 		}}}
 	}
 
-	// With the same chart, the gates refuse each new minor. Removing them would start an upgrade that waits for them.
-	gates := strings.Join(i.UpgradeGates, " and ")
-	return []finding.Fix{
-		{When: condition, Steps: []finding.Step{
-			{Do: "let any pending upgrade finish, and make a backup yourself"},
-			{Do: "remove " + gates},
-			{Do: "raise the pinned version one minor at a time, and wait for Ready after each"},
-			{Do: removePin},
-			{Do: "wait for Ready, and restore " + gates},
-		}},
-		{When: "otherwise", Do: removePin},
-	}
+	const raisePin = "raise the pinned version one minor at a time, and wait for Ready after each"
+	return unpinWithoutGates(condition, i.UpgradeGates, removePin, finding.Step{Do: raisePin})
+}
+
+// unpinWithoutGates advises removing a pin while the gates are off, because they refuse a new version with the same
+// chart. A pending upgrade must finish first, since removing the gates would start it.
+func unpinWithoutGates(condition string, fields []string, removePin string, preparation ...finding.Step) []finding.Fix {
+	gates := strings.Join(fields, " and ")
+	steps := slices.Concat(
+		[]finding.Step{{Do: "let any pending upgrade finish, and make a backup yourself"}, {Do: "remove " + gates}},
+		preparation,
+		[]finding.Step{{Do: removePin}, {Do: "wait for Ready, and restore " + gates}},
+	)
+	return []finding.Fix{{When: condition, Steps: steps}, {When: "otherwise", Do: removePin}}
 }

@@ -107,6 +107,8 @@ type Previous struct {
 	// Running returns the revision with the running chart, or the zero value if it is unknown.
 	// It differs from Edited while an upgrade is waiting.
 	Running func() Revision
+	// WasPinned reports whether the values before the change are known to select the GitLab version.
+	WasPinned func() bool
 	// Objects returns the objects that the change is applied over. From a cluster, only the kinds that have
 	// immutable fields are read.
 	Objects func() ([]*unstructured.Unstructured, error)
@@ -125,6 +127,9 @@ func (p Previous) withDefaults() Previous {
 	}
 	if p.Running == nil {
 		p.Running = func() Revision { return Revision{} }
+	}
+	if p.WasPinned == nil {
+		p.WasPinned = func() bool { return false }
 	}
 	if p.Objects == nil {
 		// An empty list would let a change pass that was never compared.

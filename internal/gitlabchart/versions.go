@@ -80,16 +80,19 @@ func (m migration) check(r *review) []finding.Fault {
 	case r.Operator && !versioning.SameMinor(m.from, m.to.version):
 		return m.checkMinorUpgrade(r)
 
-	case m.isPinnedPatch(r) && len(r.PatchGates) > 0:
+	case len(r.PatchGates) > 0 && m.isPatchByPin(r):
 		return []finding.Fault{m.bypassedGatesError(r.PatchGates)}
 	}
 	return nil
 }
 
-// isPinnedPatch reports whether a pin raises GitLab's version outside an upgrade of the chart.
-func (m migration) isPinnedPatch(r *review) bool {
+// isPatchByPin reports whether a pin, or its removal, raises GitLab's version outside an upgrade of the chart.
+func (m migration) isPatchByPin(r *review) bool {
 	upgradesChart := len(r.Steps) > 0 || m.step.Resumed
-	return m.to.pinned && m.to.version.GreaterThan(m.from) && !upgradesChart
+	if upgradesChart || !m.to.version.GreaterThan(m.from) {
+		return false
+	}
+	return m.to.pinned || r.Previous.WasPinned()
 }
 
 func (m migration) hasBothVersions() bool {
@@ -188,9 +191,12 @@ func (m migration) bypassedGatesError(fields []string) finding.Fault {
 		Severity: finding.Error,
 		Code:     finding.UpgradePathBroken,
 		Message:  fmt.Sprintf(format, m.from, m.to, gates),
-		Remedy:   "raise spec.version in the same change",
 	})
-	return fault.Advise("to migrate now, make a backup yourself, and remove " + gates + " for this change")
+	if !m.to.pinned {
+		fault = fault.Advise("keep the pinned version")
+	}
+	return fault.Advise("raise spec.version in the same change").
+		Advise("to migrate now, make a backup yourself, and remove " + gates + " for this change")
 }
 
 func (m migration) skippedMinorError(r *review, skipped *semver.Version) finding.Fault {

@@ -206,6 +206,37 @@ global:
 		},
 	},
 	{
+		name:     "a removed pin skips the approval",
+		ways:     operatorWays,
+		from:     "10.2.1",
+		to:       "10.2.1",
+		upgrade:  `{requireApproval: true}`,
+		before:   `global: {gitlabVersion: 19.2.0}`,
+		edit:     `global: {gitlabVersion: null}`,
+		wantCode: finding.UpgradePathBroken,
+		waysPast: []wayPast{
+			{advice: "keep the pinned version", edit: `global: {gitlabVersion: 19.2.0}`},
+			{advice: "raise spec.version in the same change", to: "10.2.4"},
+			{advice: "remove spec.upgrade.requireApproval for this change", upgrade: "{}"},
+		},
+		lookAlikes: map[string]string{
+			"a pin that moves to the migrations": `
+global: {gitlabVersion: null}
+gitlab: {migrations: {image: {tag: v19.2.0}}}`,
+		},
+	},
+	{
+		name:     "a removed tag of the migrations skips the backup",
+		ways:     operatorWays,
+		from:     "10.2.1",
+		to:       "10.2.1",
+		upgrade:  `{backup: {enabled: true}}`,
+		before:   `gitlab: {migrations: {image: {tag: v19.2.0}}}`,
+		edit:     `gitlab: {migrations: null}`,
+		wantCode: finding.UpgradePathBroken,
+		waysPast: []wayPast{{advice: "remove spec.upgrade.backup for this change", upgrade: "{}"}},
+	},
+	{
 		name:     "the Ingress loses its class",
 		ways:     operatorWays,
 		from:     "10.3.0",

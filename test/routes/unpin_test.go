@@ -57,6 +57,38 @@ func TestTheAdviceToUnpinAnOlderMinorIsAdmittedAtEachStep(t *testing.T) {
 	}
 }
 
+func TestTheAdviceToUnpinAnOlderPatchIsAdmittedAtEachStep(t *testing.T) {
+	for _, gate := range []string{approvalGate, backupGate} {
+		t.Run(gate, func(t *testing.T) {
+			gitlab := pinnedInstance{
+				reviewer: newReviewer(t, standInCharts(t)),
+				stored:   runningCore(t, "10.2.4", backupStorage, gate, chartValues("global: {gitlabVersion: 19.2.1}")),
+				migrated: "19.2.1",
+			}
+			original := gitlab.stored.DeepCopy()
+			unpinned := runningCore(t, "10.2.4", backupStorage, gate)
+			expectHasFinding(t, gitlab.review(t, unpinned), finding.UpgradePathBroken, true)
+
+			for _, step := range heldBackAdvice(t, gitlab.review(t, original)).Steps {
+				gitlab.follow(t, step.Do, original)
+			}
+
+			expectHasFinding(t, gitlab.review(t, gitlab.stored), finding.ImagesHeldBack, false)
+		})
+	}
+}
+
+// The record can be behind the chart without a pin, for example after a restore.
+func TestAnOlderRecordWithoutAPinStopsNoEdit(t *testing.T) {
+	gitlab := pinnedInstance{
+		reviewer: newReviewer(t, standInCharts(t)),
+		stored:   runningCore(t, "10.2.4", backupStorage, approvalGate),
+		migrated: "19.2.1",
+	}
+
+	expectHasFinding(t, gitlab.review(t, gitlab.stored), finding.UpgradePathBroken, false)
+}
+
 // Removing the approval would start the upgrade.
 func TestTheAdviceToUnpinKeepsTheApprovalOfARequestedUpgrade(t *testing.T) {
 	pin := chartValues("global: {gitlabVersion: 19.2.1}")
@@ -86,7 +118,7 @@ type pinnedInstance struct {
 	migrated string
 }
 
-// follow makes the edits that a step of the advice names, on chart 10.3.0. It restores fields from the original.
+// follow makes the edits that a step of the advice names. It restores fields from the original.
 func (p *pinnedInstance) follow(t *testing.T, step string, original *unstructured.Unstructured) {
 	t.Helper()
 
@@ -99,7 +131,8 @@ func (p *pinnedInstance) follow(t *testing.T, step string, original *unstructure
 
 	case strings.HasPrefix(step, "remove the version"):
 		unstructured.RemoveNestedField(edited.Object, pin...)
-		p.apply(t, edited, "19.3.0")
+		chartVersion, _, _ := unstructured.NestedString(edited.Object, "status", "version")
+		p.apply(t, edited, "19"+strings.TrimPrefix(chartVersion, "10"))
 
 	case strings.HasPrefix(step, "remove spec."):
 		for _, field := range upgradeField.FindAllString(step, -1) {

@@ -42,5 +42,23 @@ func checkGitLabVersion(ctx context.Context, s *subject) ([]finding.Fault, error
 	if status := s.core().Status; migrated == "" && hasBaseRevision && status.Upgrade == nil {
 		migrated = status.GitLabVersion
 	}
-	return s.plan.GitLabVersionFaults(migrated), nil
+	return s.plan.GitLabVersionFaults(migrated, func() bool { return s.wasPinned(ctx) }), nil
+}
+
+// wasPinned reports whether the values before the change pin the GitLab version. The webhook and the CLI know the
+// previous plan, and the reconciler knows the values that it last applied.
+func (s *subject) wasPinned(ctx context.Context) bool {
+	if previous := s.baseline.Plan(ctx); previous != nil {
+		return previous.PinsGitLab()
+	}
+
+	asApplied, err := s.withAppliedValues(ctx)
+	if err == nil && asApplied != nil {
+		err = asApplied.prepare(ctx, composed)
+	}
+	if err != nil {
+		s.recordReadError(err)
+		return false
+	}
+	return asApplied != nil && asApplied.plan.PinsGitLab()
 }

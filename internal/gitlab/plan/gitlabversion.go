@@ -35,7 +35,8 @@ func (p *Plan) PinsGitLab() bool {
 // so valid chart versions alone do not rule out a downgrade or skipped migrations.
 //
 // recordedVersion is the last migrated GitLab version in the version record. If it is empty, the status is used.
-func (p *Plan) GitLabVersionFaults(recordedVersion string) []finding.Fault {
+// wasPinned reports whether the values before the change pin that version. It may be nil.
+func (p *Plan) GitLabVersionFaults(recordedVersion string, wasPinned func() bool) []finding.Fault {
 	core, isCore := p.Resource.Object().(*v2alpha1.GitLabCore)
 	if !isCore {
 		return nil
@@ -58,6 +59,7 @@ func (p *Plan) GitLabVersionFaults(recordedVersion string) []finding.Fault {
 	input := p.ChartInput()
 	input.Current.Rendered = nil // The render has only the images of the last step.
 	input.Previous.Migrated = lastMigratedVersion(&core.Status, recordedVersion, p.PinsGitLab())
+	input.Previous.WasPinned = wasPinned
 	if recordedVersion == "" {
 		// The status of charts before 10.3 does not show a pin, so this version may have been migrated long ago.
 		input.Installer.UpgradeGates = nil
@@ -75,7 +77,7 @@ func (in Inputs) GitLabVersionFaults(recordedVersion string) []finding.Fault {
 
 	merged := values.Merge(layers...)
 	partialPlan := Plan{Inputs: in, Effective: merged, settings: new(settings.New(merged, nil))}
-	return partialPlan.GitLabVersionFaults(recordedVersion)
+	return partialPlan.GitLabVersionFaults(recordedVersion, nil)
 }
 
 // lastMigratedVersion returns the last GitLab version whose migrations may have started, or nil if it is unknown.

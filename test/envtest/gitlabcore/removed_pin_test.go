@@ -1,0 +1,59 @@
+package gitlabcore_test
+
+import (
+	"context"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+)
+
+var _ = Describe("A pin that is removed while upgrades need an approval", func() {
+	const (
+		pinnedWithApproval = `
+spec: {upgrade: {requireApproval: true}, chart: {values: {global: {gitlabVersion: 19.2.0}}}}`
+		removePin = "spec: {chart: {values: {global: {gitlabVersion: null}}}}"
+		approve   = "metadata: {annotations: {" + v2alpha1.AnnotationApproveUpgrade + ": 10.2.4}}"
+	)
+
+	It("changes no pod, also after a restart, until an upgrade is approved", func(ctx context.Context) {
+		admin := newAdmin(ctx)
+		admin.setReferencedValues(ctx, "global: {gitlabVersion: 19.2.0}")
+		admin.createAndSettle(ctx, "10.2.1", valuesFromConfigMap, "spec: {upgrade: {requireApproval: true}}")
+		admin.expectReady(ctx)
+		before := admin.workloadStates(ctx)
+
+		By("blocking an edit of valuesFrom")
+		admin.setReferencedValues(ctx, "{}")
+		admin.startOperator()
+		admin.reconcileUntilIdle(ctx)
+		admin.expectFalse(ctx, v2alpha1.ConditionReady, v2alpha1.ReasonUpgradePathBroken)
+		Expect(admin.workloadStates(ctx)).To(Equal(before))
+
+		By("waiting for the approval of the next patch")
+		admin.patchAndSettle(ctx, "spec: {version: {version: 10.2.4}}")
+		Expect(admin.workloadStates(ctx)).To(Equal(before))
+
+		By("upgrading after the approval")
+		admin.patchAndSettle(ctx, approve)
+		admin.expectReady(ctx)
+		Expect(admin.core(ctx).Status.Version).To(Equal("10.2.4"))
+	})
+
+	It("changes no pod while an earlier upgrade waits, and goes with that upgrade", func(ctx context.Context) {
+		admin := newAdminWithInstance(ctx, "10.2.1", pinnedWithApproval)
+		admin.patchAndSettle(ctx, "spec: {version: {version: 10.2.4}}")
+		before := admin.workloadStates(ctx)
+
+		By("waiting for the approval")
+		admin.patchAndSettle(ctx, removePin)
+		Expect(admin.workloadStates(ctx)).To(Equal(before))
+		Expect(admin.core(ctx).Status.Upgrade).To(HaveField("ValuesHeld", true))
+
+		By("upgrading after the approval")
+		admin.patchAndSettle(ctx, approve)
+		admin.expectReady(ctx)
+		Expect(admin.core(ctx).Status.Version).To(Equal("10.2.4"))
+	})
+})
