@@ -65,6 +65,17 @@ global: {psql: {host: db.example.com, database: other, password: {secret: server
 		},
 	},
 	{
+		name:     "the database falls back to the bundled PostgreSQL",
+		from:     "9.11.4",
+		to:       "9.11.4",
+		edit:     `{postgresql: {install: true}, global: {psql: null}}`,
+		wantCode: finding.DataDetached,
+		waysPast: acceptDataChange,
+		lookAlikes: map[string]string{
+			"a failover": `{postgresql: {install: true}, global: {psql: {host: replica.example.com}}}`,
+		},
+	},
+	{
 		name:     "another bucket",
 		from:     "10.3.0",
 		to:       "10.3.0",

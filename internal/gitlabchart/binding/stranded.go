@@ -1,6 +1,10 @@
 package binding
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
+)
 
 // A lost or mistyped value does not fail: the chart falls back to a default, and GitLab starts on an empty store. The
 // functions in this file tell such a change from a failover, a rotation or the move off a bundled server.
@@ -8,16 +12,36 @@ import "slices"
 // dependencyProxy is the name of the bucket that only caches images.
 const dependencyProxy = "dependency_proxy"
 
-// strandsDatabase reports whether GitLab would use a database with another name. A failover keeps the name.
+// strandsDatabase reports whether GitLab would use a database with another name, or fall back to the bundled
+// PostgreSQL. A failover keeps the name.
 func strandsDatabase(change Change, before, after Set) bool {
+	if fallsBackToBundledDatabase(change, before, after) {
+		return true
+	}
+
 	from, to := change.From, change.To
 	hasOtherName := from.Type == typeServer && to.Type == typeServer && from.Database != to.Database
-
-	// The StatefulSet of the bundled PostgreSQL has the name of its Service, and its volume is a binding.
-	wasBundled := !before.Places[ID{Kind: Volume, Name: from.Host}].IsZero()
-	leavesBundledServer := wasBundled && from.Host != to.Host
+	leavesBundledServer := before.isBundledServer(from.Host) && from.Host != to.Host
 
 	return hasOtherName && !leavesBundledServer && !mayBePoolerAlias(change, before, after)
+}
+
+// fallsBackToBundledDatabase reports whether a database would be looked for on the bundled PostgreSQL, which has never
+// held it. If the migrations run there already, a Rails component only leaves a pooler.
+func fallsBackToBundledDatabase(change Change, before, after Set) bool {
+	host := change.To.Host
+	if host == change.From.Host || !after.isBundledServer(host) {
+		return false
+	}
+
+	isMigratedThere := before.Places[databaseID(layout.Migrations, change.Name)].Host == host
+	return !isMigratedThere || !slices.Contains(railsApps(), change.Component)
+}
+
+// isBundledServer reports whether a host is a server of the release. The StatefulSet of the bundled PostgreSQL has the
+// name of its Service, and its volume is a binding.
+func (s Set) isBundledServer(host string) bool {
+	return !s.Places[ID{Kind: Volume, Name: host}].IsZero()
 }
 
 // mayBePoolerAlias reports whether one Rails component alone gets another name for a database, as with a pool of its

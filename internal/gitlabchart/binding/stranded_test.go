@@ -17,6 +17,7 @@ func TestOnlyALikelyFallBackIsRefused(t *testing.T) {
 	)
 	server := func(host, name string) Place { return Place{Type: typeServer, Host: host, Database: name} }
 	direct, alias := server("db", "production"), server("pgbouncer", "production_pool")
+	bundled := server("gitlab-postgresql", "production")
 
 	tests := []struct {
 		name          string
@@ -33,6 +34,17 @@ func TestOnlyALikelyFallBackIsRefused(t *testing.T) {
 			name:   "another database name with the move off the bundled server",
 			before: map[ID]Place{database: server("gitlab-postgresql", "production"), volume: chartsClaim},
 			after:  map[ID]Place{database: server("db", "gitlab")},
+		},
+		{
+			name:        "the database falls back to the bundled server",
+			before:      map[ID]Place{database: direct},
+			after:       map[ID]Place{database: bundled, volume: chartsClaim},
+			wantRefused: true,
+		},
+		{
+			name:   "a component leaves the pooler of the bundled server",
+			before: map[ID]Place{database: server("pgbouncer", "production"), migrated: bundled, volume: chartsClaim},
+			after:  map[ID]Place{database: bundled, migrated: bundled, volume: chartsClaim},
 		},
 		{
 			name:   "a pooler's alias for one component",
