@@ -11,7 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 )
 
-// checkClusterSelectors warns of an ApplicationSet that may select fewer clusters, for example because a selector is
+// checkClusterSelectors reports an ApplicationSet that may select fewer clusters, for example because a selector is
 // added. Argo CD deletes the Application of each cluster that drops out. This check covers the clusters that only
 // Argo CD knows. The Applications of known clusters are compared like any other object.
 func checkClusterSelectors(_ context.Context, comparison *compare.Comparison) []Finding {
@@ -37,9 +37,14 @@ func checkClusterSelectors(_ context.Context, comparison *compare.Comparison) []
 	return findings
 }
 
-// reportNarrowedSelector returns the warning at the field that narrows the selection of an ApplicationSet.
-// Its code is DataLoss if deleting an Application also deletes data.
+// reportNarrowedSelector returns the finding at the field that narrows the selection of an ApplicationSet.
+// Its code is DataLoss if deleting an Application also deletes data. That is an error if all clusters of a generator
+// drop out, because it then does not matter which clusters exist.
 func reportNarrowedSelector(before, after *compare.Node, field string) Finding {
+	entry := after.OwnEntry()
+	edit := editInHead(entry.Locate(finding.Fault{Field: field}))
+	edit.Origin.Field = field
+
 	fault := finding.Fault{
 		Severity: finding.Warning,
 		Code:     finding.NotCompared,
@@ -48,14 +53,21 @@ func reportNarrowedSelector(before, after *compare.Node, field string) Finding {
 		Remedy: gitops.RemedyListClusters,
 	}
 
-	if lost := dataDeletedWith(before); len(lost) > 0 {
-		example := lost[0]
-		fault.Code = finding.DataLoss
-		fault.Message += ", with " + example.String() + " and " + hazard.DescribeData(example.Unstructured)
+	lost := dataDeletedWith(before)
+	if len(lost) == 0 {
+		return findingAtEdit(entry, edit, fault)
 	}
 
-	entry := after.OwnEntry()
-	edit := editInHead(entry.Locate(finding.Fault{Field: field}))
-	edit.Origin.Field = field
+	example := lost[0]
+	if applicationset.DropsSelection(before.Object, after.Object) && !certaintyOfDeletedData(example).Unlikely {
+		fault.Severity = finding.Error
+		fault.Message = "no cluster that a generator has selected so far can meet the new selector, " +
+			"and Argo CD deletes the Application of each"
+		fault.Remedy = "select both the old and the new labels until every cluster is relabelled"
+		fault = fault.WithFix(acceptLossFix(finding.DataLoss, after, edit))
+	}
+
+	fault.Code = finding.DataLoss
+	fault.Message += ", with " + example.String() + " and " + hazard.DescribeData(example.Unstructured)
 	return findingAtEdit(entry, edit, fault)
 }

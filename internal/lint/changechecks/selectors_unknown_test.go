@@ -35,6 +35,47 @@ func TestANarrowerSelectionOfUnknownClustersGetsAWarning(t *testing.T) {
 				`\(fleet\).*destination.server`,
 		},
 		{
+			Name:         "refuses a selector that no selected cluster can meet",
+			Files:        shopOn(fleet{generator: selectsEnvIn(Changed("prod, dev", "production"))}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantOutput:   "# portcullis:ignore DataLoss REASON",
+		},
+		{
+			Name: "accepts that selector with the comment that the error prints",
+			Files: shopOn(fleet{
+				generator: selectsEnvIn(Changed("prod", "production")) +
+					Added(" # portcullis:ignore DataLoss relabelled") + "\n    ",
+			}),
+			WantNoMatch: anyErrorOrWarning,
+		},
+		{
+			Name: "refuses a selector that is turned into its opposite",
+			Files: shopOn(fleet{
+				generator: "{clusters: {selector: {matchExpressions: [{key: env, operator: " +
+					Changed("Exists", "DoesNotExist") + "}]}}}",
+			}),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name:         "warns of a selector that keeps one of its values",
+			Files:        shopOn(fleet{generator: selectsEnvIn("prod, " + Changed("dev", "test"))}),
+			WantFindings: []string{"warning DataLoss"},
+		},
+		{
+			Name: "warns of a selector with another label",
+			Files: shopOn(fleet{
+				generator: "{clusters: {selector: {matchLabels: {" + Changed("env", "stage") + ": prod}}}}",
+			}),
+			WantFindings: []string{"warning DataLoss"},
+		},
+		{
+			Name:         "warns of a value that becomes a variable",
+			Files:        shopOn(fleet{generator: selectsEnvIn(Changed("prod", "'${ENV}'"))}),
+			WantFindings: []string{"warning DataLoss"},
+		},
+		{
 			Name:        "accepts a wider selector",
 			Files:       shopOn(fleet{generator: selectsEnvIn("prod" + Added(", dev"))}),
 			WantNoMatch: anyErrorOrWarning,
