@@ -3,15 +3,20 @@ package hazard
 import (
 	"fmt"
 	"regexp"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // hugeExponentPattern matches quantities such as "1e-999999999", which can take minutes to parse.
 var hugeExponentPattern = regexp.MustCompile(`[eE][+-]?\d{3}`)
+
+// volumeSizePattern matches the fields with the size of a volume. Any other "size" can be a number of pods.
+var volumeSizePattern = regexp.MustCompile(`(?i)(storage|volume)\.size$|\.requests\.storage$`)
 
 // RequestsMoreStorage reports whether an update enlarges a PersistentVolumeClaim.
 func RequestsMoreStorage(before, after *unstructured.Unstructured) bool {
@@ -22,6 +27,19 @@ func RequestsMoreStorage(before, after *unstructured.Unstructured) bool {
 	oldSize, oldValid := requestedSize(before)
 	newSize, newValid := requestedSize(after)
 	return oldValid && newValid && newSize.Cmp(oldSize) > 0
+}
+
+// ShrinksDatabaseVolume reports whether a changed field of a database operator's resource asks for a smaller volume,
+// such as spec.walStorage.size of CloudNativePG. No operator can carry that out.
+func ShrinksDatabaseVolume(database *unstructured.Unstructured, field diff.Field) bool {
+	_, isDatabase := databaseVolumeLoss(database)
+	if !isDatabase || !volumeSizePattern.MatchString(field.Shape) || strings.Contains(field.Shape, "ephemeral") {
+		return false
+	}
+
+	oldSize, oldValid := parseSize(field.Before)
+	newSize, newValid := parseSize(field.After)
+	return oldValid && newValid && newSize.Cmp(oldSize) < 0
 }
 
 // ResizeRefusal reports whether admission refuses to enlarge a PersistentVolumeClaim, and why. A claim can grow only
@@ -64,7 +82,12 @@ func ResizeRefusal(before, after *unstructured.Unstructured, classes []*unstruct
 
 // requestedSize returns the storage request of a claim, or false if the request is missing or invalid.
 func requestedSize(claim *unstructured.Unstructured) (resource.Quantity, bool) {
-	text := fmt.Sprint(values.At(claim.Object, "spec", "resources", "requests", "storage"))
+	return parseSize(values.At(claim.Object, "spec", "resources", "requests", "storage"))
+}
+
+// parseSize returns a value as a quantity, or false if it is none.
+func parseSize(value any) (resource.Quantity, bool) {
+	text := fmt.Sprint(value)
 	if hugeExponentPattern.MatchString(text) {
 		return resource.Quantity{}, false
 	}

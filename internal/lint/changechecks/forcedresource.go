@@ -47,7 +47,7 @@ func checkForcedInvalidObject(comparison *compare.Comparison, change *compare.Ch
 }
 
 // checkForcedCustomResource warns when a custom resource with data gets another spec under a force setting.
-// The files do not show which updates its operator refuses. CloudNativePG, for example, refuses smaller storage.
+// The files do not show which updates its operator refuses, so only a smaller volume of a database is an error.
 func checkForcedCustomResource(ctx context.Context, comparison *compare.Comparison, change *compare.Change) []Finding {
 	live := change.Before
 	isBuiltIn := apiserver.IsBuiltIn(live.GroupVersionKind()) || live.Kind == deploy.KindCRD
@@ -55,9 +55,16 @@ func checkForcedCustomResource(ctx context.Context, comparison *compare.Comparis
 		return nil
 	}
 
-	field, changed := firstSpecChange(change)
-	if !changed {
+	fields := specChanges(change)
+	if len(fields) == 0 {
 		return nil
+	}
+
+	const acceptsSpec = "its operator accepts the new spec"
+	field, certainty := fields[0], compare.UnlikelyIf(acceptsSpec)
+	shrinksVolume := func(field diff.Field) bool { return hazard.ShrinksDatabaseVolume(live.Unstructured, field) }
+	if i := slices.IndexFunc(fields, shrinksVolume); i >= 0 {
+		field, certainty = fields[i], compare.CertainUnless(acceptsSpec).Merge(certaintyOfDeletedData(live))
 	}
 
 	fix := finding.Fix{Do: "keep the force setting off"}
@@ -67,7 +74,6 @@ func checkForcedCustomResource(ctx context.Context, comparison *compare.Comparis
 
 	fault := dataLossFault(live, "its spec changes, and the force setting recreates it after a refused update")
 	edit := comparison.CausingEdits(ctx, change, &field)[0]
-	certainty := compare.UnlikelyIf("its operator accepts the new spec")
 	return []Finding{objectFinding(change.After, edit, fault.WithFix(fix), certainty)}
 }
 
@@ -86,16 +92,13 @@ func mayBeForced(change *compare.Change) bool {
 	return underOldSpec.SpecChanged() && underOldSpec.InOtherRevision.ApplyRule().RecreatesRefused
 }
 
-// firstSpecChange returns the first changed field of the spec that Argo CD's ignoreDifferences does not cover.
-func firstSpecChange(change *compare.Change) (diff.Field, bool) {
+// specChanges returns the changed fields of the spec that Argo CD's ignoreDifferences does not cover.
+func specChanges(change *compare.Change) []diff.Field {
 	isIgnored := compare.IgnoredDifferences(change.After)
-	for _, field := range change.Fields {
-		if diff.IsWithin(field.Name, "spec") && !isIgnored(field) {
-			return field, true
-		}
-	}
 
-	return diff.Field{}, false
+	return slices.DeleteFunc(slices.Clone(change.Fields), func(field diff.Field) bool {
+		return !diff.IsWithin(field.Name, "spec") || isIgnored(field)
+	})
 }
 
 // reportForcedLosses turns the fault of a refused update into a DataLoss finding for each object with data that the

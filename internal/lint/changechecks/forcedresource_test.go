@@ -22,9 +22,9 @@ func TestForceWarnsOfAChangedCustomResourceWithData(t *testing.T) {
 		}.YAML()
 	}
 
-	smaller := Changed("10Gi", "5Gi")
+	larger := Changed("100Gi", "1Ti")
 	forceTurnedOff := "prune: true, force: " + Changed("true", "false")
-	shrunkDatabase := database(cluster{size: smaller})
+	grownDatabase := database(cluster{size: larger})
 	editedDashboard := Object{
 		APIVersion: "example.com/v1",
 		Kind:       "Dashboard",
@@ -36,7 +36,7 @@ func TestForceWarnsOfAChangedCustomResourceWithData(t *testing.T) {
 	RunCases(t, []Case{
 		{
 			Name:         "warns of force in the Kustomization",
-			Files:        FluxApps{Spec: "prune: true, force: true", Manifests: shrunkDatabase}.Files(),
+			Files:        FluxApps{Spec: "prune: true, force: true", Manifests: grownDatabase}.Files(),
 			WantFindings: []string{"warning DataLoss"},
 			WantOutput:   adviceToTurnForceOff,
 		},
@@ -46,7 +46,7 @@ func TestForceWarnsOfAChangedCustomResourceWithData(t *testing.T) {
 				Spec: "prune: true",
 				Manifests: database(cluster{
 					metadata: annotations("kustomize.toolkit.fluxcd.io/force: enabled"),
-					size:     smaller,
+					size:     larger,
 				}),
 			}.Files(),
 			WantFindings: []string{"warning DataLoss"},
@@ -56,14 +56,14 @@ func TestForceWarnsOfAChangedCustomResourceWithData(t *testing.T) {
 			Name: "warns of force that the change turns on",
 			Files: FluxApps{
 				Spec:      "prune: true, force: " + Changed("false", "true"),
-				Manifests: shrunkDatabase,
+				Manifests: grownDatabase,
 			}.Files(),
 			WantFindings: []string{"warning DataLoss"},
 			WantOutput:   "keep the force setting off",
 		},
 		{
 			Name:         "warns of force that the change turns off",
-			Files:        FluxApps{Spec: forceTurnedOff, Manifests: shrunkDatabase}.Files(),
+			Files:        FluxApps{Spec: forceTurnedOff, Manifests: grownDatabase}.Files(),
 			WantFindings: []string{"warning DataLoss"},
 			WantOutput:   adviceToTurnForceOff,
 		},
@@ -71,7 +71,7 @@ func TestForceWarnsOfAChangedCustomResourceWithData(t *testing.T) {
 			Name: "accepts force that is turned off before the Kustomization runs",
 			Files: FluxApps{
 				Spec:      forceTurnedOff + ", dependsOn: [{name: flux-system}]",
-				Manifests: shrunkDatabase,
+				Manifests: grownDatabase,
 			}.Files(),
 		},
 		{
@@ -80,7 +80,7 @@ func TestForceWarnsOfAChangedCustomResourceWithData(t *testing.T) {
 				Spec: "prune: true",
 				Manifests: database(cluster{
 					metadata: Removed(annotations("kustomize.toolkit.fluxcd.io/force: enabled")),
-					size:     smaller,
+					size:     larger,
 				}),
 			}.Files(),
 		},
@@ -90,7 +90,7 @@ func TestForceWarnsOfAChangedCustomResourceWithData(t *testing.T) {
 		},
 		{
 			Name:  "accepts the update once force is off",
-			Files: FluxApps{Spec: "prune: true", Manifests: shrunkDatabase}.Files(),
+			Files: FluxApps{Spec: "prune: true", Manifests: grownDatabase}.Files(),
 		},
 		{
 			Name: "accepts a new label",
@@ -103,12 +103,66 @@ func TestForceWarnsOfAChangedCustomResourceWithData(t *testing.T) {
 			Name: "accepts a resource that Flux never updates",
 			Files: FluxApps{
 				Spec:      "prune: true, force: true",
-				Manifests: database(cluster{metadata: annotations(fluxNeverUpdates), size: smaller}),
+				Manifests: database(cluster{metadata: annotations(fluxNeverUpdates), size: larger}),
 			}.Files(),
 		},
 		{
 			Name:  "accepts a resource without data",
 			Files: FluxApps{Spec: "prune: true, force: true", Manifests: editedDashboard}.Files(),
+		},
+	})
+}
+
+// CloudNativePG refuses a smaller volume, so force is sure to delete the database.
+func TestForceRefusesASmallerVolumeOfADatabase(t *testing.T) {
+	forced := func(spec string) Files {
+		database := Object{
+			APIVersion: "postgresql.cnpg.io/v1",
+			Kind:       "Cluster",
+			Name:       "db",
+			Namespace:  "web",
+			Body:       "spec: " + spec,
+		}
+		return FluxApps{Spec: "prune: true, force: true", Manifests: database.YAML()}.Files()
+	}
+	smaller := "{size: " + Changed("1Ti", "100Gi") + "}"
+
+	RunCases(t, []Case{
+		{
+			Name:         "refuses smaller storage",
+			Files:        forced("{instances: " + Changed("3", "2") + ", storage: " + smaller + "}"),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "(?s)spec.storage.size.*# portcullis:ignore DataLoss REASON",
+		},
+		{
+			Name:         "refuses smaller storage for the WAL",
+			Files:        forced("{storage: {size: 1Gi}, walStorage: " + smaller + "}"),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name: "refuses a smaller request in a claim's template",
+			Files: forced(
+				"{storage: {pvcTemplate: {resources: {requests: {storage: " + Changed("2Gi", "1Gi") + "}}}}}"),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name:        "accepts it with the comment that the error prints",
+			Files:       forced("{storage: " + smaller + "}" + Added(" # portcullis:ignore DataLoss restored later")),
+			WantNoMatch: anyErrorOrWarning,
+		},
+		{
+			Name:         "warns of the same size in another unit",
+			Files:        forced("{storage: {size: " + Changed("1024Mi", "1Gi") + "}}"),
+			WantFindings: []string{"warning DataLoss"},
+		},
+		{
+			Name: "warns of less memory",
+			Files: forced(
+				"{storage: {size: 1Gi}, resources: {requests: {memory: " + Changed("2Gi", "1Gi") + "}}}"),
+			WantFindings: []string{"warning DataLoss"},
 		},
 	})
 }
