@@ -2,12 +2,14 @@ package changechecks
 
 import (
 	"context"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -76,8 +78,12 @@ func reportScaleDown(
 	// Removing the field, or letting Argo CD ignore it, is the usual way to leave it to an autoscaler.
 	removesReplicas := before.ValueAt("spec", "replicas") != nil && after.ValueAt("spec", "replicas") == nil
 	isIgnored := compare.IgnoredDifferences(after)
-	if removesReplicas || isIgnored(*changedFieldAt(change, path)) {
-		certainty = compare.UnlikelyIf("an autoscaler has taken over spec.replicas")
+	const isAutoscaled = "an autoscaler has taken over spec.replicas"
+	switch {
+	case isIgnored(*changedFieldAt(change, path)), removesReplicas && hasAutoscaler(after):
+		certainty = compare.UnlikelyIf(isAutoscaled)
+	case removesReplicas:
+		certainty = compare.CertainUnless(isAutoscaled).Merge(certainty)
 	}
 
 	fault := finding.Fault{
@@ -89,6 +95,15 @@ func reportScaleDown(
 	}
 	edit := editCausingPaths(ctx, comparison, change, path)
 	return objectFinding(after, edit, fault, certainty)
+}
+
+// hasAutoscaler reports whether the revision of a workload has an autoscaler for it.
+func hasAutoscaler(workload *compare.Node) bool {
+	return slices.ContainsFunc(workload.Side.Nodes, func(node *compare.Node) bool {
+		target, isAutoscaler := object.ScaleTarget(node.Unstructured)
+		namesWorkload := isAutoscaler && target.GVK.Kind == workload.GetKind() && target.Name == workload.GetName()
+		return namesWorkload && node.GetNamespace() == workload.GetNamespace() && inSameClusterAndServer(node, workload)
+	})
 }
 
 // checkOperatorVolumes reports custom resources whose operator keeps their claims but stops using them.

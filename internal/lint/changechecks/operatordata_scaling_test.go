@@ -18,6 +18,18 @@ func TestScalingDownAStatefulSetThatDeletesItsClaimsIsDataLoss(t *testing.T) {
 		}.YAML()
 	}
 	scaledDown := statefulSet("replicas: " + Changed("3", "1"))
+	const ignoreEntry = `{code: DataLoss, resource: "StatefulSet web/db", reason: REASON}`
+	withoutReplicas := statefulSet(Removed("replicas: 3"))
+	autoscalerOf := func(name string) string {
+		return Object{
+			APIVersion: "autoscaling/v2",
+			Kind:       "HorizontalPodAutoscaler",
+			Name:       name,
+			Namespace:  "web",
+			Body: "spec: {minReplicas: 3, maxReplicas: 5, " +
+				"scaleTargetRef: {apiVersion: apps/v1, kind: StatefulSet, name: " + name + "}}",
+		}.YAML()
+	}
 
 	RunCases(t, []Case{
 		{
@@ -44,8 +56,29 @@ func TestScalingDownAStatefulSetThatDeletesItsClaimsIsDataLoss(t *testing.T) {
 			WantFindings: []string{"error DataLoss"},
 		},
 		{
-			Name:         "warns of a return to the default number",
-			Files:        FluxApps{Spec: "prune: true", Manifests: statefulSet(Removed("replicas: 3"))}.Files(),
+			Name:         "refuses a return to the default number",
+			Files:        FluxApps{Spec: "prune: true", Manifests: withoutReplicas}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+			WantMatch:    "unless an autoscaler has taken over spec.replicas",
+			WantOutput:   ignoreEntry,
+		},
+		{
+			Name: "accepts that return with the ignore that the error prints",
+			Files: FluxApps{Spec: "prune: true", Manifests: withoutReplicas}.Files().With(Files{
+				".portcullis.yaml": "{version: 1, ignores: [" + strings.Replace(ignoreEntry, "REASON", "x", 1) + "]}",
+			}),
+			WantNoMatch: anyErrorOrWarning,
+		},
+		{
+			Name:         "refuses that return beside the autoscaler of another workload",
+			Files:        FluxApps{Spec: "prune: true", Manifests: withoutReplicas + autoscalerOf("cache")}.Files(),
+			WantExitCode: 1,
+			WantFindings: []string{"error DataLoss"},
+		},
+		{
+			Name:         "warns of that return if an autoscaler takes over",
+			Files:        FluxApps{Spec: "prune: true", Manifests: withoutReplicas + Added(autoscalerOf("db"))}.Files(),
 			WantFindings: []string{"warning DataLoss"},
 			WantOutput:   "unless an autoscaler has taken over spec.replicas",
 		},
