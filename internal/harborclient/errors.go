@@ -197,3 +197,9 @@ func (c *Client) concealed(ctx context.Context, err error) error {
 	}
 	return plain
 }
+
+// HadNoEffect reports whether a request has failed, and certainly changed nothing in Harbor.
+func HadNoEffect(err error) bool {
+	failure, ok := errors.AsType[*Error](err)
+	return ok && !failure.Arrived
+}

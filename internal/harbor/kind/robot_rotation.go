@@ -12,6 +12,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/harborclient"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
@@ -169,7 +170,11 @@ func (k *tokenKeeper) rotateToken(ctx context.Context, reason string) (string, o
 	}
 
 	var response tokenBody
-	if err := k.Harbor.Client.Patch(ctx, "/robots/"+k.id, tokenBody{Secret: k.want.givenToken}, &response); err != nil {
+	err := k.Harbor.Client.Patch(ctx, "/robots/"+k.id, tokenBody{Secret: k.want.givenToken}, &response)
+	if k.want.givenToken != "" && !harborclient.HadNoEffect(err) {
+		k.supplied().Lost = true // The last value may be gone. This is cleared once the new one is stored.
+	}
+	if err != nil {
 		return "", connection.Outcome(err)
 	}
 

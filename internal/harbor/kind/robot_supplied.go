@@ -57,12 +57,15 @@ func (k *tokenKeeper) tryGivenToken(ctx context.Context) (bool, error) {
 
 // setGivenToken sends the value to Harbor.
 func (k *tokenKeeper) setGivenToken(ctx context.Context) (string, outcome.Outcome) {
+	if k.isNewAccount() {
+		k.supplied().Lost = true // The request may fail, and the next reconcile no longer sees a new account.
+	}
+	if k.replacesRevokedValue(ctx) {
+		k.recordRevocation()
+	}
+
 	token, result := k.rotateToken(ctx, "it is the value of spec.tokenFrom")
 	if token == "" {
-		// Unless Harbor has refused the value, it may have replaced the previous one.
-		if _, isRefused := result.(outcome.Refuse); !isRefused {
-			k.supplied().Lost = true
-		}
 		return "", result
 	}
 
@@ -77,9 +80,23 @@ func (k *tokenKeeper) setGivenToken(ctx context.Context) (string, outcome.Outcom
 	return token, result
 }
 
+// replacesRevokedValue reports whether a person has revoked the last value and supplied a new one since the last check.
+// A failed attempt to log in counts as no, because the new value must not wait.
+func (k *tokenKeeper) replacesRevokedValue(ctx context.Context) bool {
+	record := k.supplied()
+	stored := k.storedToken()
+	if k.hash(stored) != record.Hash || k.hasHarborLostValue() || k.isAccountUnchanged() || !k.canLogIn() {
+		return false
+	}
+
+	works, err := k.tryLogin(ctx, stored)
+	return err == nil && !works
+}
+
 // keepGivenToken stores a value that the account already has.
 func (k *tokenKeeper) keepGivenToken(ctx context.Context) (string, outcome.Outcome) {
-	if k.isRevokedValue() {
+	unavailable := findCondition(k.Object, v1alpha1.ConditionTokenUnavailable)
+	if k.isRevokedValue() && unavailable != nil && unavailable.Reason == v1alpha1.ReasonTokenRevoked {
 		k.Warn(v1alpha1.EventTokenRestored, "Harbor accepts the value of spec.tokenFrom again, which counted as "+
 			"revoked; if that token has leaked, "+k.adviseNewValue())
 	}
@@ -88,24 +105,25 @@ func (k *tokenKeeper) keepGivenToken(ctx context.Context) (string, outcome.Outco
 	return k.want.givenToken, k.keepToken(ctx, k.want.givenToken)
 }
 
-// judgeRefusal takes the value for revoked once Harbor has kept refusing it. Until then, the Robot stays Ready
-// if its account has had no update since the value worked, because a revocation would have been one.
+// judgeRefusal takes the value for revoked once Harbor has kept refusing it, unless the account is unchanged.
+// Then Harbor's logins are failing, and the Robot stays Ready unless that lasts.
 func (k *tokenKeeper) judgeRefusal() outcome.Outcome {
-	record := k.supplied()
-	record.Hash = k.hashGivenToken()
+	k.supplied().Hash = k.hash(k.want.givenToken)
 
 	message := "Harbor refuses the value of spec.tokenFrom; if it was revoked, " + k.adviseNewValue()
 	wait := k.awaitLastingRefusal(message)
 
 	switch {
-	case !wait.Stops():
-		record.Revoked = append(record.Revoked, record.Hash)
-		record.Revoked = record.Revoked[max(len(record.Revoked)-maxRevokedValues, 0):]
-		return k.reportRevocation()
-	case record.AccountUpdated == k.account.live.updateTime():
+	case k.isAccountUnchanged() && wait.Stops():
 		return outcome.Continue{}
-	default:
+	case k.isAccountUnchanged():
+		k.RetryAtNextCheck()
+		return outcome.Refuse{Reason: v1alpha1.ReasonTokenRefused, Message: message}
+	case wait.Stops():
 		return wait
+	default:
+		k.recordRevocation()
+		return k.reportRevocation()
 	}
 }
 
@@ -135,15 +153,28 @@ func (k *tokenKeeper) supplied() *v1alpha1.SuppliedToken {
 // recordValueInEffect notes that the account has the value of spec.tokenFrom.
 func (k *tokenKeeper) recordValueInEffect(account robotBody) {
 	record := k.supplied()
-	record.Hash = k.hashGivenToken()
+	record.Hash = k.hash(k.want.givenToken)
 	record.AccountCreated = account.fingerprint()
 	record.AccountUpdated = account.updateTime()
 	record.Lost = false
-	record.Revoked = slices.DeleteFunc(record.Revoked, func(hash string) bool { return hash == record.Hash })
 }
 
-func (k *tokenKeeper) hashGivenToken() string {
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(k.supplied().Salt+"/"+k.want.givenToken)))
+// recordRevocation adds the last value to the revoked ones. It stays there even if Harbor accepts it again.
+func (k *tokenKeeper) recordRevocation() {
+	record := k.supplied()
+	if !slices.Contains(record.Revoked, record.Hash) {
+		record.Revoked = append(record.Revoked, record.Hash)
+		record.Revoked = record.Revoked[max(len(record.Revoked)-maxRevokedValues, 0):]
+	}
+}
+
+// isAccountUnchanged reports whether the account has had no update since the value worked. A revocation is one.
+func (k *tokenKeeper) isAccountUnchanged() bool {
+	return k.supplied().AccountUpdated == k.account.live.updateTime()
+}
+
+func (k *tokenKeeper) hash(token string) string {
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(k.supplied().Salt+"/"+token)))
 }
 
 // isKnownValue reports whether the value of spec.tokenFrom is the one that the operator has applied last.
@@ -151,11 +182,11 @@ func (k *tokenKeeper) isKnownValue() bool {
 	if stored := k.storedToken(); stored != "" {
 		return stored == k.want.givenToken
 	}
-	return k.supplied().Hash == k.hashGivenToken()
+	return k.supplied().Hash == k.hash(k.want.givenToken)
 }
 
 func (k *tokenKeeper) isRevokedValue() bool {
-	return slices.Contains(k.supplied().Revoked, k.hashGivenToken())
+	return slices.Contains(k.supplied().Revoked, k.hash(k.want.givenToken))
 }
 
 // hasHarborLostValue reports whether Harbor lacks the last value although nobody has revoked it.

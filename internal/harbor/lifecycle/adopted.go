@@ -118,7 +118,7 @@ func (r *Reconciler[P, R]) reportAdoptedLeft(ctx context.Context, p *pass[P, R],
 func (r *Reconciler[P, R]) describeDeletionOfAdopted(p *pass[P, R]) string {
 	switch {
 	case r.Kind.Automation != nil && p.object.GetPolicy().Deletion == "":
-		return "deleting this resource leaves it in Harbor, but stops it if the resource changes what it deletes or sends"
+		return "deleting this resource leaves it in Harbor, but stops what a resource has made it delete or send"
 	case r.keeps(p):
 		return "deleting this resource leaves it in Harbor"
 	case r.disables(p):

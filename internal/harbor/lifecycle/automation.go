@@ -56,9 +56,3 @@ func (r *Reconciler[P, R]) recordChangedEffect(ctx context.Context, p *pass[P, R
 	}
 	return result
 }
-
-// hadNoEffect reports whether a failed request certainly changed nothing in Harbor.
-func hadNoEffect(err error) bool {
-	harborErr, ok := asError(err)
-	return ok && !harborErr.Arrived
-}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/harborclient"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
@@ -117,7 +118,7 @@ func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Ou
 		return result
 	}
 	if err := p.adapter.Update(ctx, p.id, p.live, body); err != nil {
-		if hadNoEffect(err) {
+		if harborclient.HadNoEffect(err) {
 			p.own().Effect = earlierEffect
 		}
 		return connection.Outcome(err)

@@ -25,7 +25,7 @@ func warnPolicyStopped(resource *unstructured.Unstructured) []finding.Fault {
 	switch resource.GetKind() {
 	case "RetentionPolicy":
 		warning = warn(finding.PolicyStopped, "",
-			"the adopted policy loses its schedule in Harbor if this resource has written to it")
+			"the adopted policy loses its schedule in Harbor if this or an earlier resource has written to it")
 	case "WebhookPolicy":
 		warning = warn(finding.PolicyStopped, "",
 			"the adopted webhook %q is disabled in Harbor %s", harborName(resource), ifChanged)

@@ -94,6 +94,18 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 			env.reconcileToReady(ctx, env.ci)
 			env.supply(ctx, current)
 		}),
+		Entry("after a revert of a new value that came before the check", false, func(ctx context.Context) {
+			env.supply(ctx, "Given-token-4")
+			env.reconcileToReady(ctx, env.ci)
+			env.supply(ctx, current)
+		}),
+		Entry("after a revert of a new value that Harbor did not take", false, func(ctx context.Context) {
+			env.supply(ctx, "Given-token-4")
+			env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPatch, Status: http.StatusTooManyRequests})
+			env.reconcile(ctx, env.ci)
+			env.harbor.Heal()
+			env.supply(ctx, current)
+		}),
 		Entry("after a restore of the cluster", true, func(ctx context.Context) {
 			deleteWithoutFinalizer(ctx, env.ci)
 			env.ci = env.systemRobot("ci", fields)
@@ -123,6 +135,20 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 		env.reconcileWithoutWrites(ctx, env.ci)
 		expectNoCondition(env.ci, v1alpha1.ConditionTokenUnavailable)
 		Expect(env.drainEvents()).To(MatchRegexp("Warning TokenRestored .*counted as revoked"))
+
+		By("still not setting it again after it was replaced")
+		env.supply(ctx, "Given-token-4")
+		env.reconcileToReady(ctx, env.ci)
+		env.supply(ctx, current)
+		expectStaysRevoked(ctx)
+	})
+
+	It("returns to an earlier value that nobody has revoked", func(ctx context.Context) {
+		env.supply(ctx, earlier)
+
+		env.reconcileToReady(ctx, env.ci)
+
+		Expect(env.working(ctx, earlier, current)).To(ConsistOf(earlier))
 	})
 
 	It("is replaced by a generated token once tokenFrom is removed", func(ctx context.Context) {
