@@ -159,7 +159,7 @@ data: {value: TUFSS0VELTI=}
 					"targets: [{type: http, address: 'https://u:MARKED@other.example.com/MARKED?t=MARKED', "+
 					"skipCertVerify: true}]"),
 			wantOutput: "- targets: http https://chat.example.com/[masked] Default authHeader=[masked]\n" +
-				"             + targets: http https://other.example.com/[masked] Default skipCertVerify\n",
+				"             + targets: http https://[masked]@other.example.com/[masked] Default skipCertVerify\n",
 		},
 		{
 			name:       "masks the login in the URL of a registry",
