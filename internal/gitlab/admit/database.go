@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 )
 
 // checkDatabase refuses a GitLabCore that points to the database of another GitLabCore in its namespace.
@@ -49,7 +50,8 @@ func checkGitLabVersion(ctx context.Context, s *subject) ([]finding.Fault, error
 // previous plan, and the reconciler knows the values that it last applied.
 func (s *subject) wasPinned(ctx context.Context) bool {
 	if previous := s.baseline.Plan(ctx); previous != nil {
-		return previous.PinsGitLab()
+		// The removal of a pin may be among the postponed values, which apply at once if the upgrade is cancelled.
+		return previous.PinsGitLab() || decision.ValuesPostponed(&s.core().Status)
 	}
 
 	asApplied, err := s.withAppliedValues(ctx)

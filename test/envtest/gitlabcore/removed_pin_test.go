@@ -51,6 +51,12 @@ spec: {upgrade: {requireApproval: true}, chart: {values: {global: {gitlabVersion
 		Expect(admin.workloadStates(ctx)).To(Equal(before))
 		Expect(admin.core(ctx).Status.Upgrade).To(HaveField("ValuesHeld", true))
 
+		By("refusing to cancel the upgrade, which would apply the removal at once")
+		cancelled := admin.core(ctx)
+		cancelled.Spec.Version.Version = "10.2.1"
+		findings := (&instance{reconciler: admin.reconciler}).webhookFindings(ctx, cancelled, admin.core(ctx))
+		Expect(findings).To(ContainElement(And(HaveField("Severity", "error"), HaveField("Code", "UpgradePathBroken"))))
+
 		By("upgrading after the approval")
 		admin.patchAndSettle(ctx, approve)
 		admin.expectReady(ctx)
