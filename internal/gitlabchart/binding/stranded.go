@@ -27,10 +27,14 @@ func strandsDatabase(change Change, before, after Set) bool {
 }
 
 // fallsBackToBundledDatabase reports whether a database would be looked for on the bundled PostgreSQL, which has never
-// held it. If the migrations run there already, a Rails component only leaves a pooler.
+// held it. GitLab may only be leaving a pooler of that server, and does if the migrations run there already.
 func fallsBackToBundledDatabase(change Change, before, after Set) bool {
 	host := change.To.Host
 	if host == change.From.Host || !after.isBundledServer(host) {
+		return false
+	}
+
+	if before.isBundledServer(host) && IsPooler(change.From.Host, change.From.Port) {
 		return false
 	}
 
@@ -47,7 +51,9 @@ func (s Set) isBundledServer(host string) bool {
 // mayBePoolerAlias reports whether one Rails component alone gets another name for a database, as with a pool of its
 // own for Sidekiq. The migrations keep their database, so no new installation is set up.
 func mayBePoolerAlias(change Change, before, after Set) bool {
-	if !slices.Contains(railsApps(), change.Component) {
+	keepsAddress := change.From.Host == change.To.Host && change.From.Port == change.To.Port
+	mayBePooler := !keepsAddress || IsPooler(change.To.Host, change.To.Port)
+	if !mayBePooler || !slices.Contains(railsApps(), change.Component) {
 		return false
 	}
 

@@ -47,6 +47,17 @@ func TestOnlyALikelyFallBackIsRefused(t *testing.T) {
 			after:  map[ID]Place{database: bundled, migrated: bundled, volume: chartsClaim},
 		},
 		{
+			name:   "all components leave the pooler of the bundled server",
+			before: map[ID]Place{migrated: server("pgbouncer", "production"), volume: chartsClaim},
+			after:  map[ID]Place{migrated: bundled, volume: chartsClaim},
+		},
+		{
+			name:        "another database of the same server for one component",
+			before:      map[ID]Place{database: direct, migrated: direct},
+			after:       map[ID]Place{database: server("db", "staging"), migrated: direct},
+			wantRefused: true,
+		},
+		{
 			name:   "a pooler's alias for one component",
 			before: map[ID]Place{database: direct, ofSidekiq: direct, migrated: direct},
 			after:  map[ID]Place{database: direct, ofSidekiq: alias, migrated: direct},

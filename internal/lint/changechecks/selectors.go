@@ -63,7 +63,7 @@ func reportNarrowedSelector(before, after *compare.Node, field string) Finding {
 		fault.Severity = finding.Error
 		fault.Message = "no cluster that a generator has selected so far can meet the new selector, " +
 			"and Argo CD deletes the Application of each"
-		fault.Remedy = "select both the old and the new labels until every cluster is relabelled"
+		fault.Remedy = "list the old and the new value under the operator In, until every cluster is relabelled"
 		fault = fault.WithFix(acceptLossFix(finding.DataLoss, after, edit))
 	}
 

@@ -7,17 +7,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// DropsSelection compares two versions of an ApplicationSet. It reports whether the newer still selects clusters by
-// their labels, but cannot select any cluster of one of the older generators.
+// DropsSelection compares two versions of an ApplicationSet. It reports whether the newer still has as many cluster
+// generators, but cannot select any cluster of one of the older generators.
 //
 // For example, no cluster has both "env: production" and "env: prod".
 func DropsSelection(before, after map[string]any) bool {
+	oldSelections := clusterSelections("spec", table(before["spec"]), nil)
 	newSelections := clusterSelections("spec", table(after["spec"]), nil)
-	if len(newSelections) == 0 {
-		return false // Another kind of generator may yield the same Applications.
+	if len(newSelections) < len(oldSelections) {
+		return false // Another generator may have taken over the Applications of the one that is gone.
 	}
 
-	return slices.ContainsFunc(clusterSelections("spec", table(before["spec"]), nil), func(old clusterSelection) bool {
+	return slices.ContainsFunc(oldSelections, func(old clusterSelection) bool {
 		return !slices.ContainsFunc(newSelections, old.mayOverlap)
 	})
 }
