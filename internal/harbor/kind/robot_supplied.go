@@ -29,15 +29,16 @@ const maxRevokedValues = 5
 // A value that is already in effect is not sent again, so it does not renew the account's lifetime.
 func (k *tokenKeeper) ensureGivenToken(ctx context.Context) (string, outcome.Outcome) {
 	works, err := k.tryGivenToken(ctx)
+	mustBeSet := !k.isKnownValue() || k.isNewAccount() || k.hasHarborLostValue()
 
 	switch {
 	case err != nil:
 		return "", connection.Outcome(err)
 	case works:
 		return k.keepGivenToken(ctx)
-	case k.isRevokedValue():
+	case k.isRevokedValue() && (mustBeSet || k.isReportedAsRevoked()):
 		return "", k.reportRevocation()
-	case !k.isKnownValue(), k.isNewAccount(), k.hasHarborLostValue():
+	case mustBeSet:
 		return k.setGivenToken(ctx)
 	case !k.canLogIn():
 		return k.keepGivenToken(ctx)
@@ -95,8 +96,8 @@ func (k *tokenKeeper) replacesRevokedValue(ctx context.Context) bool {
 
 // keepGivenToken stores a value that the account already has.
 func (k *tokenKeeper) keepGivenToken(ctx context.Context) (string, outcome.Outcome) {
-	unavailable := findCondition(k.Object, v1alpha1.ConditionTokenUnavailable)
-	if k.isRevokedValue() && unavailable != nil && unavailable.Reason == v1alpha1.ReasonTokenRevoked {
+	hasReturned := k.isReportedAsRevoked() || k.supplied().Hash != k.hash(k.want.givenToken)
+	if k.isRevokedValue() && hasReturned {
 		k.Warn(v1alpha1.EventTokenRestored, "Harbor accepts the value of spec.tokenFrom again, which counted as "+
 			"revoked; if that token has leaked, "+k.adviseNewValue())
 	}
@@ -187,6 +188,11 @@ func (k *tokenKeeper) isKnownValue() bool {
 
 func (k *tokenKeeper) isRevokedValue() bool {
 	return slices.Contains(k.supplied().Revoked, k.hash(k.want.givenToken))
+}
+
+func (k *tokenKeeper) isReportedAsRevoked() bool {
+	unavailable := findCondition(k.Object, v1alpha1.ConditionTokenUnavailable)
+	return unavailable != nil && unavailable.Reason == v1alpha1.ReasonTokenRevoked
 }
 
 // hasHarborLostValue reports whether Harbor lacks the last value although nobody has revoked it.

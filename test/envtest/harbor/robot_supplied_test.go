@@ -136,6 +136,12 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 		expectNoCondition(env.ci, v1alpha1.ConditionTokenUnavailable)
 		Expect(env.drainEvents()).To(MatchRegexp("Warning TokenRestored .*counted as revoked"))
 
+		By("staying Ready while the account is disabled")
+		for _, disable := range []string{"true", "false"} {
+			patchSpec(ctx, env.ci, `"disable":`+disable)
+			env.reconcileToReady(ctx, env.ci)
+		}
+
 		By("still not setting it again after it was replaced")
 		env.supply(ctx, "Given-token-4")
 		env.reconcileToReady(ctx, env.ci)
