@@ -145,8 +145,9 @@ func checkReplacement(r *review, old, cert certificateRef) (finding.Fault, bool)
 // acceptanceOfSelfSigned returns how the user accepts the self-signed certificate in place of the certificates of the
 // last render, and whether the user has done so.
 func acceptanceOfSelfSigned(r *review) (fix finding.Fix, isAccepted bool) {
-	var secretNames []string
-	for _, old := range certificatesOf(r.Previous.LastRender()) {
+	certificates := certificatesOf(r.Previous.LastRender())
+	secretNames := make([]string, 0, len(certificates))
+	for _, old := range certificates {
 		secretNames = append(secretNames, old.secretName)
 	}
 	slices.Sort(secretNames)
