@@ -81,28 +81,39 @@ func (k *tokenKeeper) setGivenToken(ctx context.Context) (string, outcome.Outcom
 	return token, result
 }
 
-// replacesRevokedValue reports whether a person has revoked the last value and supplied a new one since the last check.
-// A failed attempt to log in counts as no, because the new value must not wait.
+// replacesRevokedValue reports whether a person may have revoked the last value before supplying a new one.
+// That is so if the account was updated since the value worked, unless the value still logs in.
 func (k *tokenKeeper) replacesRevokedValue(ctx context.Context) bool {
 	record := k.supplied()
-	stored := k.storedToken()
-	if k.hash(stored) != record.Hash || k.hasHarborLostValue() || k.isAccountUnchanged() || !k.canLogIn() {
+	replacesValue := record.Hash != "" && record.Hash != k.hash(k.want.givenToken)
+	if !replacesValue || k.hasHarborLostValue() || k.isAccountUnchanged() {
 		return false
 	}
 
+	stored := k.storedToken()
+	if stored == "" || !k.canLogIn() {
+		return true
+	}
+	if k.hash(stored) != record.Hash {
+		return false // The operator itself has replaced the value.
+	}
+
 	works, err := k.tryLogin(ctx, stored)
-	return err == nil && !works
+	return err == nil && !works // An outage is no sign of a revocation, and the new value must not wait.
 }
 
 // keepGivenToken stores a value that the account already has.
 func (k *tokenKeeper) keepGivenToken(ctx context.Context) (string, outcome.Outcome) {
-	hasReturned := k.isReportedAsRevoked() || k.supplied().Hash != k.hash(k.want.givenToken)
-	if k.isRevokedValue() && hasReturned {
+	isRecorded := k.supplied().Hash == k.hash(k.want.givenToken)
+	if k.isRevokedValue() && (k.isReportedAsRevoked() || !isRecorded) {
 		k.Warn(v1alpha1.EventTokenRestored, "Harbor accepts the value of spec.tokenFrom again, which counted as "+
 			"revoked; if that token has leaked, "+k.adviseNewValue())
 	}
 
-	k.recordValueInEffect(k.account.live)
+	// Without a login, nothing shows that the value has outlasted the account's latest update.
+	if k.canLogIn() || !isRecorded {
+		k.recordValueInEffect(k.account.live)
+	}
 	return k.want.givenToken, k.keepToken(ctx, k.want.givenToken)
 }
 

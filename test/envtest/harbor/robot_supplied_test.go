@@ -99,6 +99,21 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 			env.reconcileToReady(ctx, env.ci)
 			env.supply(ctx, current)
 		}),
+		Entry("after a revert of a new value that came without the Robot's Secret", false, func(ctx context.Context) {
+			requestDeletion(ctx, &corev1.Secret{ObjectMeta: env.at("ci-secret")})
+			env.supply(ctx, "Given-token-4")
+			env.reconcileToReady(ctx, env.ci)
+			env.supply(ctx, current)
+		}),
+		Entry("after a revert of a new value that came while it was disabled", false, func(ctx context.Context) {
+			patchSpec(ctx, env.ci, `"disable":true`)
+			env.reconcileToReady(ctx, env.ci)
+			env.supply(ctx, "Given-token-4")
+			env.reconcileToReady(ctx, env.ci)
+			patchSpec(ctx, env.ci, `"disable":false`)
+			env.reconcileToReady(ctx, env.ci)
+			env.supply(ctx, current)
+		}),
 		Entry("after a revert of a new value that Harbor did not take", false, func(ctx context.Context) {
 			env.supply(ctx, "Given-token-4")
 			env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPatch, Status: http.StatusTooManyRequests})
@@ -156,6 +171,26 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 
 		Expect(env.working(ctx, earlier, current)).To(ConsistOf(earlier))
 	})
+
+	DescribeTable("returns to a value that nobody has revoked", func(ctx context.Context, before func(context.Context)) {
+		before(ctx)
+		env.supply(ctx, next)
+		env.reconcileToReady(ctx, env.ci)
+
+		env.supply(ctx, current)
+		env.reconcileToReady(ctx, env.ci)
+
+		Expect(env.working(ctx, current, next)).To(ConsistOf(current))
+	},
+		Entry("after the Robot's Secret is deleted", func(ctx context.Context) {
+			requestDeletion(ctx, &corev1.Secret{ObjectMeta: env.at("ci-secret")})
+		}),
+		Entry("after the account was disabled and enabled", func(ctx context.Context) {
+			patchSpec(ctx, env.ci, `"disable":true`)
+			env.reconcileToReady(ctx, env.ci)
+			patchSpec(ctx, env.ci, `"disable":false`)
+		}),
+	)
 
 	It("is replaced by a generated token once tokenFrom is removed", func(ctx context.Context) {
 		env.revokeInHarbor(ctx)
