@@ -52,6 +52,9 @@ type Ownership struct {
 	// UsedAcceptance is the last acceptRules that has allowed a change of an immutable tag rule. It allows no second one.
 	// +optional
 	UsedAcceptance string `json:"usedAcceptance,omitempty"`
+	// PendingAcceptance is the acceptRules that has allowed an update which Harbor has not confirmed yet.
+	// +optional
+	PendingAcceptance string `json:"pendingAcceptance,omitempty"`
 	// SuppliedToken is what a Robot knows about the values of its spec.tokenFrom. It outlasts the account.
 	// +optional
 	SuppliedToken *SuppliedToken `json:"suppliedToken,omitempty"`

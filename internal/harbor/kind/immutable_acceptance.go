@@ -32,29 +32,39 @@ func exposureDigest(scope *tagRuleScope, policy *v1alpha1.RetentionPolicy, want 
 	return fmt.Sprintf("sha-%.6x", sum)
 }
 
-// publishTagRule is the last step in the reconcile of an ImmutableTagRule.
-func publishTagRule(
-	ctx context.Context, scope *tagRuleScope, id string, want tagRuleBody,
-) (lifecycle.Again, outcome.Outcome) {
-	if err := recordUsedAcceptance(ctx, scope, want); err != nil {
-		return 0, outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: err}
+// prepareTagRuleChange checks an update, and saves the spec.acceptRules that allows it, if there is one.
+// That comes before the update, because Harbor's response may be lost.
+func prepareTagRuleChange(ctx context.Context, scope *tagRuleScope, id string, want tagRuleBody) outcome.Outcome {
+	if result := checkTagRuleChange(ctx, scope, id, want); result.Stops() {
+		return result
 	}
-	return publishTagMatch(ctx, scope, id, want)
-}
-
-// recordUsedAcceptance notes the spec.acceptRules that has allowed the update of this reconcile, if there is one.
-// Harbor stores nothing with a rule that would show an earlier change, so the ownership record does.
-func recordUsedAcceptance(ctx context.Context, scope *tagRuleScope, want tagRuleBody) error {
-	if scope.Created || scope.StoredInstead != nil || !losesProtection(scope.Live, want) {
-		return nil
+	if id == "" || scope.Created || !losesProtection(scope.Live, want) {
+		return outcome.Continue{}
 	}
 
 	policies, err := activePolicies(ctx, scope)
+	if err != nil {
+		return outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: err}
+	}
+
 	for _, policy := range policies {
 		if accepted := policy.Spec.AcceptRules; accepted == exposureDigest(scope, policy, want) {
-			scope.Object.Status.Ownership.UsedAcceptance = accepted
-			break
+			scope.Object.Status.Ownership.PendingAcceptance = accepted
+			return scope.Record(ctx)
 		}
 	}
-	return err
+	return outcome.Continue{}
+}
+
+// publishTagRule is the last step in the reconcile of an ImmutableTagRule. Once Harbor has what the spec asks for,
+// a pending acceptance is used up. Harbor stores nothing with a rule that would show that, so the record does.
+func publishTagRule(
+	ctx context.Context, scope *tagRuleScope, id string, want tagRuleBody,
+) (lifecycle.Again, outcome.Outcome) {
+	record := scope.Object.Status.Ownership
+	if record.PendingAcceptance != "" && scope.StoredInstead == nil {
+		record.UsedAcceptance = record.PendingAcceptance
+		record.PendingAcceptance = ""
+	}
+	return publishTagMatch(ctx, scope, id, want)
 }

@@ -61,7 +61,7 @@ func immutableTagRule() lifecycle.Registrable {
 		},
 		Protects:    func(live tagRuleBody) bool { return !live.Disabled },
 		MustStay:    explainKeptRule,
-		BeforeWrite: checkTagRuleChange,
+		BeforeWrite: prepareTagRuleChange,
 		Preview: func(ctx context.Context, s *tagRuleScope, id string, want tagRuleBody, _ *lifecycle.Planned) outcome.Outcome {
 			return checkTagRuleChange(ctx, s, id, want)
 		},

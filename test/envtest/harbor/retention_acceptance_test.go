@@ -2,6 +2,7 @@ package harbor_test
 
 import (
 	"context"
+	"net/http"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -130,6 +131,33 @@ var _ = Describe("On any Harbor, an acceptRules that stays in Git", func() {
 			env.reconcileToReady(ctx, rule)
 		}
 	})
+
+	DescribeTable("accepts one change of an immutable tag rule whose write fails", func(
+		ctx context.Context, isWritten, isRetried bool,
+	) {
+		rule := env.sampleResource("ImmutableTagRule")
+		env.createReady(ctx, rule)
+		patchSpec(ctx, rule, `"disabled":true`)
+		env.reconcileExpecting(ctx, rule, v1alpha1.ReasonRetentionHeld)
+		patchSpec(ctx, policy, adviceToAccept(readyMessage(rule)))
+
+		env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPut, Status: http.StatusGatewayTimeout, After: isWritten})
+		env.reconcileExpecting(ctx, rule, v1alpha1.ReasonHarborUnavailable)
+		env.harbor.Heal()
+		if isRetried {
+			env.reconcileToReady(ctx, rule)
+		}
+
+		patchSpec(ctx, rule, `"disabled":false`)
+		env.reconcileToReady(ctx, rule)
+		patchSpec(ctx, rule, `"disabled":true`)
+
+		env.expectNoWrites(func() { env.reconcileExpecting(ctx, rule, v1alpha1.ReasonRetentionHeld) })
+	},
+		Entry("and is repeated", false, true),
+		Entry("after Harbor has stored it", true, true),
+		Entry("after Harbor has stored it, and is reverted at once", true, false),
+	)
 
 	It("does not accept the deletion of an immutable tag rule that was created again", func(ctx context.Context) {
 		rule := env.sampleResource("ImmutableTagRule")

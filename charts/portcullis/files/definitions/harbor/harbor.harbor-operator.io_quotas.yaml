@@ -275,6 +275,10 @@ spec:
                     description: Origin is Created, Adopted or Migrated. It is absent
                       while the resource manages no object.
                     type: string
+                  pendingAcceptance:
+                    description: PendingAcceptance is the acceptRules that has allowed
+                      an update which Harbor has not confirmed yet.
+                    type: string
                   previous:
                     description: Previous lists the last objects that the resource
                       managed and that disappeared from Harbor. A backup may bring
