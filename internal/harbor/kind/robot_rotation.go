@@ -169,10 +169,14 @@ func (k *tokenKeeper) rotateToken(ctx context.Context, reason string) (string, o
 		return "", result
 	}
 
+	if k.replacesRevokedValue(ctx) {
+		k.recordRevocation()
+	}
+
 	var response tokenBody
 	err := k.Harbor.Client.Patch(ctx, "/robots/"+k.id, tokenBody{Secret: k.want.givenToken}, &response)
-	if k.want.givenToken != "" && !harborclient.HadNoEffect(err) {
-		k.supplied().Lost = true // The last value may be gone. This is cleared once the new one is stored.
+	if record := k.Object.Status.Ownership.SuppliedToken; record != nil && !harborclient.HadNoEffect(err) {
+		record.Lost = true // The last supplied value may be gone. This is cleared once another one is stored.
 	}
 	if err != nil {
 		return "", connection.Outcome(err)

@@ -28,8 +28,10 @@ const maxRevokedValues = 5
 // ensureGivenToken makes the value of spec.tokenFrom the account's token, unless a person has revoked that value.
 // A value that is already in effect is not sent again, so it does not renew the account's lifetime.
 func (k *tokenKeeper) ensureGivenToken(ctx context.Context) (string, outcome.Outcome) {
+	k.recordOwnUpdate()
+
 	works, err := k.tryGivenToken(ctx)
-	mustBeSet := !k.isKnownValue() || k.isNewAccount() || k.hasHarborLostValue()
+	mustBeSet := !k.isKnownValue() || k.replacesValue() || k.isNewAccount() || k.hasHarborLostValue()
 
 	switch {
 	case err != nil:
@@ -61,9 +63,6 @@ func (k *tokenKeeper) setGivenToken(ctx context.Context) (string, outcome.Outcom
 	if k.isNewAccount() {
 		k.supplied().Lost = true // The request may fail, and the next reconcile no longer sees a new account.
 	}
-	if k.replacesRevokedValue(ctx) {
-		k.recordRevocation()
-	}
 
 	token, result := k.rotateToken(ctx, "it is the value of spec.tokenFrom")
 	if token == "" {
@@ -81,38 +80,40 @@ func (k *tokenKeeper) setGivenToken(ctx context.Context) (string, outcome.Outcom
 	return token, result
 }
 
-// replacesRevokedValue reports whether a person may have revoked the last value before supplying a new one.
-// That is so if the account was updated since the value worked, unless the value still logs in.
+// replacesValue reports whether the spec no longer has the value that was applied last.
+func (k *tokenKeeper) replacesValue() bool {
+	record := k.Object.Status.Ownership.SuppliedToken
+	return record != nil && record.Hash != "" && record.Hash != k.hash(k.want.givenToken)
+}
+
+// replacesRevokedValue reports whether a person may have revoked the value that a rotation is about to replace.
+// That is so if a person has updated the account since the value worked, unless the value still logs in.
 func (k *tokenKeeper) replacesRevokedValue(ctx context.Context) bool {
-	record := k.supplied()
-	replacesValue := record.Hash != "" && record.Hash != k.hash(k.want.givenToken)
-	if !replacesValue || k.hasHarborLostValue() || k.isAccountUnchanged() {
+	if !k.replacesValue() || k.hasHarborLostValue() || k.isAccountUnchanged() {
 		return false
 	}
 
 	stored := k.storedToken()
-	if stored == "" || !k.canLogIn() {
+	if k.hash(stored) != k.supplied().Hash || !k.canLogIn() {
 		return true
-	}
-	if k.hash(stored) != record.Hash {
-		return false // The operator itself has replaced the value.
 	}
 
 	works, err := k.tryLogin(ctx, stored)
-	return err == nil && !works // An outage is no sign of a revocation, and the new value must not wait.
+	return err == nil && !works // An outage is no sign of a revocation, and the new token must not wait.
 }
 
 // keepGivenToken stores a value that the account already has.
 func (k *tokenKeeper) keepGivenToken(ctx context.Context) (string, outcome.Outcome) {
-	isRecorded := k.supplied().Hash == k.hash(k.want.givenToken)
-	if k.isRevokedValue() && (k.isReportedAsRevoked() || !isRecorded) {
+	if k.isRevokedValue() && (k.isReportedAsRevoked() || k.replacesValue()) {
 		k.Warn(v1alpha1.EventTokenRestored, "Harbor accepts the value of spec.tokenFrom again, which counted as "+
 			"revoked; if that token has leaked, "+k.adviseNewValue())
 	}
 
-	// Without a login, nothing shows that the value has outlasted the account's latest update.
-	if k.canLogIn() || !isRecorded {
+	if k.canLogIn() {
 		k.recordValueInEffect(k.account.live)
+	} else {
+		// Without a login, nothing shows that the value has outlasted the account's latest update.
+		k.supplied().Hash = k.hash(k.want.givenToken)
 	}
 	return k.want.givenToken, k.keepToken(ctx, k.want.givenToken)
 }
@@ -171,6 +172,18 @@ func (k *tokenKeeper) recordValueInEffect(account robotBody) {
 	record.Lost = false
 }
 
+// recordOwnUpdate keeps the update that this reconcile has made from looking like a person's.
+func (k *tokenKeeper) recordOwnUpdate() {
+	if k.Updated == nil {
+		return
+	}
+
+	if k.isAccountUnchanged() {
+		k.supplied().AccountUpdated = k.Updated.updateTime()
+	}
+	k.account.live.Updated = k.Updated.Updated
+}
+
 // recordRevocation adds the last value to the revoked ones. It stays there even if Harbor accepts it again.
 func (k *tokenKeeper) recordRevocation() {
 	record := k.supplied()
@@ -180,7 +193,7 @@ func (k *tokenKeeper) recordRevocation() {
 	}
 }
 
-// isAccountUnchanged reports whether the account has had no update since the value worked. A revocation is one.
+// isAccountUnchanged reports whether no person has updated the account since the value worked, as a revocation does.
 func (k *tokenKeeper) isAccountUnchanged() bool {
 	return k.supplied().AccountUpdated == k.account.live.updateTime()
 }

@@ -207,6 +207,8 @@ type Scope[P Managed, R any] struct {
 	Planning bool
 	// StoredInstead is the object in Harbor if an update did not store all of its fields. It is nil otherwise.
 	StoredInstead *R
+	// Updated is the object as Harbor showed it after a complete update. It is nil without one.
+	Updated *R
 	// Record writes the status at once.
 	Record func(context.Context) outcome.Outcome
 	// Harbor is the connection.

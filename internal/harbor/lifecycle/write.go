@@ -189,6 +189,7 @@ func (r *Reconciler[P, R]) confirmUpdate(ctx context.Context, p *pass[P, R], cha
 		p.storedInstead = &stored
 	default:
 		r.dropped.forget(client.ObjectKeyFromObject(p.object))
+		p.updated = &stored
 	}
 }
 

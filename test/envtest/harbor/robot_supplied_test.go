@@ -114,6 +114,27 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 			env.reconcileToReady(ctx, env.ci)
 			env.supply(ctx, current)
 		}),
+		Entry("after a revert of a new value that came with another Secret", false, func(ctx context.Context) {
+			env.supply(ctx, "Given-token-4")
+			patchSpec(ctx, env.ci, `"secretRef":{"name":"other"}`)
+			env.reconcileToReady(ctx, env.ci)
+			env.supply(ctx, current)
+			patchSpec(ctx, env.ci, `"secretRef":{"name":"ci-secret"}`)
+		}),
+		Entry("after tokenFrom is removed and added again", false, func(ctx context.Context) {
+			patchSpec(ctx, env.ci, `"tokenFrom":null`)
+			env.noticeRefusal(ctx)
+			patchSpec(ctx, env.ci, fromMine)
+		}),
+		Entry("after a revert for a disabled account without a record", false, func(ctx context.Context) {
+			patchSpec(ctx, env.ci, `"disable":true`)
+			patchStatus(ctx, env.ci, `"ownership":{"suppliedToken":null}`)
+			env.reconcileToReady(ctx, env.ci)
+			env.supply(ctx, "Given-token-4")
+			env.reconcileToReady(ctx, env.ci)
+			patchSpec(ctx, env.ci, `"disable":false`)
+			env.supply(ctx, current)
+		}),
 		Entry("after a revert of a new value that Harbor did not take", false, func(ctx context.Context) {
 			env.supply(ctx, "Given-token-4")
 			env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPatch, Status: http.StatusTooManyRequests})
@@ -178,6 +199,7 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 		env.reconcileToReady(ctx, env.ci)
 
 		env.supply(ctx, current)
+		patchSpec(ctx, env.ci, `"disable":false,"tokenNonce":null,"secretRef":{"name":"ci-secret"},`+fromMine)
 		env.reconcileToReady(ctx, env.ci)
 
 		Expect(env.working(ctx, current, next)).To(ConsistOf(current))
@@ -185,10 +207,17 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 		Entry("after the Robot's Secret is deleted", func(ctx context.Context) {
 			requestDeletion(ctx, &corev1.Secret{ObjectMeta: env.at("ci-secret")})
 		}),
-		Entry("after the account was disabled and enabled", func(ctx context.Context) {
+		Entry("and that was replaced while the account was disabled", func(ctx context.Context) {
 			patchSpec(ctx, env.ci, `"disable":true`)
 			env.reconcileToReady(ctx, env.ci)
-			patchSpec(ctx, env.ci, `"disable":false`)
+		}),
+		Entry("and that was replaced together with the Robot's Secret", func(ctx context.Context) {
+			patchSpec(ctx, env.ci, `"secretRef":{"name":"other"}`)
+		}),
+		Entry("and that was replaced by generated tokens", func(ctx context.Context) {
+			patchSpec(ctx, env.ci, `"tokenFrom":null,"tokenNonce":"1"`)
+			env.reconcileToReady(ctx, env.ci)
+			requestDeletion(ctx, &corev1.Secret{ObjectMeta: env.at("ci-secret")})
 		}),
 	)
 
