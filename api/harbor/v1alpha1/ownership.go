@@ -50,6 +50,7 @@ type Ownership struct {
 	// +optional
 	Effect Effect `json:"effect,omitempty"`
 	// UsedAcceptance is the last acceptRules that has allowed a change of an immutable tag rule. It allows no second one.
+	// An adopted rule begins with the UID of its resource.
 	// +optional
 	UsedAcceptance string `json:"usedAcceptance,omitempty"`
 	// PendingAcceptance is the acceptRules that has allowed an update which Harbor has not confirmed yet.

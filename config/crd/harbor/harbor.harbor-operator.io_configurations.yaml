@@ -401,8 +401,9 @@ spec:
                     - salt
                     type: object
                   usedAcceptance:
-                    description: UsedAcceptance is the last acceptRules that has allowed
-                      a change of an immutable tag rule. It allows no second one.
+                    description: |-
+                      UsedAcceptance is the last acceptRules that has allowed a change of an immutable tag rule. It allows no second one.
+                      An adopted rule begins with the UID of its resource.
                     type: string
                 type: object
               resolvedHarborConnection:

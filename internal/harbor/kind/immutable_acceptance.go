@@ -66,5 +66,10 @@ func publishTagRule(
 		record.UsedAcceptance = record.PendingAcceptance
 		record.PendingAcceptance = ""
 	}
+
+	// The acceptances that an earlier resource has used for this rule are unknown, so none of them may fit again.
+	if record.Origin == v1alpha1.OriginAdopted && record.UsedAcceptance == "" {
+		record.UsedAcceptance = string(scope.Object.UID)
+	}
 	return publishTagMatch(ctx, scope, id, want)
 }

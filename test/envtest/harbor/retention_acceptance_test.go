@@ -2,9 +2,9 @@ package harbor_test
 
 import (
 	"context"
-	"net/http"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -158,6 +158,27 @@ var _ = Describe("On any Harbor, an acceptRules that stays in Git", func() {
 		Entry("after Harbor has stored it", true, true),
 		Entry("after Harbor has stored it, and is reverted at once", true, false),
 	)
+
+	It("does not accept the same change of an immutable tag rule that was adopted again", func(ctx context.Context) {
+		rule := env.sampleResource("ImmutableTagRule")
+		env.createReady(ctx, rule)
+
+		for range 3 {
+			patchSpec(ctx, rule, `"disabled":true`)
+			env.expectNoWrites(func() { env.reconcileExpecting(ctx, rule, v1alpha1.ReasonRetentionHeld) })
+			patchSpec(ctx, policy, adviceToAccept(readyMessage(rule)))
+			env.reconcileToReady(ctx, rule)
+
+			patchSpec(ctx, rule, `"disabled":false,"deletionPolicy":"Orphan"`)
+			env.reconcileToReady(ctx, rule)
+			env.deleteAndExpectGone(ctx, rule)
+
+			rule = env.sampleResource("ImmutableTagRule")
+			create(ctx, rule)
+			patchSpec(ctx, rule, `"creationPolicy":"Adopt"`)
+			env.reconcileToReady(ctx, rule)
+		}
+	})
 
 	It("does not accept the deletion of an immutable tag rule that was created again", func(ctx context.Context) {
 		rule := env.sampleResource("ImmutableTagRule")
