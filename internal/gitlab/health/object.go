@@ -31,6 +31,8 @@ type Object struct {
 	WasRolledOut bool
 	// NeverCreated is true if the object is new in the release, and the API server has refused it so far.
 	NeverCreated bool
+	// NeverServed is true if a workload's component was added to the release, and has never had an available pod.
+	NeverServed bool
 	// Contested is true if another controller keeps changing the object.
 	Contested bool
 }
@@ -70,6 +72,16 @@ func (o Object) IsMount() bool {
 func (o Object) IsWorkload() bool {
 	hasReplicas := o.Ref.GVK.Kind == "Deployment" || o.Ref.GVK.Kind == "StatefulSet"
 	return o.Ref.GVK.Group == "apps" && hasReplicas
+}
+
+// HasAvailablePod reports whether the object is an existing workload with at least one available pod.
+func (o Object) HasAvailablePod() bool {
+	if o.Live == nil {
+		return false
+	}
+
+	available, _, _ := unstructured.NestedInt64(o.Live.Object, "status", "availableReplicas")
+	return available > 0
 }
 
 // App returns the "app" label of an existing workload, such as "gitaly". It returns "" for any other object.

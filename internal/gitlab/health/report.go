@@ -31,8 +31,9 @@ func (r Report) Where(matches func(Row) bool) Report {
 func (r Report) Down() bool { return len(r.DownWorkloads()) > 0 }
 
 // DownWorkloads returns the rows of the user-facing workloads that are known to be unavailable.
+// It leaves out a component that has never served, because no user has lost it.
 func (r Report) DownWorkloads() Report {
-	return r.Where(func(row Row) bool { return row.isUserFacing() && row.Down })
+	return r.Where(func(row Row) bool { return row.isUserFacing() && row.Down && !row.NeverServed })
 }
 
 // Serves reports whether the release is known to be available to its users.

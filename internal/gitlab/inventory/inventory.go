@@ -4,6 +4,8 @@
 // Each line names one object by its API version, kind and name:
 //
 //	apps/v1/Deployment gitlab-webservice-default
+//
+// A second list names the components that may have served. The failure of any other component is no outage.
 package inventory
 
 import (

@@ -58,6 +58,8 @@ func (r Reader) MissesSecret(ctx context.Context, inst Instance) (bool, error) {
 // requests, it reads pods and events only for objects that are not yet rolled out or complete.
 func (r Reader) readHealthFacts(ctx context.Context, inst Instance, query HealthQuery) health.Facts {
 	facts := health.Facts{Now: inst.Now, Objects: r.readObjects(ctx, inst, query)}
+	r.markNeverServed(ctx, inst, facts.Objects)
+
 	contested := r.ContestedDrift(ctx, inst)
 	lastApply := r.memory.recall(inst.UID())
 

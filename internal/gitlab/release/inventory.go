@@ -89,6 +89,7 @@ func (e *Engine) writeInventory(
 
 	desired := live.DeepCopy()
 	desired.Data = inventory.Data(entries)
+	inventory.AddServedComponents(desired.Data, servedComponentsAfter(live, req.Rendering.Objects))
 
 	if !metav1.IsControlledBy(live, inst.Object) {
 		leftovers := slices.DeleteFunc(previousEntries, func(ref object.Ref) bool {

@@ -39,6 +39,12 @@ func (e *Engine) WriteStatus(
 		report = reconciler.ReportIntent
 	}
 
+	recordErr := e.recordServedComponents(ctx, inst, evidence.rollout().Report)
+	if recordErr != nil {
+		// The next reconcile would skip the health check of a healthy release, and so not try again.
+		e.Memory.update(inst.UID(), func(state *remembered) { state.ready = nil })
+	}
+
 	written, result, err = report(ctx, e.Client, base, updated, finalOutcome, retryAfter)
 	if written {
 		e.sendEvents(inst, updated, evidence)
@@ -49,6 +55,9 @@ func (e *Engine) WriteStatus(
 
 	if err != nil {
 		return written, result, fmt.Errorf("reconcile %s: %w", inst.Owner.Release, err)
+	}
+	if recordErr != nil {
+		return written, ctrl.Result{}, fmt.Errorf("reconcile %s: %w", inst.Owner.Release, recordErr)
 	}
 
 	return written, result, nil
