@@ -38,6 +38,8 @@ type Digests struct {
 	Uses map[string]useDigest `json:"uses"`
 	// Keys is maintained by package storeddata, and is nil until that package has seen a key.
 	Keys *KeyDigests `json:"keys,omitempty"`
+	// Generated is maintained by package storeddata, and is nil unless a first installation generates its Rails keys.
+	Generated *GeneratedKeys `json:"generated,omitempty"`
 	// Secret is the Secret from which the digests were read.
 	Secret *corev1.Secret `json:"-"`
 
@@ -56,6 +58,16 @@ type KeyDigests struct {
 	Secrets map[string][]string `json:"secrets"`
 	// Fields maps the digest of a Rails key to the name of its field. Older operators did not store it.
 	Fields map[string]string `json:"fields,omitempty"`
+}
+
+// GeneratedKeys identifies the Rails keys that a first installation has generated itself.
+type GeneratedKeys struct {
+	// By is the UID of the resource that generates the keys.
+	By types.UID `json:"by"`
+	// Secret is the name of the Rails Secret.
+	Secret string `json:"secret"`
+	// Digests are the sorted digests of the keys. They are empty until the keys exist.
+	Digests []string `json:"digests,omitempty"`
 }
 
 // useDigest is the digest of one key of a Secret, or of a Secret that pods read as a whole.
@@ -104,7 +116,7 @@ func ReadDigests(ctx context.Context, reader client.Reader, key object.ReleaseKe
 // WriteDigests stores the digests, unless they are empty, and returns the resource version of their
 // Secret. The write fails if that Secret has changed since it was read.
 func (e *Engine) WriteDigests(ctx context.Context, inst Instance, digests Digests) (string, error) {
-	if len(digests.Uses) == 0 && digests.Keys == nil {
+	if len(digests.Uses) == 0 && digests.Keys == nil && digests.Generated == nil {
 		return digests.Secret.ResourceVersion, nil
 	}
 
@@ -122,8 +134,9 @@ func (e *Engine) WriteDigests(ctx context.Context, inst Instance, digests Digest
 	return stored.ResourceVersion, err
 }
 
-// DeleteDigests deletes the digests of a release, if there are any.
-func (e *Engine) DeleteDigests(ctx context.Context, key object.ReleaseKey) error {
+// ResetDigests deletes the digests of a release, except for those of the keys that this resource has generated.
+func (e *Engine) ResetDigests(ctx context.Context, inst Instance) error {
+	key := inst.Owner.Release
 	tenant, err := e.ClientFor(key.Namespace)
 	if err != nil {
 		return err
@@ -135,6 +148,12 @@ func (e *Engine) DeleteDigests(ctx context.Context, key object.ReleaseKey) error
 	}
 	if digests == nil || digests.Secret.ResourceVersion == "" {
 		return nil
+	}
+
+	if digests.Generated != nil && digests.Generated.By == inst.UID() {
+		kept := Digests{Secret: digests.Secret, Salt: digests.Salt, Generated: digests.Generated}
+		_, err := e.WriteDigests(ctx, inst, kept)
+		return err
 	}
 
 	if err := tenant.Delete(ctx, digests.Secret); client.IgnoreNotFound(err) != nil {

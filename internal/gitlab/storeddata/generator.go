@@ -21,6 +21,7 @@ import (
 // The generator is read only after a loss. It may report the loss itself, and deleting it is how users accept the loss.
 func (o Observer) keysWithGenerator(ctx context.Context, inst Instance, snapshot keysSnapshot) (*Keys, error) {
 	keys := &Keys{Core: inst.Core, Now: inst.Now, Secrets: snapshot.secrets, Listed: snapshot.listed}
+	keys.AwaitsRailsKeys = snapshot.neverServed && acceptsSharedDatabase(inst.Core)
 
 	missing := missingSecretNames(keys.Secrets)
 	anyReplaced := slices.ContainsFunc(keys.Secrets, KeySecret.isReplaced)

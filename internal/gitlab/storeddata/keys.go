@@ -69,6 +69,9 @@ type Keys struct {
 	// Listed is true if the version record has a list of Secrets.
 	// There is no list if the record was deleted, or if Helm installed the release.
 	Listed bool
+	// AwaitsRailsKeys is true if an installation that has never served accepts the database of another namespace.
+	// The user then has to replace the Rails keys, so their replacement is no loss.
+	AwaitsRailsKeys bool
 
 	// Generator is the name of the GitLabSecrets resource that declares all missing Secrets, if there is one.
 	Generator string
@@ -155,7 +158,8 @@ func (c *keysCheck) addSecret(secret KeySecret) {
 
 // addReplacedSecret counts a Secret with different keys as lost, unless the user has accepted those keys.
 func (c *keysCheck) addReplacedSecret(secret KeySecret) {
-	if !c.wasGeneratorDeleted() && !c.isLossAccepted(secret.Name) {
+	isAwaited := secret.Rails && c.AwaitsRailsKeys
+	if !isAwaited && !c.wasGeneratorDeleted() && !c.isLossAccepted(secret.Name) {
 		c.replaced = append(c.replaced, secret)
 		return
 	}

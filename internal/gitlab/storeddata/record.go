@@ -61,7 +61,7 @@ func (g Guard) SaveAtDeletion(ctx context.Context, core *v2alpha1.GitLabCore) {
 func (g Guard) RecordAttempt(ctx context.Context, inst Instance, status v2alpha1.GitLabCoreStatus, usage Usage) error {
 	// A first installation has no version record, so the digests of an earlier instance no longer apply.
 	if inst.Core.Status.RanVersion() == "" {
-		if err := g.Engine.DeleteDigests(ctx, inst.Owner.Release); err != nil {
+		if err := g.Engine.ResetDigests(ctx, inst.Instance); err != nil {
 			return err
 		}
 	}

@@ -64,12 +64,17 @@ func (g Guard) CheckSharedDatabase(
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
 
+	origin, err := g.identifyRailsKeys(ctx, inst, planned)
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+	}
+
 	var result outcome.Outcome
 	switch {
 	case !planned.HasQualifiedDatabaseHost():
 		result = outcome.Continue{}
 	case acceptsSharedDatabase(inst.Core):
-		result = g.waitForRailsKeys(ctx, inst.Core, planned)
+		result = waitForRailsKeys(inst.Core, planned, origin)
 	case plan.ParseDatabase(stopRecord.Data).ID == planned.DatabaseID():
 		result = refuseSharedDatabase(inst.Core, planned)
 	default:
@@ -77,6 +82,12 @@ func (g Guard) CheckSharedDatabase(
 	}
 	if result.Stops() {
 		return result
+	}
+
+	if origin == keysPending {
+		if err := g.expectGeneratedKeys(ctx, inst, planned); err != nil {
+			return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
+		}
 	}
 
 	if err := g.Engine.DeleteRecord(ctx, inst.Owner.Release, stopRecord); err != nil {
@@ -146,32 +157,27 @@ func refuseSharedDatabase(core *v2alpha1.GitLabCore, planned *plan.Plan) outcome
 	return outcome.Refuse{Reason: v2alpha1.ReasonDatabaseInUse, Message: message}
 }
 
-// waitForRailsKeys keeps a release from generating Rails keys for a database that another namespace has used.
+// waitForRailsKeys keeps a release from using its own Rails keys on a database that another namespace has used.
 //
 // The acceptance alone shows that the database has data, because a move may have deleted the other namespace already.
 // The keys are not compared with those of the other namespace, which may belong to another tenant.
-func (o Observer) waitForRailsKeys(ctx context.Context, core *v2alpha1.GitLabCore, planned *plan.Plan) outcome.Outcome {
+func waitForRailsKeys(core *v2alpha1.GitLabCore, planned *plan.Plan, origin keyOrigin) outcome.Outcome {
 	railsSecret := keyNamesInValues(planned.Inputs).rails
 	move := KeyMove{From: sharedDatabaseEntry(core), To: KeySecret{Name: railsSecret, Rails: true}}
-
-	generatesKeys := slices.Contains(persistentSecrets(planned), railsSecret)
-	if !generatesKeys || move.Accepted(core) {
+	if origin == keysFromUser || move.Accepted(core) {
 		return outcome.Continue{}
 	}
 
-	isFilled, err := o.isSecretFilled(ctx, core.Namespace, railsSecret)
-	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
-	}
-	if isFilled {
-		return outcome.Continue{}
+	cause := "is missing or has no keys. Copy the Rails Secret of the instance that has used this database to that name"
+	if origin == keysGenerated {
+		cause = "has keys that were generated for this installation. " +
+			"Replace it with the Rails Secret of the instance that has used this database"
 	}
 
 	message := fmt.Sprintf(
-		"Secret %s is missing or has no keys. Copy the Rails Secret of the instance that has used this database "+
-			"to that name, because new keys cannot decrypt its data. "+
+		"Secret %s %s, because new keys cannot decrypt its data. "+
 			"If the database is empty, or to discard the data that depends on those keys, run: %s",
-		railsSecret, acceptMovesCommand(core, []KeyMove{move}))
+		railsSecret, cause, acceptMovesCommand(core, []KeyMove{move}))
 
 	return decision.Wait(v2alpha1.ReasonWaitingForSecrets, message)
 }
