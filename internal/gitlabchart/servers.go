@@ -75,6 +75,7 @@ func removedWithUpgrade(r *review, servers []removal.Server, existing []*unstruc
 // removedServerFault returns the finding for a removed server. It is an error only if the removal is certain and
 // refusing this change would prevent it.
 func removedServerFault(r *review, removed binding.Removal, existing []*unstructured.Unstructured) finding.Fault {
+	removed.Annotation = r.Annotations[binding.AnnotationAccept]
 	removed.AcceptedBy = r.AcceptedBy
 	if isRemovedUnderOldPods(r, removed) {
 		removed.RunningVersion = r.Previous.Version

@@ -187,8 +187,8 @@ func replacementFix(replacement hazard.Replacement) finding.Fix {
 // A claim's name contains the StatefulSet's name, so the new pods would start on empty volumes.
 func (p *Plan) checkStatefulSetRename(removed *unstructured.Unstructured, applied Applied) []untracedFault {
 	acceptEntry := acceptEmptyVolumesPrefix + removed.GetName()
-	acceptedEntries := binding.Entries(p.Resource.Object().GetAnnotations()[binding.AnnotationAccept])
-	if slices.Contains(acceptedEntries, acceptEntry) {
+	accepted := p.Resource.Object().GetAnnotations()[binding.AnnotationAccept]
+	if slices.Contains(binding.Entries(accepted), acceptEntry) {
 		return nil
 	}
 
@@ -210,7 +210,7 @@ func (p *Plan) checkStatefulSetRename(removed *unstructured.Unstructured, applie
 		Remedy:  "keep the name",
 		Fixes: []finding.Fix{
 			{Do: "first create the new claims with the data"},
-			{When: "to accept the loss", Do: "add the annotation", Copy: binding.AnnotationAccept + ": " + acceptEntry},
+			binding.ByAnnotation.Fix("to accept the loss", accepted, acceptEntry),
 		},
 	}
 	if applied.findStored(replacement) != nil {

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -28,10 +26,6 @@ const stopRecordSuffix = "-database-in-use"
 
 // errRecordUnread replaces the error from reading the record of another namespace, which would name that namespace.
 var errRecordUnread = errors.New("cannot tell whether another instance uses the database; see the operator's log")
-
-// wellFormedDataChange matches an entry of accept-data-change, such as "bucket.4c5af47d".
-// It keeps other text, such as "$(reboot)", out of a command that users paste into a shell.
-var wellFormedDataChange = regexp.MustCompile(`^[a-z0-9.-]+$`)
 
 // recordedDatabase is the database in a version record.
 type recordedDatabase struct {
@@ -132,20 +126,13 @@ func sharedDatabaseEntry(core *v2alpha1.GitLabCore) string {
 
 // acceptsSharedDatabase reports whether the author has accepted a database that already has data.
 func acceptsSharedDatabase(core *v2alpha1.GitLabCore) bool {
-	return slices.Contains(acceptedDataChanges(core), sharedDatabaseEntry(core))
-}
-
-// acceptedDataChanges returns the entries of accept-data-change, without any text that cannot be an entry.
-func acceptedDataChanges(core *v2alpha1.GitLabCore) []string {
-	entries := binding.Entries(core.Annotations[binding.AnnotationAccept])
-	return slices.DeleteFunc(entries, func(entry string) bool { return !wellFormedDataChange.MatchString(entry) })
+	return slices.Contains(binding.Entries(core.Annotations[binding.AnnotationAccept]), sharedDatabaseEntry(core))
 }
 
 // refuseSharedDatabase asks the author to name another database, or to bring the keys and accept this database.
 func refuseSharedDatabase(core *v2alpha1.GitLabCore, planned *plan.Plan) outcome.Outcome {
-	// The command overwrites the annotation, so it repeats the other entries.
-	entries := append(acceptedDataChanges(core), sharedDatabaseEntry(core))
-	command := decision.AnnotateCommand(core, binding.AnnotationAccept, strings.Join(entries, ","))
+	accepted := binding.WithEntry(core.Annotations[binding.AnnotationAccept], sharedDatabaseEntry(core))
+	command := decision.AnnotateCommand(core, binding.AnnotationAccept, accepted)
 
 	railsSecret := keyNamesInValues(planned.Inputs).rails
 	message := fmt.Sprintf(

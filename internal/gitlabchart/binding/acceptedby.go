@@ -2,6 +2,8 @@ package binding
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -19,6 +21,10 @@ const FlagAccept = "accept-data-change"
 // acceptDigestLength is the number of hexadecimal digits in the digest of an entry.
 const acceptDigestLength = 8
 
+// wellFormedEntry matches an entry of AnnotationAccept, such as "bucket.4c5af47d".
+// It keeps other text, such as "$(reboot)", out of advice that users paste into a shell or a manifest.
+var wellFormedEntry = regexp.MustCompile(`^[a-z0-9.-]+$`)
+
 // AcceptedBy is the way in which a user accepts a refused change.
 type AcceptedBy int
 
@@ -32,6 +38,16 @@ const (
 // Entries splits the value of AnnotationAccept at commas, spaces and line breaks.
 func Entries(annotation string) []string {
 	return strings.FieldsFunc(annotation, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' })
+}
+
+// WithEntry returns a value of AnnotationAccept with one more entry. Advice must print this whole value, because a user
+// who copies it overwrites the annotation. A full entry replaces its short form: "bucket.4c5af47d" replaces "bucket".
+func WithEntry(annotation, entry string) string {
+	shortForm, _, _ := strings.Cut(entry, ".")
+	others := slices.DeleteFunc(Entries(annotation), func(other string) bool {
+		return other == entry || other == shortForm || !wellFormedEntry.MatchString(other)
+	})
+	return strings.Join(append(others, entry), ",")
 }
 
 // acceptEntryFor returns the entry that accepts all refused changes of a kind.
@@ -65,10 +81,12 @@ func (c Context) AcceptanceOf(kind Kind, description, condition string) (fix fin
 	return c.acceptFix(condition, "", kind, entry), c.isAccepted(kind, entry)
 }
 
-// fixFor tells the user where to write an entry. The condition introduces the advice, as in "to keep the change".
-func (by AcceptedBy) fixFor(condition, entry string) finding.Fix {
+// Fix tells the user how to add an entry to the current value of AnnotationAccept.
+// The condition introduces the advice, as in "to keep the change".
+func (by AcceptedBy) Fix(condition, annotation, entry string) finding.Fix {
+	value := WithEntry(annotation, entry)
 	if by == ByFlag {
-		return finding.Fix{When: condition, Do: "run this check with", Copy: "--" + FlagAccept + "=" + entry}
+		return finding.Fix{When: condition, Do: "run this check with", Copy: "--" + FlagAccept + "=" + value}
 	}
-	return finding.Fix{When: condition, Do: "add the annotation", Copy: AnnotationAccept + ": " + entry}
+	return finding.Fix{When: condition, Do: "add the annotation", Copy: AnnotationAccept + ": " + value}
 }

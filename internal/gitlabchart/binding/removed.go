@@ -19,6 +19,8 @@ const acceptServerPrefix = "server."
 type Removal struct {
 	// AcceptedBy selects whether the finding suggests the annotation or the command-line flag.
 	AcceptedBy AcceptedBy
+	// Annotation is the current value of AnnotationAccept, whose entries the finding's advice keeps.
+	Annotation string
 	// Service is the name of the server's Service.
 	Service string
 	// Host is the name under which the server still appears in the configuration.
@@ -166,14 +168,14 @@ func (r Removal) Fault() finding.Fault {
 		if r.ComesWithVersion {
 			return fault
 		}
-		return fault.WithFix(r.AcceptedBy.fixFor("if the data is moved already", acceptEntry))
+		return fault.WithFix(r.AcceptedBy.Fix("if the data is moved already", r.Annotation, acceptEntry))
 	}
 
 	fault.Message = "the change removes the server behind Service " + r.Service +
 		", which is still in the configuration of " + joinNames(r.Clients)
 	return fault.Advise("keep the server").
 		Advise("first point GitLab to another server or turn off the feature that uses it").
-		WithFix(r.AcceptedBy.fixFor("if the Service is provided outside the release", acceptEntry))
+		WithFix(r.AcceptedBy.Fix("if the Service is provided outside the release", r.Annotation, acceptEntry))
 }
 
 func (r Removal) adviseMovingFirst() string {
