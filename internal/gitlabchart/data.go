@@ -39,8 +39,8 @@ func checkDataLocations(r *review) []finding.Fault {
 		changes := slices.DeleteFunc(binding.Compare(before, desired), recorded.Restores)
 		baseline := dataBaseline{revision: previous, hasRecord: hasRecord}
 
-		// Only the record knows where a component kept its data before it was switched off.
-		if !r.Incomplete && slices.ContainsFunc(changesFromRecord, before.IsSwitchedOff) {
+		// Only the record knows where a component kept its data before it was disabled.
+		if !r.Incomplete && slices.ContainsFunc(changesFromRecord, before.IsComponentDisabled) {
 			changes = changesFromRecord
 			baseline = r.recordBaseline()
 		}

@@ -143,8 +143,8 @@ func (s Set) Restores(change Change) bool {
 	return s.coarse && !place.IsZero() && place == change.coarseTo
 }
 
-// IsSwitchedOff reports whether s lacks the binding of a change because its component is switched off.
-func (s Set) IsSwitchedOff(change Change) bool {
+// IsComponentDisabled reports whether the binding of a change is missing from s because its component is disabled.
+func (s Set) IsComponentDisabled(change Change) bool {
 	return s.Places[change.ID].IsZero() && !s.isDroppedIfMissing(change.ID)
 }
 

@@ -85,7 +85,7 @@ func requestedSize(claim *unstructured.Unstructured) (resource.Quantity, bool) {
 	return parseSize(values.At(claim.Object, "spec", "resources", "requests", "storage"))
 }
 
-// parseSize returns a value as a quantity, or false if it is none.
+// parseSize parses a value as a quantity, such as "10Gi". It returns false if the value is not a valid quantity.
 func parseSize(value any) (resource.Quantity, bool) {
 	text := fmt.Sprint(value)
 	if hugeExponentPattern.MatchString(text) {
