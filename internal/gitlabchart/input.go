@@ -101,6 +101,9 @@ type Previous struct {
 	UpgradeBegun bool
 	// ValuesPostponed is true if the operator applies no edit of the values before a waiting upgrade begins.
 	ValuesPostponed bool
+	// RequestUnrecorded is true if the status does not show the requested version yet. The operator then takes an edit
+	// of the values and the earlier edit of the version for one change.
+	RequestUnrecorded bool
 
 	// Edited returns the revision that was requested before the change, or the zero value if it is unknown.
 	Edited func() Revision

@@ -60,7 +60,7 @@ func checkRemovedServers(r *review) []finding.Fault {
 // an edit turns off while the upgrade waits and would keep them, because the running chart gets that edit first.
 func removedWithUpgrade(r *review, servers []removal.Server, existing []*unstructured.Unstructured) []removal.Server {
 	requested := r.Previous.Edited()
-	if r.Previous.ValuesPostponed || !isVersionRequestedEarlier(r) || requested.Rendered == nil {
+	if r.Previous.ValuesPostponed || comesWithVersion(r) || requested.Rendered == nil {
 		return servers
 	}
 
@@ -79,7 +79,7 @@ func removedServerFault(r *review, removed binding.Removal, existing []*unstruct
 	removed.AcceptedBy = r.AcceptedBy
 	if isRemovedUnderOldPods(r, removed) {
 		removed.RunningVersion = r.Previous.Version
-		removed.ComesWithVersion = !isVersionRequestedEarlier(r)
+		removed.ComesWithVersion = comesWithVersion(r)
 	}
 	cause := removed.Cause(r.Effective)
 	fault := removed.Fault()
@@ -142,6 +142,11 @@ func isRemovedUnderOldPods(r *review, removed binding.Removal) bool {
 // It is false in a reconcile, which compares with the running release alone.
 func isVersionRequestedEarlier(r *review) bool {
 	return r.Previous.Edited().Version == r.Version
+}
+
+// comesWithVersion reports whether the operator sees this edit and the new chart version as one change.
+func comesWithVersion(r *review) bool {
+	return r.Previous.RequestUnrecorded || !isVersionRequestedEarlier(r)
 }
 
 // isDroppedWithData reports whether the server holds GitLab's data right up to the upgrade that drops it.

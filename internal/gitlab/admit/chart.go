@@ -50,15 +50,18 @@ func (s *subject) checkChart(ctx context.Context, releasePlan *plan.Plan, stage 
 // cluster, so that work is done only if a check needs it.
 func (s *subject) previousRelease(ctx context.Context) gitlabchart.Previous {
 	status := &s.core().Status
+	request := decision.RequestOf(s.core().Spec.Version, s.plan.Target)
+
 	return gitlabchart.Previous{
-		Version:         status.RanVersion(),
-		UpgradeBegun:    s.hasCallerBaseline() && status.BegunHop() != nil,
-		ValuesPostponed: decision.ValuesPostponed(status),
-		Edited:          func() gitlabchart.Revision { return s.baseline.Plan(ctx).Revision() },
-		Running:         func() gitlabchart.Revision { return s.runningPlan(ctx).Revision() },
-		Objects:         func() ([]*unstructured.Unstructured, error) { return s.readOwnedObjects(ctx) },
-		LastRender:      func() []*unstructured.Unstructured { return s.lastRenderedObjects(ctx) },
-		Bindings:        func() (binding.Set, error) { return s.readBindings(ctx) },
+		Version:           status.RanVersion(),
+		UpgradeBegun:      s.hasCallerBaseline() && status.BegunHop() != nil,
+		ValuesPostponed:   decision.ValuesPostponed(status),
+		RequestUnrecorded: request.IsNew(status, s.plan.Target),
+		Edited:            func() gitlabchart.Revision { return s.baseline.Plan(ctx).Revision() },
+		Running:           func() gitlabchart.Revision { return s.runningPlan(ctx).Revision() },
+		Objects:           func() ([]*unstructured.Unstructured, error) { return s.readOwnedObjects(ctx) },
+		LastRender:        func() []*unstructured.Unstructured { return s.lastRenderedObjects(ctx) },
+		Bindings:          func() (binding.Set, error) { return s.readBindings(ctx) },
 	}
 }
 

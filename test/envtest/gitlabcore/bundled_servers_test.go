@@ -213,7 +213,7 @@ var _ = Describe("A GitLabCore that moves off a bundled server with the annotati
 })
 
 var _ = Describe("A GitLabCore whose next minor waits, and still bundles its server", func() {
-	waitingInstance := func(ctx context.Context, valuesWithVersion string) *administrator {
+	runningInstance := func(ctx context.Context) *administrator {
 		GinkgoHelper()
 		admin := newAdmin(ctx)
 		admin.stopOperator()
@@ -226,6 +226,11 @@ spec:
   postgresql: {host: gitlab-postgresql}
   chart: {values: {postgresql: {install: true}}}`)
 		admin.expectReady(ctx)
+		return admin
+	}
+	waitingInstance := func(ctx context.Context, valuesWithVersion string) *administrator {
+		GinkgoHelper()
+		admin := runningInstance(ctx)
 		admin.patchAndSettle(ctx, "spec: {version: {version: 9.11.4}, chart: {values: "+valuesWithVersion+"}}")
 		return admin
 	}
@@ -255,6 +260,24 @@ spec:
 		admin.patchAndSettle(ctx, "metadata: {annotations: {"+v2alpha1.AnnotationApproveUpgrade+": 9.11.4}}")
 		admin.expectReady(ctx)
 		Expect(admin.core(ctx).Status.Version).To(Equal("9.11.4"))
+	})
+
+	It("is refused that edit until the status shows the request", func(ctx context.Context) {
+		admin := runningInstance(ctx)
+		mustPatch(ctx, admin.core(ctx), "spec: {version: {version: 9.11.4}}")
+
+		By("refusing the edit, and offering no annotation, which the reconciler would not honour")
+		findings := findingsOfLeaving(ctx, admin)
+		advice := HaveField("Message", ContainSubstring("set spec.version to 9.10.0"))
+		Expect(findings).To(ContainElement(And(serverRemoved("error"), advice)))
+		Expect(findings).NotTo(ContainElement(HaveField("Message", ContainSubstring("if the data is moved already"))))
+
+		By("moving with the running version, as advised")
+		admin.patchAndSettle(ctx, `
+spec: {version: {version: 9.10.0}, postgresql: {host: postgresql}, chart: {values: {postgresql: {install: false}}}}`)
+		admin.expectReady(ctx)
+		gitlab := &instance{namespace: admin.namespace}
+		gitlab.expectAbsent(ctx, &appsv1.StatefulSet{}, "gitlab-postgresql")
 	})
 
 	It("is refused that edit if it would be postponed until the upgrade", func(ctx context.Context) {
