@@ -22,7 +22,7 @@ import (
 
 // checkPostponed warns the author of an edit that the new values will not be applied at once, for example because an
 // upgrade is waiting for its maintenance window. The warning says how to apply them sooner.
-func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
+func checkPostponed(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	newCore := s.core()
 	oldCore, isUpdate := s.oldResource.(*v2alpha1.GitLabCore)
 	if newCore == nil || !isUpdate || newCore.Spec.Suspend {
@@ -48,7 +48,9 @@ func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
 		return nil, nil
 	}
 
-	until, fix := postponement(s.describeEdit(oldCore))
+	edit := s.describeEdit(oldCore)
+	edit.pinNeedsUpgrade = s.pinNeedsUpgrade(ctx, &oldCore.Status)
+	until, fix := postponement(edit)
 	if until == "" {
 		return nil, nil
 	}
@@ -94,6 +96,8 @@ type valuesEdit struct {
 	awaitsApproval bool
 	// runningChartMissing is true if the operator neither has the running chart nor can pull it.
 	runningChartMissing bool
+	// pinNeedsUpgrade is true if the running chart is refused with the GitLab version that the values select.
+	pinNeedsUpgrade bool
 }
 
 func (s *subject) describeEdit(oldCore *v2alpha1.GitLabCore) valuesEdit {
@@ -115,6 +119,23 @@ func (s *subject) describeEdit(oldCore *v2alpha1.GitLabCore) valuesEdit {
 		awaitsApproval:      approval.Awaited(),
 		runningChartMissing: err == nil && !slices.Contains(available, oldCore.Status.Version),
 	}
+}
+
+// pinNeedsUpgrade reports whether cancelling the upgrade would be refused because of a changed or removed pin.
+// It only selects advice, so it answers false after an error.
+func (s *subject) pinNeedsUpgrade(ctx context.Context, status *v2alpha1.GitLabCoreStatus) bool {
+	if !decision.Cancelable(status) || s.plan.Target == status.Version {
+		return false
+	}
+
+	running, err := s.withRunningChart()
+	if err != nil || running.prepare(ctx, composed) != nil {
+		return false
+	}
+
+	record, _ := s.versionRecord(ctx) // checkDatabase reports a failed read.
+	wasPinned := func() bool { return s.wasPinned(ctx) }
+	return finding.Refused(running.plan.GitLabVersionFaults(record.Migrated, wasPinned))
 }
 
 // postponement returns the event that changed values wait for, worded to follow "until", and a way to end the wait.
@@ -146,11 +167,17 @@ func postponement(edit valuesEdit) (until string, fix finding.Fix) {
 	if until == "" {
 		return "", finding.Fix{}
 	}
-	return until, finding.Fix{
+
+	fix = finding.Fix{
 		When: "to apply it now",
 		Do: "set spec.version to " + status.Version + " (the running version) with type Static, " +
 			"which cancels the upgrade, and revert any values that need the newer chart",
 	}
+	if edit.pinNeedsUpgrade {
+		fix.When = "to apply your other edits now"
+		fix.Do += ", including the change of the pinned GitLab version"
+	}
+	return until, fix
 }
 
 // describeUpgradeWait returns the event of a pending upgrade that the values wait for, or "" if they do not wait.

@@ -62,4 +62,39 @@ spec: {upgrade: {requireApproval: true}, chart: {values: {global: {gitlabVersion
 		admin.expectReady(ctx)
 		Expect(admin.core(ctx).Status.Version).To(Equal("10.2.4"))
 	})
+
+	It("is named in the advice on how to apply the other edits now", func(ctx context.Context) {
+		admin := newAdminWithInstance(ctx, "10.2.1", pinnedWithApproval)
+
+		By("postponing the removal together with another edit")
+		admin.patchAndSettle(ctx, `
+spec: {version: {version: 10.2.4}, chart: {values: {global: {gitlabVersion: null, time_zone: Europe/Berlin}}}}`)
+		Expect(admin.webhookWarnings).To(ContainElement(ContainSubstring("including the change of the pinned")))
+
+		By("cancelling the upgrade and restoring the pin")
+		admin.patchAndSettle(ctx, `
+spec: {version: {version: 10.2.1}, chart: {values: {global: {gitlabVersion: 19.2.0}}}}`)
+		admin.expectReady(ctx)
+	})
 })
+
+var _ = DescribeTable("A pin that is raised while an upgrade waits for its approval goes with that upgrade",
+	func(ctx context.Context, values, nextChart, nextPin string) {
+		admin := newAdminWithInstance(ctx, "10.2.1",
+			"spec: {upgrade: {requireApproval: true}, chart: {values: "+values+"}}")
+		admin.patchAndSettle(ctx, "spec: {version: {version: "+nextChart+"}}")
+		before := admin.workloadStates(ctx)
+
+		By("postponing the pin, and changing no pod")
+		admin.patchAndSettle(ctx, "spec: {chart: {values: {global: {gitlabVersion: "+nextPin+"}}}}")
+		Expect(admin.workloadStates(ctx)).To(Equal(before))
+		Expect(admin.core(ctx).Status.Upgrade).To(HaveField("ValuesHeld", true))
+
+		By("upgrading after the approval")
+		admin.patchAndSettle(ctx, "metadata: {annotations: {"+v2alpha1.AnnotationApproveUpgrade+": "+nextChart+"}}")
+		admin.expectReady(ctx)
+		Expect(admin.core(ctx).Status.Version).To(Equal(nextChart))
+	},
+	Entry("from an older pin to the next minor", "{global: {gitlabVersion: 19.2.1}}", "10.3.0", "19.3.0"),
+	Entry("from the chart's version to a patch", "{}", "10.2.4", "19.2.4"),
+)
