@@ -245,7 +245,11 @@ gitlab: {migrations: {image: {tag: v19.2.0}}}`,
 		before:   `gitlab: {migrations: {image: {tag: v19.2.0}}}`,
 		edit:     `gitlab: {migrations: null}`,
 		wantCode: finding.UpgradePathBroken,
-		waysPast: []wayPast{{advice: "remove spec.upgrade.backup for this change", upgrade: "{}"}},
+		waysPast: []wayPast{
+			{advice: "keep the pinned version", edit: `gitlab: {migrations: {image: {tag: v19.2.0}}}`},
+			{advice: "raise spec.version in the same change", to: "10.2.4"},
+			{advice: "remove spec.upgrade.backup for this change", upgrade: "{}"},
+		},
 	},
 	{
 		name:     "the Ingress loses its class",
@@ -308,6 +312,10 @@ gitlab: {migrations: {image: {tag: v19.2.0}}}`,
 		wantCode: finding.NotProvided,
 		waysPast: []wayPast{
 			{advice: "to use the self-signed one", copies: true},
+			{
+				advice: "set global.ingress.configureCertmanager: true and certmanager-issuer.email",
+				edit:   withCertManager,
+			},
 			nameCertificate,
 		},
 		lookAlikes: map[string]string{

@@ -2,7 +2,6 @@ package gitlabcore_test
 
 import (
 	"context"
-	"regexp"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -10,12 +9,10 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// The version record keeps the bucket of a feature that is switched off, and the stored spec does not render it.
-var _ = Describe("Object storage that is switched off, and on again", func() {
-	const (
-		onWithOwnBucket     = "global: {appConfig: {object_store: null, lfs: {enabled: true, bucket: my-lfs}}}"
-		onWithDefaultBucket = "global: {appConfig: {object_store: null, lfs: null}}"
-		off                 = `
+const (
+	lfsWithOwnBucket     = "global: {appConfig: {object_store: null, lfs: {enabled: true, bucket: my-lfs}}}"
+	lfsWithDefaultBucket = "global: {appConfig: {object_store: null, lfs: null}}"
+	objectStorageOff     = `
 global:
   appConfig:
     object_store: {enabled: false}
@@ -24,21 +21,18 @@ global:
     packages: {enabled: false}
     uploads: {connection: {secret: storage}}
 `
-	)
+)
 
+// The version record keeps the bucket of a feature that is switched off, and the stored spec does not render it.
+var _ = Describe("Object storage that is switched off, and on again", func() {
 	var gitlab *instance
 
 	BeforeEach(func(ctx context.Context) {
-		gitlab = newInstance(ctx, "10.4.0")
-		gitlab.setValues(ctx, onWithOwnBucket)
-		gitlab.install(ctx)
-		gitlab.setValues(ctx, off)
-		gitlab.reconcileAndStartPods(ctx)
-		expectReady(gitlab.reconcile(ctx))
+		gitlab = installAndDisableObjectStorage(ctx)
 	})
 
 	It("is admitted and applied with its recorded bucket", func(ctx context.Context) {
-		Expect(gitlab.editAndListDataDetached(ctx, onWithOwnBucket)).To(BeEmpty())
+		Expect(gitlab.editAndListDataDetached(ctx, lfsWithOwnBucket)).To(BeEmpty())
 
 		gitlab.reconcileAndStartPods(ctx)
 		expectReady(gitlab.reconcile(ctx))
@@ -46,7 +40,7 @@ global:
 
 	It("is refused with another bucket by the webhook and the reconciler alike", func(ctx context.Context) {
 		stored := gitlab.read(ctx)
-		gitlab.setValues(ctx, onWithDefaultBucket)
+		gitlab.setValues(ctx, lfsWithDefaultBucket)
 
 		By("refusing the edit without showing the recorded bucket, which may have come from a Secret")
 		findings := gitlab.webhookFindings(ctx, gitlab.read(ctx), stored)
@@ -58,10 +52,18 @@ global:
 		gitlab.acceptDataChange(ctx, "bucket")
 		Expect(gitlab.webhookFindings(ctx, gitlab.read(ctx), stored)).NotTo(ContainElement(refusal))
 
-		By("applying the edit with the full value from the status")
-		message := expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonDataDetached)
-		gitlab.acceptDataChange(ctx, regexp.MustCompile(`bucket\.\w+`).FindString(message))
-		gitlab.reconcileAndStartPods(ctx)
-		expectReady(gitlab.reconcile(ctx))
+		By("blocking the edit until it has the full value from the status")
+		expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonDataDetached)
 	})
 })
+
+func installAndDisableObjectStorage(ctx context.Context) *instance {
+	GinkgoHelper()
+	gitlab := newInstance(ctx, "10.4.0")
+	gitlab.setValues(ctx, lfsWithOwnBucket)
+	gitlab.install(ctx)
+	gitlab.setValues(ctx, objectStorageOff)
+	gitlab.reconcileAndStartPods(ctx)
+	expectReady(gitlab.reconcile(ctx))
+	return gitlab
+}

@@ -2,6 +2,7 @@ package gitlabcore_test
 
 import (
 	"context"
+	"regexp"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -19,9 +20,11 @@ type wayPast struct {
 	wantReason string
 	// follow takes the steps of the message in that condition.
 	follow func(ctx context.Context, gitlab *instance, message string)
+	// expectAfter checks that the instance has gone on.
+	expectAfter func(ctx context.Context, gitlab *instance)
 }
 
-var _ = DescribeTable("The way past a guard of a shared database lets the hooks run",
+var _ = DescribeTable("The way past a guard lets the reconcile go on",
 	func(ctx context.Context, way wayPast) {
 		gitlab := way.stop(ctx)
 		message := expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, way.wantReason)
@@ -29,8 +32,7 @@ var _ = DescribeTable("The way past a guard of a shared database lets the hooks 
 
 		way.follow(ctx, gitlab, message)
 
-		expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonHooksRunning)
-		gitlab.expectAbsent(ctx, &corev1.ConfigMap{}, stoppedCopyRecord)
+		way.expectAfter(ctx, gitlab)
 	},
 	Entry("copying the Rails Secret, and accepting the database", wayPast{
 		stop:       createCopyWithHooks,
@@ -39,6 +41,7 @@ var _ = DescribeTable("The way past a guard of a shared database lets the hooks 
 			copyRailsSecretAsAdvised(ctx, gitlab, message)
 			gitlab.annotateAsAdvised(ctx, message)
 		},
+		expectAfter: expectHooksRunning,
 	}),
 	Entry("naming another database", wayPast{
 		stop:       createCopyWithHooks,
@@ -46,6 +49,7 @@ var _ = DescribeTable("The way past a guard of a shared database lets the hooks 
 		follow: func(ctx context.Context, gitlab *instance, _ string) {
 			gitlab.setValues(ctx, "global: {psql: {database: staging}}")
 		},
+		expectAfter: expectHooksRunning,
 	}),
 	Entry("naming a server in the instance's own namespace", wayPast{
 		stop:       createCopyWithHooks,
@@ -53,11 +57,13 @@ var _ = DescribeTable("The way past a guard of a shared database lets the hooks 
 		follow: func(ctx context.Context, gitlab *instance, _ string) {
 			mustPatch(ctx, gitlab.read(ctx), "spec: {postgresql: {host: postgresql}}")
 		},
+		expectAfter: expectHooksRunning,
 	}),
 	Entry("copying the Rails Secret after accepting the database", wayPast{
-		stop:       createAcceptedCopyWithHooks,
-		wantReason: v2alpha1.ReasonWaitingForSecrets,
-		follow:     copyRailsSecretAsAdvised,
+		stop:        createAcceptedCopyWithHooks,
+		wantReason:  v2alpha1.ReasonWaitingForSecrets,
+		follow:      copyRailsSecretAsAdvised,
+		expectAfter: expectHooksRunning,
 	}),
 	Entry("accepting new keys for an emptied database", wayPast{
 		stop:       createAcceptedCopyWithHooks,
@@ -65,8 +71,30 @@ var _ = DescribeTable("The way past a guard of a shared database lets the hooks 
 		follow: func(ctx context.Context, gitlab *instance, message string) {
 			gitlab.annotateAsAdvised(ctx, message)
 		},
+		expectAfter: expectHooksRunning,
+	}),
+	Entry("accepting another bucket for a component that is enabled again", wayPast{
+		stop: func(ctx context.Context) *instance {
+			gitlab := installAndDisableObjectStorage(ctx)
+			gitlab.setValues(ctx, lfsWithDefaultBucket)
+			return gitlab
+		},
+		wantReason: v2alpha1.ReasonDataDetached,
+		follow: func(ctx context.Context, gitlab *instance, message string) {
+			gitlab.acceptDataChange(ctx, regexp.MustCompile(`bucket\.\w+`).FindString(message))
+		},
+		expectAfter: func(ctx context.Context, gitlab *instance) {
+			gitlab.reconcileAndStartPods(ctx)
+			expectReady(gitlab.reconcile(ctx))
+		},
 	}),
 )
+
+func expectHooksRunning(ctx context.Context, gitlab *instance) {
+	GinkgoHelper()
+	expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonHooksRunning)
+	gitlab.expectAbsent(ctx, &corev1.ConfigMap{}, stoppedCopyRecord)
+}
 
 func copyRailsSecretAsAdvised(ctx context.Context, gitlab *instance, message string) {
 	GinkgoHelper()
