@@ -20,6 +20,13 @@ import (
 // No value can do that, because a copy of the chart's defaults has every setting of the self-signed certificate.
 const lostCertificate binding.Kind = "certificate"
 
+// These values turn off only the route to webservice. The chart's values.yaml has neither, so they show an intent
+// even in a copy of that file.
+const (
+	webIngressSwitch = "gitlab.webservice.ingress.enabled"
+	webRouteSwitch   = "gitlab.webservice.gatewayRoute.enabled"
+)
+
 // checkDroppedWebRoute refuses an edit that drops the last route to the hostname without turning it off.
 func checkDroppedWebRoute(r *review) []finding.Fault {
 	unservedClass := findUnservedClass(r, "Ingress", "ingressClassName")
@@ -51,7 +58,7 @@ func checkDroppedWebRoute(r *review) []finding.Fault {
 	fault := chartcheck.Fault(finding.Error, finding.RouteRemoved, r.Fields.Hostname, message).
 		Advise("restore the values of the route").
 		WithFix(
-			finding.Fix{When: "to do without it", Do: "set " + turnOffSettings(lostKinds)},
+			finding.Fix{When: "to do without it", Do: "set " + r.turnOffSettings(lostKinds)},
 			r.externalRouteFix("for a route of your own", finding.RouteRemoved, routeHTTP),
 		)
 	return []finding.Fault{lowerIfNotPreventable(r, withRouteName(fault, routeHTTP), httpValues())}
@@ -73,27 +80,34 @@ func (r *review) isWebRouteTurnedOff(kind string) bool {
 	case "Service":
 		return r.isSetByUser("gitlab.webservice.service.type")
 	case "HTTPRoute":
-		return r.isDisabledByUser("global.gatewayApi.enabled") ||
-			r.isDisabledByUser("gitlab.webservice.gatewayRoute.enabled")
+		return r.isDisabledOnPurpose("global.gatewayApi.enabled") || r.isDisabledByUser(webRouteSwitch)
 	default:
-		return r.isDisabledByUser("global.ingress.enabled") || r.isDisabledByUser("gitlab.webservice.ingress.enabled")
+		return r.isDisabledOnPurpose("global.ingress.enabled") || r.isDisabledByUser(webIngressSwitch)
 	}
 }
 
 // turnOffSettings returns the values with which isWebRouteTurnedOff is true for each of the kinds.
-func turnOffSettings(kinds []string) string {
+func (r *review) turnOffSettings(kinds []string) string {
 	var assignments []string
 	for _, kind := range kinds {
 		switch kind {
 		case "Service":
 			assignments = append(assignments, "gitlab.webservice.service.type: ClusterIP")
 		case "HTTPRoute":
-			assignments = append(assignments, "global.gatewayApi.enabled: false")
+			assignments = append(assignments, r.turnOffSetting("global.gatewayApi.enabled", webRouteSwitch))
 		default:
-			assignments = append(assignments, "global.ingress.enabled: false")
+			assignments = append(assignments, r.turnOffSetting("global.ingress.enabled", webIngressSwitch))
 		}
 	}
 	return strings.Join(assignments, " and ")
+}
+
+// turnOffSetting returns the assignment that disables a route: the global switch, unless that would show no intent.
+func (r *review) turnOffSetting(globalSwitch, webserviceSwitch string) string {
+	if r.userValues().MayBeCopied(globalSwitch, false) {
+		return webserviceSwitch + ": false"
+	}
+	return globalSwitch + ": false"
 }
 
 // checkLostCertificates refuses a change after which nothing issues a certificate that clients have trusted so far.
@@ -105,7 +119,8 @@ func checkLostCertificates(r *review) []finding.Fault {
 	for _, cert := range findCertificates(r) {
 		_, isUntrusted := checkDefaultCertificate(r, cert)
 		isIssued := hasCertificateProvider(cert.owner) && !isUntrusted
-		if isIssued || r.isNamedByUser(cert.secretName) {
+		isNamed := r.isNamedByUser(cert.secretName) && !cert.mayHaveCopiedName(r)
+		if isIssued || isNamed {
 			continue
 		}
 
@@ -126,25 +141,32 @@ func checkLostCertificates(r *review) []finding.Fault {
 // checkReplacement reports a default certificate in place of a trusted one, unless the user has asked for it.
 //
 // Turning the chart's issuer off gives up only the certificates of that issuer. It says nothing about the user's own
-// certificate or issuer, because it is always off with those.
+// certificate or issuer, because it is always off with those. In a copy of the chart's defaults, neither
+// that switch nor the default name of a Secret shows an intent.
 func checkReplacement(r *review, old, cert certificateRef) (finding.Fault, bool) {
 	wasUsersOwn := !usesChartIssuer(r, old.owner)
 	isListenerWithoutIssuer := !cert.isForIngress() && !hasCertificateProvider(cert.owner)
+	needsAcceptance := wasUsersOwn || r.userValues().MayBeCopied("global.ingress.configureCertmanager", false)
 
 	switch {
-	case wasUsersOwn && getsSelfSigned(r, cert):
-		askForIt, isAccepted := acceptanceOfSelfSigned(r)
+	case needsAcceptance && getsSelfSigned(r, cert):
+		askForIt, isAccepted := acceptanceOfReplacement(r, "to use the self-signed one")
 		return selfSignedFault(r, askForIt), !isAccepted
 	case wasUsersOwn && isListenerWithoutIssuer && old.isSameReference(cert):
-		return defaultListenerSecretFault(r, cert), true
+		fault := defaultListenerSecretFault(r, cert)
+		if !cert.mayHaveCopiedName(r) {
+			return fault, true
+		}
+		keepName, isAccepted := acceptanceOfReplacement(r, "if you provide the Secret under this default name")
+		return fault.WithFix(keepName), !isAccepted
 	default:
 		return checkDefaultCertificate(r, cert)
 	}
 }
 
-// acceptanceOfSelfSigned returns how the user accepts the self-signed certificate in place of the certificates of the
-// last render, and whether the user has done so.
-func acceptanceOfSelfSigned(r *review) (fix finding.Fix, isAccepted bool) {
+// acceptanceOfReplacement returns how the user accepts a default certificate in place of the certificates of the last
+// render, and whether the user has done so. The condition introduces the advice.
+func acceptanceOfReplacement(r *review, condition string) (fix finding.Fix, isAccepted bool) {
 	certificates := certificatesOf(r.Previous.LastRender())
 	secretNames := make([]string, 0, len(certificates))
 	for _, old := range certificates {
@@ -159,18 +181,17 @@ func acceptanceOfSelfSigned(r *review) (fix finding.Fix, isAccepted bool) {
 		AcceptedBy: r.AcceptedBy,
 		NoDigest:   hasHiddenValues && r.Audience == AnyCaller,
 	}
-	return acceptance.AcceptanceOf(lostCertificate, replaced, "to use the self-signed one")
+	return acceptance.AcceptanceOf(lostCertificate, replaced, condition)
 }
 
 // defaultListenerSecretFault reports a listener that has lost its issuer, or the name of its Secret.
 func defaultListenerSecretFault(r *review, cert certificateRef) finding.Fault {
-	references := gatewayPathsOf(r.Version).listeners + "." + cert.listener + ".tls.certificateRefs"
 	return r.warn(warning{
 		code:    finding.NotProvided,
 		id:      "certificate of a listener",
 		origin:  r.firstUserOrigin("global.gatewayApi.enabled"),
 		message: "a listener gets " + r.describeObject("Secret", cert.secretName) + ", which nothing issues",
-		remedy:  "name your certificate in " + references,
+		remedy:  "name your certificate in " + cert.referencesPath(r),
 		fixes:   []finding.Fix{{When: "if the Gateway had an issuer", Do: "restore its annotation"}},
 	})
 }
@@ -202,6 +223,16 @@ func (c certificateRef) describeAsLost(r *review) string {
 		owner = r.describeObject(c.owner.GetKind(), c.owner.GetName())
 	}
 	return "until this change, the certificate of " + owner + " was issued or named"
+}
+
+// referencesPath returns the chart value that names the Secrets of a listener.
+func (c certificateRef) referencesPath(r *review) string {
+	return gatewayPathsOf(r.Version).listeners + "." + c.listener + ".tls.certificateRefs"
+}
+
+// mayHaveCopiedName reports whether a listener's Secret has its default name, in a copy of the chart's defaults.
+func (c certificateRef) mayHaveCopiedName(r *review) bool {
+	return !c.isForIngress() && r.userValues().MayBeCopied(c.referencesPath(r)+".0.name", c.secretName)
 }
 
 // isSameReference reports whether both belong to the same Ingress, or to the same listener.

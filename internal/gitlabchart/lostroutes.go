@@ -114,8 +114,8 @@ func checkLostIngress(r *review) []finding.Fault {
 // isLeavingIngressOnPurpose reports whether the values ask for a Gateway, or disable the Ingress.
 func isLeavingIngressOnPurpose(r *review) bool {
 	gatewayEnabled, _ := r.Settings.Written("global.gatewayApi.enabled")
-	asksForGateway := gatewayEnabled == true || r.isSetByUser("global.gatewayApi.gatewayRef.name")
-	return asksForGateway || r.isDisabledByUser("global.ingress.enabled")
+	enablesGateway := gatewayEnabled == true && !r.userValues().MayBeCopied("global.gatewayApi.enabled", true)
+	return enablesGateway || r.isSetByUser("global.gatewayApi.gatewayRef.name") || r.isWebRouteTurnedOff("Ingress")
 }
 
 // hasServedIngress reports whether an Ingress routes the hostname, and its controller is not known to be missing.
@@ -154,6 +154,11 @@ func lostIngressFixes(r *review, running Revision) []finding.Fix {
 		}
 	}
 
+	toMove := "global.gatewayApi.enabled: true"
+	if r.userValues().MayBeCopied("global.gatewayApi.enabled", true) {
+		toMove = webIngressSwitch + ": false"
+	}
+
 	return []finding.Fix{
 		{
 			When: "to keep the Ingress",
@@ -162,7 +167,7 @@ func lostIngressFixes(r *review, running Revision) []finding.Fix {
 		},
 		{
 			When: "to move to the chart's Gateway",
-			Do:   "set global.gatewayApi.enabled: true and point DNS to its address",
+			Do:   "set " + toMove + " and point DNS to its address",
 		},
 	}
 }

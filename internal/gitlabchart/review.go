@@ -73,6 +73,12 @@ func (r *review) isDisabledByUser(path string) bool {
 	return r.isSetByUser(path) && value == false
 }
 
+// isDisabledOnPurpose is like isDisabledByUser, except that a false from a copy of the chart's defaults does not count.
+// A check that refuses a change uses it, so that such a copy does not pass by accident.
+func (r *review) isDisabledOnPurpose(path string) bool {
+	return r.isDisabledByUser(path) && !r.userValues().MayBeCopied(path, false)
+}
+
 // isNamedByUser reports whether the user's values contain the name of an object. If they do not, the chart has made
 // up the name.
 func (r *review) isNamedByUser(name string) bool {

@@ -6,10 +6,13 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/portcullis-operator/portcullis/internal/finding/accept"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
@@ -42,6 +45,11 @@ func (h harm) revision(t *testing.T, chartVersion string, edits ...string) gitLa
 
 	patches := append([]string{h.before}, edits...)
 	revision := revisionWithEdits(t, chartVersion, append(slices.Clip(patches), "orbit: null")...)
+	if h.copiesDefaults {
+		written := revision.core.Spec.Chart.Values
+		written.Raw = mergedValues(t, []string{defaultsOf(t, chartVersion), string(written.Raw)})
+	}
+
 	revision.upgrade = h.upgrade
 	revision.beside = addOnsOf(t, patches)
 	if h.storageSecret != "" {
@@ -49,6 +57,18 @@ func (h harm) revision(t *testing.T, chartVersion string, edits ...string) gitLa
 		revision.beside = fmt.Sprintf(storageSecretFormat, h.storageSecret)
 	}
 	return revision
+}
+
+// defaultsOf returns the values.yaml of a chart.
+func defaultsOf(t *testing.T, chartVersion string) string {
+	t.Helper()
+
+	loaded, err := loader.Load(filepath.Join(harmChartFolder(t), "gitlab-"+chartVersion+".tgz"))
+	must(t, err)
+	text, err := json.Marshal(loaded.Values)
+	must(t, err)
+
+	return string(text)
 }
 
 // addOnsOf returns a Siphon and an Orbit if the edits have the key "orbit", which holds the spec of that Orbit.

@@ -34,6 +34,8 @@ type harm struct {
 	publishedOnly bool
 	// standInOnly is true if the edit needs a chart that PUBLISHED_CHARTS need not have.
 	standInOnly bool
+	// copiesDefaults is true if the values are written over a copy of the chart's values.yaml.
+	copiesDefaults bool
 
 	// from is the running chart version.
 	from string
@@ -75,7 +77,9 @@ type wayPast struct {
 // PUBLISHED_CHARTS takes the place of the stand-in charts.
 func TestInstallersRefuseHarmUntilItIsAccepted(t *testing.T) {
 	folder := harmChartFolder(t)
-	forEachWay(t, slices.Concat(harmfulChanges, harmfulStates), func(t *testing.T, h harm, way string) {
+	harms := slices.Concat(harmfulChanges, harmfulChangesOfCopies, harmfulStates)
+
+	forEachWay(t, harms, func(t *testing.T, h harm, way string) {
 		t.Helper()
 		h.check(t, folder, way)
 	})

@@ -1,10 +1,15 @@
 package settings
 
 import (
+	"reflect"
 	"regexp"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
+
+// minCopiedDefaults is the number of repeated defaults from which values count as a copy of the chart's values.yaml.
+// A full copy repeats several hundred.
+const minCopiedDefaults = 100
 
 var (
 	// namePattern finds names and hosts inside a value, such as "cache.prod.svc" in "redis://cache.prod.svc:6379".
@@ -64,6 +69,28 @@ func (c Choices) FirstSet(paths ...string) (values.Origin, bool) {
 		}
 	}
 	return values.Origin{}, false
+}
+
+// MayBeCopied reports whether a value at a dotted path would show no intent, because it is the chart's default and the
+// user's values began as a copy of the defaults.
+func (c Choices) MayBeCopied(path string, value any) bool {
+	root := c.release.root()
+	isDefault := reflect.DeepEqual(value, root.get(path).defaultValue())
+	return isDefault && countRepeatedDefaults(root) >= minCopiedDefaults
+}
+
+// countRepeatedDefaults counts the scalars at or below a setting that the user has set to the chart's default.
+func countRepeatedDefaults(s setting) int {
+	count := 0
+	for _, child := range s.children() {
+		count += countRepeatedDefaults(child)
+	}
+
+	isDefault := s.text() != "" && s.value == s.defaultValue()
+	if isDefault && s.isExplicit() && s.hasUserField() {
+		count++
+	}
+	return count
 }
 
 // FindMention returns the origin of a user's value that contains a name, host or file path as a whole word.
