@@ -91,7 +91,7 @@ func checkLostIngress(r *review) []finding.Fault {
 
 	running := r.Previous.Running()
 	hadServedIngress := running.Rendered != nil && hasServedIngress(r.withRevision(running))
-	if !hadServedIngress || hasUserWebRoute(r) {
+	if !hadServedIngress && !losesIngressToCopiedDefault(r) || hasUserWebRoute(r) {
 		return nil
 	}
 
@@ -109,6 +109,15 @@ func checkLostIngress(r *review) []finding.Fault {
 		fault = fault.Lower(finding.Unless("the hostname points to the Service of webservice"))
 	}
 	return []finding.Fault{r.lowerIfEitherUnknown(fault, httpValues())}
+}
+
+// losesIngressToCopiedDefault reports whether the last render had an Ingress that a copied default disables.
+// The reconciler cannot tell from the running chart, which it renders with the new values.
+func losesIngressToCopiedDefault(r *review) bool {
+	if !r.userValues().MayBeCopied("global.ingress.enabled", false) {
+		return false
+	}
+	return slices.Contains(RoutesOf(r.Previous.LastRender(), r.Settings).HTTP, "Ingress")
 }
 
 // isLeavingIngressOnPurpose reports whether the values ask for a Gateway, or disable the Ingress.

@@ -64,9 +64,7 @@ gatewayApiResources: {gateway: {listeners: {gitlab-web: {tls: {certificateRefs: 
 		},
 	},
 	{
-		name: "the copied defaults of chart 10 replace the Ingress",
-		// The reconciler renders the running chart with the new values, which have no Ingress to lose.
-		ways:           append([]string{byWebhook, byOperator}, otherWays...),
+		name:           "the copied defaults of chart 10 replace the Ingress",
 		publishedOnly:  true,
 		copiesDefaults: true,
 		from:           "9.11.4",
