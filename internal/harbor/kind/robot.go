@@ -57,6 +57,7 @@ func robot() lifecycle.Registrable {
 			return o.Spec.Permissions[0].ProjectRef.Name
 		},
 		BeforeWrite:     recordLostToken,
+		AfterUpdate:     recordOwnUpdate,
 		Preview:         previewRobot,
 		Publish:         publishToken,
 		Urgent:          urgentRobot,

@@ -28,8 +28,6 @@ const maxRevokedValues = 5
 // ensureGivenToken makes the value of spec.tokenFrom the account's token, unless a person has revoked that value.
 // A value that is already in effect is not sent again, so it does not renew the account's lifetime.
 func (k *tokenKeeper) ensureGivenToken(ctx context.Context) (string, outcome.Outcome) {
-	k.recordOwnUpdate()
-
 	works, err := k.tryGivenToken(ctx)
 	mustBeSet := !k.isKnownValue() || k.replacesValue() || k.isNewAccount() || k.hasHarborLostValue()
 
@@ -172,18 +170,6 @@ func (k *tokenKeeper) recordValueInEffect(account robotBody) {
 	record.Lost = false
 }
 
-// recordOwnUpdate keeps the update that this reconcile has made from looking like a person's.
-func (k *tokenKeeper) recordOwnUpdate() {
-	if k.Updated == nil {
-		return
-	}
-
-	if k.isAccountUnchanged() {
-		k.supplied().AccountUpdated = k.Updated.updateTime()
-	}
-	k.account.live.Updated = k.Updated.Updated
-}
-
 // recordRevocation adds the last value to the revoked ones. It stays there even if Harbor accepts it again.
 func (k *tokenKeeper) recordRevocation() {
 	record := k.supplied()
@@ -238,6 +224,17 @@ func recordLostToken(ctx context.Context, scope *robotScope, id string, _ robotB
 
 	record.Lost = true
 	return scope.Record(ctx)
+}
+
+// recordOwnUpdate keeps an update by the operator from looking like a person's, which may be a revocation.
+func recordOwnUpdate(scope *robotScope, stored robotBody) {
+	record := scope.Object.Status.Ownership.SuppliedToken
+	if record != nil && record.AccountUpdated == scope.Live.updateTime() {
+		record.AccountUpdated = stored.updateTime()
+	}
+
+	account := scope.Adapter.(*robots) //nolint:forcetypeassert // it is the adapter of the kind
+	account.live.Updated = stored.Updated
 }
 
 // predates reports whether a live account has never had the recorded value: it is another account, or an older state.

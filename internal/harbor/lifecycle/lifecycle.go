@@ -178,6 +178,8 @@ type Kind[P Managed, R any] struct {
 	CachedByHarbor func(field string) bool
 	// BeforeWrite may stop the creation or an update of the object. The id is empty for a creation. It may be nil.
 	BeforeWrite func(ctx context.Context, s *Scope[P, R], id string, want R) outcome.Outcome
+	// AfterUpdate gets the object as Harbor shows it after an update. It may be nil.
+	AfterUpdate func(s *Scope[P, R], stored R)
 	// Preview adds to a plan what BeforeWrite and Publish would do, and only reads. The id is empty for a creation. It may be nil.
 	Preview func(ctx context.Context, s *Scope[P, R], id string, want R, planned *Planned) outcome.Outcome
 	// Borrowed says that the resource has not changed its object for good, so that deleting it leaves the object. It may be nil.
@@ -207,8 +209,6 @@ type Scope[P Managed, R any] struct {
 	Planning bool
 	// StoredInstead is the object in Harbor if an update did not store all of its fields. It is nil otherwise.
 	StoredInstead *R
-	// Updated is the object as Harbor showed it after a complete update. It is nil without one.
-	Updated *R
 	// Record writes the status at once.
 	Record func(context.Context) outcome.Outcome
 	// Harbor is the connection.

@@ -48,8 +48,6 @@ type pass[P Managed, R any] struct {
 	unconfirmed outcome.Outcome
 	// storedInstead is the object in Harbor if an update did not store all of its fields. It is nil otherwise.
 	storedInstead *R
-	// updated is the object as Harbor showed it after a complete update. It is nil without one.
-	updated *R
 	// successor names the resource that gets the object of a deleted one. deleted says that the object was deleted instead.
 	successor string
 	deleted   bool
@@ -173,7 +171,6 @@ func (r *Reconciler[P, R]) scope(p *pass[P, R]) *Scope[P, R] {
 		Adopted:       p.adopted,
 		Planning:      p.planned != nil,
 		StoredInstead: p.storedInstead,
-		Updated:       p.updated,
 		MarkApplied:   p.markApplied,
 
 		RetryAtNextCheck: func() { p.retry = r.next(p) },

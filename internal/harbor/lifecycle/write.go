@@ -166,6 +166,10 @@ func (r *Reconciler[P, R]) changedFields(p *pass[P, R], secretsHash string) Fiel
 func (r *Reconciler[P, R]) confirmUpdate(ctx context.Context, p *pass[P, R], changed Fields, specUnchanged bool) {
 	// Harbor has accepted the update, so the event is due even if the read fails.
 	stored, dropped, readErr := r.readBack(ctx, p)
+	if readErr == nil && r.Kind.AfterUpdate != nil {
+		r.Kind.AfterUpdate(r.scope(p), stored)
+	}
+
 	applied := slices.DeleteFunc(changed, dropped.Has)
 	correctedDrift := readErr == nil && specUnchanged && !p.acquired && !r.droppedBefore(p, applied)
 
@@ -189,7 +193,6 @@ func (r *Reconciler[P, R]) confirmUpdate(ctx context.Context, p *pass[P, R], cha
 		p.storedInstead = &stored
 	default:
 		r.dropped.forget(client.ObjectKeyFromObject(p.object))
-		p.updated = &stored
 	}
 }
 

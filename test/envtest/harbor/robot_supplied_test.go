@@ -211,6 +211,16 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 			patchSpec(ctx, env.ci, `"disable":true`)
 			env.reconcileToReady(ctx, env.ci)
 		}),
+		Entry("after the account was disabled while the Robot waited", func(ctx context.Context) {
+			patchSpec(ctx, env.ci, `"disable":true,"tokenFrom":{"name":"missing"}`)
+			env.reconcileExpecting(ctx, env.ci, v1alpha1.ReasonDependencyNotReady)
+			patchSpec(ctx, env.ci, fromMine)
+		}),
+		Entry("after the account was disabled without tokenFrom", func(ctx context.Context) {
+			patchSpec(ctx, env.ci, `"disable":true,"tokenFrom":null`)
+			env.reconcileToReady(ctx, env.ci)
+			patchSpec(ctx, env.ci, fromMine)
+		}),
 		Entry("and that was replaced together with the Robot's Secret", func(ctx context.Context) {
 			patchSpec(ctx, env.ci, `"secretRef":{"name":"other"}`)
 		}),
