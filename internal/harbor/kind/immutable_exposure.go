@@ -214,6 +214,9 @@ func explainExposureTo(
 	case policy.Spec.Suspend:
 		ways = fmt.Sprintf("set spec.acceptRules to %q", digest) // Nothing would enforce a limit.
 	}
+	if scope.Planning && scope.Adopted && !enforcesLimit(policy) {
+		ways += "; if a resource manages this rule already, plan with --existing, which gives another value"
+	}
 
 	return fmt.Sprintf("without this rule's protection, %s would delete %d more artifacts, %s; "+
 		"to allow that, edit the policy: %s",

@@ -180,6 +180,25 @@ var _ = Describe("On any Harbor, an acceptRules that stays in Git", func() {
 		}
 	})
 
+	It("comes from a plan for an adopted tag rule only with the rule's status", func(ctx context.Context) {
+		rule := env.sampleResource("ImmutableTagRule")
+		env.createReady(ctx, rule)
+		patchSpec(ctx, rule, `"deletionPolicy":"Orphan"`)
+		env.deleteAndExpectGone(ctx, rule)
+
+		next := env.sampleResource("ImmutableTagRule").(*v1alpha1.ImmutableTagRule)
+		next.Spec.CreationPolicy = v1alpha1.CreationAdopt
+		disabled := next.DeepCopy()
+		disabled.Spec.Disabled = true
+		Expect(env.planOf(ctx, disabled)[0].Message).To(ContainSubstring("plan with --existing"))
+
+		env.createReady(ctx, next)
+		patchSpec(ctx, policy, adviceToAccept(env.planOf(ctx, disabled)[0].Message))
+		patchSpec(ctx, next, `"disabled":true`)
+
+		env.reconcileToReady(ctx, next)
+	})
+
 	It("does not accept the deletion of an immutable tag rule that was created again", func(ctx context.Context) {
 		rule := env.sampleResource("ImmutableTagRule")
 		env.createReady(ctx, rule)
