@@ -23,7 +23,8 @@ func (c Comparison) postponesValues(status *v2alpha1.GitLabCoreStatus) bool {
 // explainPostponement tells the user how to end the wait of postponed values, after the objection if there is one.
 func (c Comparison) explainPostponement(core *v2alpha1.GitLabCore) string {
 	if c.Objection == "" {
-		return "to apply them now, " + pinVersionAdvice(core) + ", unless they are written for the newer chart"
+		return "to apply them now, " + pinVersionAdvice(core) +
+			", unless they are written for the newer chart or change a pinned GitLab version"
 	}
 
 	// Setting only the version back would give the running chart the values that it must not get.
