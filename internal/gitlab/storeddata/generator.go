@@ -21,10 +21,16 @@ import (
 // The generator is read only after a loss. It may report the loss itself, and deleting it is how users accept the loss.
 func (o Observer) keysWithGenerator(ctx context.Context, inst Instance, snapshot keysSnapshot) (*Keys, error) {
 	keys := &Keys{Core: inst.Core, Now: inst.Now, Secrets: snapshot.secrets, Listed: snapshot.listed}
-	keys.AwaitsRailsKeys = snapshot.neverServed && acceptsSharedDatabase(inst.Core)
 
 	missing := missingSecretNames(keys.Secrets)
 	anyReplaced := slices.ContainsFunc(keys.Secrets, KeySecret.isReplaced)
+	if anyReplaced && snapshot.neverServed {
+		var err error
+		if keys.AwaitsRailsKeys, err = o.awaitsRailsKeys(ctx, inst.Core); err != nil {
+			return nil, err
+		}
+	}
+
 	anyLost := anyReplaced || len(missing) > 0
 	if !anyLost || !hasAppliedGenerator(inst) {
 		return keys, nil

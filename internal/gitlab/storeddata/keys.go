@@ -69,7 +69,7 @@ type Keys struct {
 	// Listed is true if the version record has a list of Secrets.
 	// There is no list if the record was deleted, or if Helm installed the release.
 	Listed bool
-	// AwaitsRailsKeys is true if an installation that has never served accepts the database of another namespace.
+	// AwaitsRailsKeys is true if an installation that has never served names the database of another namespace.
 	// The user then has to replace the Rails keys, so their replacement is no loss.
 	AwaitsRailsKeys bool
 

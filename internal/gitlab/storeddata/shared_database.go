@@ -48,8 +48,7 @@ func (g Guard) CheckSharedDatabase(
 	history plan.History,
 ) outcome.Outcome {
 	hasRun := inst.Core.Status.RanVersion() != ""
-	correctsDatabase := history.NeverServed && history.ID != planned.DatabaseID()
-	if hasRun && !correctsDatabase {
+	if hasRun && !history.NeverServed {
 		return outcome.Continue{}
 	}
 
@@ -63,9 +62,11 @@ func (g Guard) CheckSharedDatabase(
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
 
+	keepsDatabase := hasRun && history.ID == planned.DatabaseID()
+
 	var result outcome.Outcome
 	switch {
-	case !planned.HasQualifiedDatabaseHost():
+	case keepsDatabase, !planned.HasQualifiedDatabaseHost():
 		result = outcome.Continue{}
 	case acceptsSharedDatabase(inst.Core):
 		result = waitForRailsKeys(inst.Core, planned, origin)
@@ -116,6 +117,19 @@ func (g Guard) stopIfShared(
 	}
 
 	return refuseSharedDatabase(inst.Core, planned)
+}
+
+// awaitsRailsKeys reports whether a first installation has been told to bring the keys of another namespace's database.
+func (o Observer) awaitsRailsKeys(ctx context.Context, core *v2alpha1.GitLabCore) (bool, error) {
+	if acceptsSharedDatabase(core) {
+		return true, nil
+	}
+
+	stopRecord, err := o.Reader.ReadRecord(ctx, core.Namespace, core.Name+stopRecordSuffix)
+	if err != nil {
+		return false, err
+	}
+	return plan.ParseDatabase(stopRecord.Data).ID != "", nil
 }
 
 // sharedDatabaseEntry returns the entry of accept-data-change that accepts the database of another namespace.

@@ -71,13 +71,31 @@ var _ = Describe("A first installation that is corrected to the database of anot
 		gitlab := createCopyWithTypo(ctx, "10.4.0")
 		gitlab.installWithGeneratedKeys(ctx)
 		gitlab.setValues(ctx, "global: {psql: null}")
-		message := expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonDatabaseInUse)
+		expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonDatabaseInUse)
 
-		gitlab.writeRailsKeys(ctx, copiedRailsKeys)
+		gitlab.deleteSecret(ctx, railsSecretName)
 		gitlab.reconcile(ctx)
-		gitlab.annotateAsAdvised(ctx, message)
+		gitlab.writeRailsKeys(ctx, copiedRailsKeys)
+		core := gitlab.reconcileTwice(ctx)
+		gitlab.annotateAsAdvised(ctx, expectFalse(core, v2alpha1.ConditionInitialized, v2alpha1.ReasonDatabaseInUse))
 
 		gitlab.expectCorrectionApplied(ctx)
+	})
+
+	It("waits if it has generated its keys a second time", func(ctx context.Context) {
+		gitlab := createCopyWithTypo(ctx, "10.4.0")
+		gitlab.installWithGeneratedKeys(ctx)
+		gitlab.deleteSecret(ctx, railsSecretName)
+		message := expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost)
+		gitlab.annotateAsAdvised(ctx, message)
+		gitlab.reconcile(ctx)
+		gitlab.writeRailsKeys(ctx, "db_key_base: second")
+		gitlab.reconcileAndFinishGenerators(ctx)
+
+		gitlab.correctAndAcceptDatabase(ctx)
+
+		message = expectFalse(gitlab.reconcile(ctx), v2alpha1.ConditionInitialized, v2alpha1.ReasonWaitingForSecrets)
+		Expect(message).To(ContainSubstring("Replace it"))
 	})
 
 	It("goes on with a Rails Secret that was copied in advance", func(ctx context.Context) {
