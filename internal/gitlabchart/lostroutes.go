@@ -111,13 +111,14 @@ func checkLostIngress(r *review) []finding.Fault {
 	return []finding.Fault{r.lowerIfEitherUnknown(fault, httpValues())}
 }
 
-// losesIngressToCopiedDefault reports whether the last render had an Ingress that a copied default disables.
+// losesIngressToCopiedDefault reports whether a copied default disables the Ingress that was the hostname's only route.
 // The reconciler cannot tell from the running chart, which it renders with the new values.
 func losesIngressToCopiedDefault(r *review) bool {
-	if !r.userValues().MayBeCopied("global.ingress.enabled", false) {
+	keepsIngress := slices.Contains(r.routes().HTTP, "Ingress")
+	if keepsIngress || !r.userValues().MayBeCopied("global.ingress.enabled", false) {
 		return false
 	}
-	return slices.Contains(RoutesOf(r.Previous.LastRender(), r.Settings).HTTP, "Ingress")
+	return slices.Equal(RoutesOf(r.Previous.LastRender(), r.Settings).HTTP, []string{"Ingress"})
 }
 
 // isLeavingIngressOnPurpose reports whether the values ask for a Gateway, or disable the Ingress.

@@ -2,7 +2,11 @@
 
 package cases_test
 
-import "github.com/portcullis-operator/portcullis/internal/finding"
+import (
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
 
 const (
 	withOwnListenerCertificate = `
@@ -74,4 +78,30 @@ gatewayApiResources: {gateway: {listeners: {gitlab-web: {tls: {certificateRefs: 
 		wantCode:       finding.RouteRemoved,
 		waysPast:       []wayPast{{advice: "set gitlab.webservice.ingress.enabled: false", edit: turnOffWebIngress}},
 	},
+}
+
+// The user's own controller may serve the chart's default class, although the operator cannot know that.
+func TestInstallersAdmitTheUpgradeOfACopyThatKeepsItsIngress(t *testing.T) {
+	folder := harmChartFolder(t)
+	keepsIngress := harm{
+		name:           "the default class",
+		ways:           operatorWays,
+		publishedOnly:  true,
+		copiesDefaults: true,
+		from:           "10.3.0",
+		to:             "10.3.2",
+		before: `
+global:
+  gatewayApi: {enabled: false, installEnvoy: false, configureCertmanager: false}
+  ingress: {enabled: true, class: null}`,
+	}
+
+	forEachWay(t, []harm{keepsIngress}, func(t *testing.T, h harm, way string) {
+		t.Helper()
+
+		change := gitLabChange{charts: folder, before: h.revision(t, h.from), after: h.revision(t, h.to)}
+		if got := change.refusal(t, way); got != "" {
+			t.Errorf("errors for the upgrade = %q, want none", got)
+		}
+	})
 }
