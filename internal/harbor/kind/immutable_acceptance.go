@@ -32,6 +32,14 @@ func exposureDigest(scope *tagRuleScope, policy *v1alpha1.RetentionPolicy, want 
 	return fmt.Sprintf("sha-%.6x", sum)
 }
 
+// adviseOnPlannedDigest returns the sentence that follows an exposureDigest in a plan without the rule's status.
+func adviseOnPlannedDigest(scope *tagRuleScope) string {
+	if !scope.Planning || !scope.Adopted {
+		return ""
+	}
+	return "; if a resource manages this rule already, plan with --existing, which gives another value"
+}
+
 // prepareTagRuleChange checks an update, and saves the spec.acceptRules that allows it, if there is one.
 // That comes before the update, because Harbor's response may be lost.
 func prepareTagRuleChange(ctx context.Context, scope *tagRuleScope, id string, want tagRuleBody) outcome.Outcome {

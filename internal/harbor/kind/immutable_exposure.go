@@ -198,7 +198,7 @@ func explainExposureTo(
 	switch {
 	case err != nil && policy.Spec.AcceptRules != digest:
 		return fmt.Sprintf("the deletions of %s could not be checked: %s; to go on unchecked, "+
-			"set its spec.acceptRules to %q", name, err, digest), outageOf(err)
+			"set its spec.acceptRules to %q%s", name, err, digest, adviseOnPlannedDigest(scope)), outageOf(err)
 	case forecast == nil:
 		return "", nil
 	case isBeingDeletedWithPolicy(policy):
@@ -214,8 +214,8 @@ func explainExposureTo(
 	case policy.Spec.Suspend:
 		ways = fmt.Sprintf("set spec.acceptRules to %q", digest) // Nothing would enforce a limit.
 	}
-	if scope.Planning && scope.Adopted && !enforcesLimit(policy) {
-		ways += "; if a resource manages this rule already, plan with --existing, which gives another value"
+	if !enforcesLimit(policy) {
+		ways += adviseOnPlannedDigest(scope)
 	}
 
 	return fmt.Sprintf("without this rule's protection, %s would delete %d more artifacts, %s; "+

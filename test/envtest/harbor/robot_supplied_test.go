@@ -193,7 +193,7 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 		Expect(env.working(ctx, earlier, current)).To(ConsistOf(earlier))
 	})
 
-	DescribeTable("returns to a value that nobody has revoked", func(ctx context.Context, before func(context.Context)) {
+	DescribeTable("returns to a value that is not revoked", func(ctx context.Context, before func(context.Context)) {
 		before(ctx)
 		env.supply(ctx, next)
 		env.reconcileToReady(ctx, env.ci)
