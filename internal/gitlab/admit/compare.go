@@ -15,7 +15,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
-	"github.com/portcullis-operator/portcullis/internal/gitlabchart/versioning"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -59,29 +58,27 @@ func (r *Reviewer) Compare(ctx context.Context, edit Edit) (decision.Comparison,
 		return decision.Comparison{}, nil // The values have a mistake, and nothing is applied until it is corrected.
 	case edited.Rendered == nil:
 		return decision.Comparison{Made: true, Objection: "chart " + edited.Target + " refuses them"}, nil
-	case edit.migratesTooEarly(&edited):
-		objection := "with the changed pin, chart " + edited.Target + " would raise GitLab's version at once"
+	case edit.unpinsTooEarly(&edited):
+		objection := "without the pinned version, chart " + edited.Target + " would change GitLab's version at once"
 		return decision.Comparison{Made: true, Objection: objection}, nil
 	default:
 		return r.compareObjects(ctx, edit, edited, upgraded)
 	}
 }
 
-// migratesTooEarly reports whether the edit raises GitLab's version by a pin or its removal, and the running chart is
-// refused with that version.
-func (e Edit) migratesTooEarly(edited *plan.Plan) bool {
-	if e.Applied == nil {
+// unpinsTooEarly reports whether the edit removes a pinned GitLab version, and the running chart is refused without it.
+func (e Edit) unpinsTooEarly(edited *plan.Plan) bool {
+	if e.Applied == nil || edited.PinsGitLab() {
 		return false
 	}
 
 	merged := e.Applied.Merged()
-	step := edited.Revision().Step
-	applied := gitlabchart.Revision{Step: step, Effective: merged, Settings: settings.New(merged, nil)}
+	applied := gitlabchart.Revision{Effective: merged, Settings: settings.New(merged, nil)}
 	migrated, wasPinned := applied.MigrationsVersion()
-	if migrated == nil || !versioning.Older(migrated.String(), edited.Migrates()) {
+	if !wasPinned || migrated == nil {
 		return false
 	}
-	return finding.Refused(edited.GitLabVersionFaults(migrated.String(), func() bool { return wasPinned }))
+	return finding.Refused(edited.GitLabVersionFaults(migrated.String(), func() bool { return true }))
 }
 
 // CompareOnTheWay returns the objection of the first of the hops that must not get the changed values, or "".

@@ -88,7 +88,6 @@ var _ = DescribeTable("A pin that is raised while an upgrade waits for its appro
 		By("postponing the pin, and changing no pod")
 		admin.patchAndSettle(ctx, "spec: {chart: {values: {global: {gitlabVersion: "+nextPin+"}}}}")
 		Expect(admin.workloadStates(ctx)).To(Equal(before))
-		Expect(admin.core(ctx).Status.Upgrade).To(HaveField("ValuesHeld", true))
 
 		By("upgrading after the approval")
 		admin.patchAndSettle(ctx, "metadata: {annotations: {"+v2alpha1.AnnotationApproveUpgrade+": "+nextChart+"}}")
