@@ -71,5 +71,5 @@ var _ = Describe("The finding about a move of data", func() {
 	)
 })
 
-// acceptEntry matches a value of binding.AnnotationAccept, such as "database.108f3764".
-var acceptEntry = regexp.MustCompile(`[a-z-]+\.[0-9a-f]{8}\b`)
+// acceptEntry matches a value of binding.AnnotationAccept, such as "bucket.4c5af47d,database.108f3764".
+var acceptEntry = regexp.MustCompile(`([a-z-]+\.[0-9a-f]{8}\b,?)+`)
