@@ -87,8 +87,11 @@ func (k *tokenKeeper) replacesValue() bool {
 // replacesRevokedValue reports whether a person may have revoked the value that a rotation is about to replace.
 // That is so if a person has updated the account since the value worked, unless the value still logs in.
 func (k *tokenKeeper) replacesRevokedValue(ctx context.Context) bool {
-	if !k.replacesValue() || k.hasHarborLostValue() || k.isAccountUnchanged() {
+	if !k.replacesValue() || k.isAccountUnchanged() {
 		return false
+	}
+	if k.hasHarborLostValue() {
+		return k.wasRevokedAfterFailedWrite(ctx)
 	}
 
 	stored := k.storedToken()
@@ -98,6 +101,24 @@ func (k *tokenKeeper) replacesRevokedValue(ctx context.Context) bool {
 
 	works, err := k.tryLogin(ctx, stored)
 	return err == nil && !works // An outage is no sign of a revocation, and the new token must not wait.
+}
+
+// wasRevokedAfterFailedWrite reports whether an updated account has neither the last value nor the new one.
+// A failed write of the new value leaves one of the two, so a person has refreshed the secret since.
+func (k *tokenKeeper) wasRevokedAfterFailedWrite(ctx context.Context) bool {
+	record := k.supplied()
+	stored := k.storedToken()
+	canTryBoth := k.canLogIn() && k.want.givenToken != "" && k.hash(stored) == record.Hash
+	if !canTryBoth || k.Live.predates(record) {
+		return false
+	}
+
+	for _, token := range []string{stored, k.want.givenToken} {
+		if works, err := k.tryLogin(ctx, token); works || err != nil {
+			return false
+		}
+	}
+	return true
 }
 
 // keepGivenToken stores a value that the account already has.

@@ -159,6 +159,19 @@ var _ = Describe("On any Harbor, a supplied token", func() {
 		Entry("after the account is deleted", true, func(context.Context) { env.harbor.Remove("robots") }),
 	)
 
+	It("stays revoked if that happens between two attempts to replace it", func(ctx context.Context) {
+		env.supply(ctx, "Given-token-4")
+		env.harbor.Fail(fakeharbor.Fault{Method: http.MethodPatch, Status: http.StatusServiceUnavailable})
+		env.reconcileExpecting(ctx, env.ci, v1alpha1.ReasonHarborUnavailable)
+		env.harbor.Heal()
+
+		env.revokeInHarbor(ctx)
+		env.reconcileToReady(ctx, env.ci)
+		env.supply(ctx, current)
+
+		expectStaysRevoked(ctx)
+	})
+
 	It("is tried at each check, and may be set again in Harbor", func(ctx context.Context) {
 		env.revokeInHarbor(ctx)
 		env.noticeRefusal(ctx)
