@@ -131,6 +131,7 @@ func (r *Reconciler) resume(ctx context.Context, inst instance, req deployReques
 
 	// The step is already applied, and the upgrade checks the workloads itself.
 	if req.hop != nil && rest.Failed == nil {
+		r.Engine.DeleteFinishedHooks(ctx, inst.Instance, rest)
 		return deployed.endAt(decision.Upgrading.End(outcome.Continue{})), true
 	}
 

@@ -148,7 +148,9 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 
 	takesOverFromHelm := e.Reader().takesOverFromHelm(ctx, inst)
 	applied := e.applyUncontested(ctx, inst, rendering, mounts, req.Target.digest)
-	applied.More = req.Hooks.completed != nil // The next reconcile has to delete the finished hooks.
+	if req.Hooks.completed != nil {
+		applied.finishedHooks = &finishedHooks{token: req.Hooks.token, hooks: req.Rendering.Hooks}
+	}
 
 	// Even an apply that fails for one object has taken over the others.
 	hasAppliedAny := slices.ContainsFunc(applied.Changes, func(change apply.Change) bool { return change.Live != nil })

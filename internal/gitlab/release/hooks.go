@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/render/hookexec"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
@@ -40,6 +41,12 @@ type HooksResult struct {
 	token string
 	// completed is the run to record in the status. It is set only in the reconcile that finishes the run.
 	completed *decision.HookRun
+}
+
+// finishedHooks are the hooks of a completed run, which stay in the cluster until the status has recorded that run.
+type finishedHooks struct {
+	token string
+	hooks []render.Hook
 }
 
 // Includes reports whether a live hook belongs to the run that this reconcile has started or continued.
@@ -89,6 +96,26 @@ func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) 
 
 	e.Memory.hooksDone(inst.UID())
 	return HooksResult{token: token, completed: &run}, decision.Ending{}
+}
+
+// DeleteFinishedHooks does for a release that needs no apply what RunHooks does once a run is recorded.
+// The Rest must come from Unchanged, which makes sure that the status has that record.
+func (e *Engine) DeleteFinishedHooks(ctx context.Context, inst Instance, rest Rest) {
+	finished := rest.finishedHooks
+	if finished == nil {
+		return
+	}
+
+	tenant, err := e.ClientFor(inst.Owner.Release.Namespace)
+	if err == nil {
+		err = hookexec.Cleanup(ctx, tenant, e.newHookExecution(inst, finished.token), finished.hooks)
+	}
+	if err != nil {
+		logf.FromContext(ctx).Error(err, "a finished hook stays until the next reconcile")
+		return
+	}
+
+	e.Memory.update(inst.UID(), func(state *remembered) { state.finishedHooks = nil })
 }
 
 // advanceHooks takes the hooks as far as they go without waiting. A failed hook is retried after a back-off.

@@ -74,6 +74,8 @@ type remembered struct {
 	claims []string
 	// pendingPrune is set while the prune has not got through.
 	pendingPrune *Wanted
+	// finishedHooks is set until the hooks that the pass has completed are deleted.
+	finishedHooks *finishedHooks
 	// jobs has the Jobs that were read since, by name.
 	jobs map[string]seenJob
 }
@@ -105,7 +107,8 @@ type Applied struct {
 	// At is the time of the pass.
 	At time.Time
 
-	mounts missingMounts
+	mounts        missingMounts
+	finishedHooks *finishedHooks
 }
 
 // Remember records a full pass, one in which objects failed too: what it did apply is still ours. It returns the objects
@@ -116,19 +119,20 @@ func (m *Memory) Remember(owner types.UID, a Applied) []object.Ref {
 	before := m.owners[owner]
 	same := before != nil && before.digest == a.Digest
 	next := &remembered{
-		digest:       a.Digest,
-		at:           a.At,
-		settled:      !a.Outcome.Stops() && !a.More,
-		prints:       map[object.Ref]string{},
-		workloads:    Workloads(a.Changes),
-		excluded:     excluded(a.Changes),
-		repairs:      map[object.Ref][]time.Time{},
-		contested:    map[object.Ref]time.Time{},
-		claims:       prunableClaims(a.Changes),
-		pendingPrune: a.PendingPrune,
-		scalable:     scalableOf(a.Changes),
-		existed:      existedAfter(before, a),
-		mounts:       a.mounts,
+		digest:        a.Digest,
+		at:            a.At,
+		settled:       !a.Outcome.Stops() && !a.More,
+		prints:        map[object.Ref]string{},
+		workloads:     Workloads(a.Changes),
+		excluded:      excluded(a.Changes),
+		repairs:       map[object.Ref][]time.Time{},
+		contested:     map[object.Ref]time.Time{},
+		claims:        prunableClaims(a.Changes),
+		pendingPrune:  a.PendingPrune,
+		scalable:      scalableOf(a.Changes),
+		existed:       existedAfter(before, a),
+		mounts:        a.mounts,
+		finishedHooks: a.finishedHooks,
 	}
 	if before != nil {
 		next.rolledOut = maps.Clone(before.rolledOut)

@@ -27,6 +27,9 @@ type Rest struct {
 	Failed outcome.Outcome
 	// PendingPrune is set if the last prune was incomplete and has to be repeated.
 	PendingPrune *Wanted
+
+	// finishedHooks is set if the hooks that the last apply has completed are yet to be deleted.
+	finishedHooks *finishedHooks
 }
 
 // Unchanged reports whether the apply of a target can be skipped, because neither its inputs nor its
@@ -45,9 +48,11 @@ type ResumeRequest struct {
 	NotPruned []object.Ref
 }
 
-// Resume replaces Apply for an unchanged release. It repeats an incomplete prune and checks the workloads.
-// During the back-off after a failed apply, it only reports that failure again.
+// Resume replaces Apply for an unchanged release. It deletes finished hooks, repeats an incomplete prune and checks
+// the workloads. During the back-off after a failed apply, it reports that failure again in place of the last two.
 func (e *Engine) Resume(ctx context.Context, inst Instance, req ResumeRequest) (ApplyResult, decision.Ending) {
+	e.DeleteFinishedHooks(ctx, inst, req.Rest)
+
 	result := ApplyResult{excluded: req.Rest.Excluded}
 	if req.Rest.Failed != nil {
 		return result, decision.Applying.End(req.Rest.Failed)
@@ -128,10 +133,11 @@ func (m *Memory) Unchanged(
 	}
 
 	return Rest{
-		Workloads:    lastApply.workloads,
-		Excluded:     lastApply.excluded,
-		Failed:       lastApply.failed,
-		PendingPrune: lastApply.pendingPrune,
+		Workloads:     lastApply.workloads,
+		Excluded:      lastApply.excluded,
+		Failed:        lastApply.failed,
+		PendingPrune:  lastApply.pendingPrune,
+		finishedHooks: lastApply.finishedHooks,
 	}, true
 }
 
