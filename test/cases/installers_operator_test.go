@@ -3,8 +3,8 @@
 package cases_test
 
 import (
+	"cmp"
 	"context"
-	"os"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
@@ -27,14 +26,16 @@ import (
 func (c gitLabChange) operatorOutcome(t *testing.T, way string) outcome.Outcome {
 	t.Helper()
 
-	catalogue, _ := chart.OpenCatalogue(os.DirFS(c.charts), chart.DefaultLimits()) // A broken chart fails its review.
-	facts := build.Facts{Charts: catalogue, Objects: map[string]plan.Content{}, Offline: true}
+	caches := cmp.Or(c.caches, sharedCaches)
+	facts := build.Facts{Charts: caches.catalogue(c.charts), Objects: map[string]plan.Content{}, Offline: true}
 	facts.Reader = new(plan.AnyCaller)
 	if way == byReconciler {
 		facts.Reader = new(plan.ResourceReaders)
 	}
+	reviewer := build.Reviewer(t, facts, nil)
+	reviewer.Tools = caches.tools
 	review := func(request admit.Request) admit.Review {
-		result, err := build.Reviewer(t, facts, render.NewInProcess().Render).Review(t.Context(), request)
+		result, err := reviewer.Review(t.Context(), request)
 		must(t, err)
 		return result
 	}

@@ -3,6 +3,7 @@
 package cases_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -61,6 +62,8 @@ type gitLabChange struct {
 	charts        string
 	before, after gitLabRevision
 	skipsMinor    bool
+	// caches replace sharedCaches, if they are set.
+	caches *chartCaches
 	// found is the verdict of the GitLabCore.
 	found map[string]string
 	// notesRoute says that the last verdict had a note about a missing route.
@@ -338,7 +341,7 @@ func (c *gitLabChange) results(t *testing.T, installer string) []installerFindin
 		args = append(args, "--config", "config.yaml")
 	}
 
-	text, _ := output(t, commandUnderTest(), work, append(args, "-o", "json")...)
+	text, _ := output(t, commandUnderTest(cmp.Or(c.caches, sharedCaches)), work, append(args, "-o", "json")...)
 	var report struct{ Results []installerFinding }
 
 	must(t, json.Unmarshal(text, &report))

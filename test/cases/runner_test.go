@@ -22,6 +22,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/lint/replay"
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/clone"
 	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -46,10 +47,10 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// runner runs the command in a folder, with empty caches, and returns its exit code.
+// runner runs the command in a folder, and returns its exit code.
 type runner func(t *testing.T, dir string, stdout, stderr io.Writer, args []string) int
 
-// asProgram runs a built command. Starting it takes longer than most cases.
+// asProgram runs a built command with empty caches. Starting it takes longer than most cases.
 func asProgram(binary string) runner {
 	return func(t *testing.T, dir string, stdout, stderr io.Writer, args []string) int {
 		t.Helper()
@@ -68,8 +69,25 @@ func asProgram(binary string) runner {
 	}
 }
 
-// inProcess runs the command in the test's own process, and downloads nothing.
+// inProcess runs the command in the test's own process, with empty caches. It downloads nothing.
 func inProcess(t *testing.T, dir string, stdout, stderr io.Writer, args []string) int {
+	t.Helper()
+	return cli.Run(t.Context(), environment(t, dir, stdout, stderr), args)
+}
+
+// inProcessWith is like inProcess, but the command keeps its results in a store.
+func inProcessWith(store memo.Store) runner {
+	return func(t *testing.T, dir string, stdout, stderr io.Writer, args []string) int {
+		t.Helper()
+
+		env := environment(t, dir, stdout, stderr)
+		env.Cache = func() memo.Store { return store }
+		return cli.Run(t.Context(), env, args)
+	}
+}
+
+// environment is what the command sees of a machine without a network.
+func environment(t *testing.T, dir string, stdout, stderr io.Writer) cli.Env {
 	t.Helper()
 
 	absolute := func(name string) string {
@@ -92,7 +110,7 @@ func inProcess(t *testing.T, dir string, stdout, stderr io.Writer, args []string
 		)
 	}
 
-	return cli.Run(t.Context(), cli.Env{
+	return cli.Env{
 		Name:       "portcullis",
 		Build:      cli.Build{Version: "(devel)"},
 		WorkingDir: dir,
@@ -125,7 +143,7 @@ func inProcess(t *testing.T, dir string, stdout, stderr io.Writer, args []string
 		MergeBase: func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error) {
 			return gitfs.OpenBase(ctx, dir, revision, work)
 		},
-	}, args)
+	}
 }
 
 // localHelm has no kubeconfig and downloads nothing, since cases name local charts.

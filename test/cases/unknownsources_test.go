@@ -255,7 +255,7 @@ func (e harmfulEdit) check(t *testing.T, chartFolder, chart string, common ...st
 				run.Exit = []int{0, 2}
 			}
 
-			t.Run(target, func(t *testing.T) { run.check(t, commandUnderTest(), work) })
+			t.Run(target, func(t *testing.T) { run.check(t, commandUnderTest(sharedCaches), work) })
 		}
 	}
 }

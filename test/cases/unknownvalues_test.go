@@ -67,7 +67,7 @@ type reportedFinding struct{ Severity, Code, File, Field string }
 func (c testCase) findingsIn(t *testing.T, work string) []reportedFinding {
 	t.Helper()
 
-	text, _ := output(t, commandUnderTest(), work, append(slices.Clip(c.Args), "-o", "json")...)
+	text, _ := output(t, commandUnderTest(sharedCaches), work, append(slices.Clip(c.Args), "-o", "json")...)
 
 	var report struct{ Results []reportedFinding }
 	must(t, json.Unmarshal(text, &report))
@@ -81,12 +81,12 @@ func (c testCase) reportsFindings() bool {
 }
 
 // commandUnderTest is the program of the flag -command, or else this revision.
-func commandUnderTest() runner {
+func commandUnderTest(caches *chartCaches) runner {
 	if *otherCommand != "" {
 		return asProgram(*otherCommand)
 	}
 
-	return inProcess
+	return inProcessWith(&caches.store)
 }
 
 var (
