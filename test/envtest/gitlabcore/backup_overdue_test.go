@@ -90,7 +90,7 @@ func startCronJobController(ctx context.Context) string {
 	w = engines.New(tb, server, build.Catalogue(tb, build.Archives(tb, charts.GitLab(), "10.4.0")))
 
 	kubeconfig := filepath.Join(tb.TempDir(), "kubeconfig")
-	writeKubeconfig(kubeconfig)
+	w.WriteKubeconfig(GinkgoTB(), kubeconfig)
 
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), program,
 		"--kubeconfig="+kubeconfig, "--controllers=cronjob", "--leader-elect=false", "--secure-port=0")

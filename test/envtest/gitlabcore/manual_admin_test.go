@@ -14,8 +14,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/tools/clientcmd"
-	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -94,30 +92,10 @@ func newAdminOfEmptyNamespace(ctx context.Context, releases *engines.Releases) *
 	}
 
 	createIngressClass(ctx, "nginx")
-	writeKubeconfig(filepath.Join(admin.dir, "kubeconfig"))
+	w.WriteKubeconfig(GinkgoTB(), filepath.Join(admin.dir, "kubeconfig"))
 
 	admin.startOperator()
 	return admin
-}
-
-// writeKubeconfig writes a file with which a program reaches the test API server.
-func writeKubeconfig(path string) {
-	GinkgoHelper()
-	kubeconfig := clientcmdapi.Config{
-		Clusters: map[string]*clientcmdapi.Cluster{
-			"test": {Server: w.Config.Host, CertificateAuthorityData: w.Config.CAData},
-		},
-		AuthInfos: map[string]*clientcmdapi.AuthInfo{
-			"test": {
-				ClientCertificateData: w.Config.CertData,
-				ClientKeyData:         w.Config.KeyData,
-				Token:                 w.Config.BearerToken,
-			},
-		},
-		Contexts:       map[string]*clientcmdapi.Context{"test": {Cluster: "test", AuthInfo: "test"}},
-		CurrentContext: "test",
-	}
-	Expect(clientcmd.WriteToFile(kubeconfig, path)).To(Succeed())
 }
 
 // startOperator replaces the reconcilers by new ones with an empty memory.

@@ -127,7 +127,7 @@ func newTraefikScene(ctx context.Context, options traefik.Options) *traefikScene
 	options.Namespaces = []string{s.namespace, s.edgeNamespace}
 	options.FreePort = servers.FreePort
 	options.Log = GinkgoWriter
-	writeKubeconfig(options.Kubeconfig)
+	w.WriteKubeconfig(GinkgoTB(), options.Kubeconfig)
 	s.traefik = traefik.Start(GinkgoTB(), options)
 	s.createMarkers(ctx)
 	return s

@@ -11,8 +11,6 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/tools/clientcmd"
-	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
@@ -197,16 +195,7 @@ func (s *stage) startPreviousManager(ctx context.Context) (stop func()) {
 	GinkgoHelper()
 
 	kubeconfig := filepath.Join(GinkgoT().TempDir(), "kubeconfig")
-	Expect(clientcmd.WriteToFile(clientcmdapi.Config{
-		Clusters: map[string]*clientcmdapi.Cluster{
-			"test": {Server: w.Config.Host, CertificateAuthorityData: w.Config.CAData},
-		},
-		AuthInfos: map[string]*clientcmdapi.AuthInfo{
-			"test": {ClientCertificateData: w.Config.CertData, ClientKeyData: w.Config.KeyData},
-		},
-		Contexts:       map[string]*clientcmdapi.Context{"test": {Cluster: "test", AuthInfo: "test"}},
-		CurrentContext: "test",
-	}, kubeconfig)).To(Succeed())
+	w.WriteKubeconfig(GinkgoTB(), kubeconfig)
 
 	manager := exec.CommandContext(ctx, os.Getenv("PREVIOUS_MANAGER"),
 		"--kubeconfig", kubeconfig, "--watch-namespaces", s.namespace, "--trusted-registries", "127.0.0.1",

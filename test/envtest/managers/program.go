@@ -7,14 +7,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 	"testing/fstest"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/tools/clientcmd"
-	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
@@ -26,20 +23,8 @@ import (
 // Kubeconfig writes a file with the administrator's access to the server, and returns its path.
 func Kubeconfig(tb testing.TB, s *world.Server) string {
 	tb.Helper()
-	config := clientcmdapi.NewConfig()
-	config.Clusters["test"] = &clientcmdapi.Cluster{
-		Server:                   "https://" + strings.TrimPrefix(s.Config.Host, "https://"),
-		CertificateAuthorityData: s.Config.CAData,
-	}
-	config.AuthInfos["test"] = &clientcmdapi.AuthInfo{
-		ClientCertificateData: s.Config.CertData,
-		ClientKeyData:         s.Config.KeyData,
-	}
-	config.Contexts["test"] = &clientcmdapi.Context{Cluster: "test", AuthInfo: "test"}
-	config.CurrentContext = "test"
-
 	path := filepath.Join(tb.TempDir(), "kubeconfig")
-	must(tb, clientcmd.WriteToFile(*config, path))
+	s.WriteKubeconfig(tb, path)
 	return path
 }
 

@@ -17,8 +17,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/tools/clientcmd"
-	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -355,18 +353,7 @@ func startForHelm4(t *testing.T) helmCluster {
 	}
 
 	s := helmCluster{Server: world.StartWith(t, world.Lean()), home: t.TempDir()}
-	noError(t, clientcmd.WriteToFile(clientcmdapi.Config{
-		Clusters: map[string]*clientcmdapi.Cluster{
-			"test": {Server: s.Config.Host, CertificateAuthorityData: s.Config.CAData},
-		},
-		AuthInfos: map[string]*clientcmdapi.AuthInfo{
-			"test": {ClientCertificateData: s.Config.CertData, ClientKeyData: s.Config.KeyData},
-		},
-		Contexts: map[string]*clientcmdapi.Context{
-			"test": {Cluster: "test", AuthInfo: "test"},
-		},
-		CurrentContext: "test",
-	}, filepath.Join(s.home, "kubeconfig")))
+	s.WriteKubeconfig(t, filepath.Join(s.home, "kubeconfig"))
 	return s
 }
 

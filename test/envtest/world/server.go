@@ -77,6 +77,7 @@ func StartWith(tb testing.TB, flags map[string]string, definitions ...[]*apiexte
 func Environment(flags map[string]string) *envtest.Environment {
 	environment := &envtest.Environment{ControlPlaneStartTimeout: 2 * time.Minute, ControlPlaneStopTimeout: time.Minute}
 	environment.CRDInstallOptions.MaxTime = time.Minute
+	environment.ControlPlane.GetAPIServer().Authn = newTokenLogin()
 	// Every run of a fault suite has Services of its own, and nothing collects them here.
 	environment.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16").
 		// Many clusters demand a right to the finalizers of an owner that waits for its objects.
