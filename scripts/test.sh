@@ -22,7 +22,7 @@ usage: bash scripts/test.sh [ARGUMENT]
 Tiers:
   (none)               the product's unit tests, the cases, the API-server specs that guard data, and the built manager
   full                 every unit test, and the API-server suites without their slow specs
-  all                  every test, on the newest Kubernetes
+  all [STAGE]          every test, on the newest Kubernetes, or one stage of that: e2e, demo, kwok, envtest, unit, untagged or race
 
 Parts:
   rest                 what full adds to the fast tier
@@ -58,6 +58,32 @@ run() {
     (($? == 0)) || failed+=("$stage")
     set -e
   done
+}
+
+# side_by_side LANE ... runs lanes at once. A lane is a list of stages, which run one after another.
+# Most stages leave a core idle at times, because their tests and servers wait for each other.
+side_by_side() {
+  local lane lanes=() failures stage
+  failures=$(mktemp)
+  for lane in "$@"; do
+    # Without this trap, a command in the background would ignore Ctrl-C.
+    (
+      trap 'exit 130' INT
+      failed=()
+      # shellcheck disable=SC2086 # a list of stages
+      run $lane
+      ((${#failed[@]} == 0)) || printf '%s\n' "${failed[@]}" >>"$failures"
+    ) &
+    lanes+=("$!")
+  done
+
+  for lane in "${lanes[@]}"; do
+    wait "$lane" || echo "a lane that was ended" >>"$failures"
+  done
+  while read -r stage; do
+    failed+=("$stage")
+  done <"$failures"
+  rm "$failures"
 }
 
 # programs links the programs once, for every stage. The variables keep the tests from linking their own.
@@ -98,6 +124,12 @@ other_unit_tests() {
   bash scripts/lib_test.sh
 }
 
+unit() {
+  failed=()
+  run product_tests other_unit_tests
+  ((${#failed[@]} == 0))
+}
+
 untagged() {
   echo "== the programs without the GitLab kinds"
   bash "$record" untagged -tags bridge -run "$untagged_test" ./cmd/portcullis
@@ -134,22 +166,49 @@ quick() {
   go test -tags bridge -timeout 30m -skip "$untagged_test" "${packages[@]}"
 }
 
-# with_api_server NAME ARGUMENT ... is go test beside the API server that some suites share.
-with_api_server() {
+cores=$(getconf _NPROCESSORS_ONLN)
+
+# with_assets COMMAND ... gives a command the programs of an API server.
+with_assets() {
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
   "$KUBEBUILDER_ASSETS/kube-apiserver" --version
   # Tests and servers mostly wait for each other, and spend less on waking threads if each has only half of the cores.
-  GOMAXPROCS=$((($(getconf _NPROCESSORS_ONLN) + 1) / 2)) bin/share bash "$record" "$1" -tags bridge -p 4 -timeout 90m "${@:2}"
+  GOMAXPROCS=$(((cores + 1) / 2)) "$@"
+}
+
+# with_api_server NAME ARGUMENT ... is go test beside the API server that some suites share.
+with_api_server() { with_assets bin/share bash "$record" "$1" -tags bridge -p 4 -timeout 2h "${@:2}"; }
+
+# gitlab_suite LABEL_FILTER runs specs of the GitLabCore in one process for each core, and each with its own API server.
+# The limit of six saves memory. Ginkgo must not capture the output of a process, because its servers would keep that open.
+gitlab_suite() {
+  with_assets go run github.com/onsi/ginkgo/v2/ginkgo --procs "$((cores < 6 ? cores : 6))" --tags bridge --timeout 3h \
+    --label-filter "$1" --fail-on-empty --output-interceptor-mode none --succinct --silence-skips --no-color \
+    --output-dir "$results" --json-report gitlabcore.ginkgo ./test/envtest/gitlabcore
+}
+
+every_gitlab_spec() {
+  echo "== the specs of the GitLabCore against a real API server"
+  gitlab_suite ""
+}
+
+every_other_suite() {
+  echo "== the other suites against a real API server"
+  local packages
+  packages=$(packages_without ./test/envtest/... ./test/envtest/gitlabcore)
+  # shellcheck disable=SC2086 # a list of packages
+  with_api_server envtest $packages
+}
+
+envtest() {
+  failed=()
+  side_by_side every_gitlab_spec every_other_suite
+  ((${#failed[@]} == 0))
 }
 
 # The longest suites start first, so that none of them is left to run alone.
 suites=(./test/envtest/{gitlabcore,manager,harbor,controllers})
-
-envtest() {
-  echo "== suites against a real API server"
-  with_api_server envtest "${suites[@]}" ./test/envtest/...
-}
 
 # The fast tier has the specs of these suites that are labelled guard, and the test of the built manager.
 controller_suites=(./test/envtest/{gitlabcore,harbor,controllers})
@@ -161,9 +220,14 @@ guard_specs() {
     -ginkgo.label-filter='guard && !slow' -ginkgo.fail-on-empty
 }
 
+other_gitlab_specs() {
+  echo "== the other specs of the GitLabCore"
+  gitlab_suite '!guard && !slow'
+}
+
 other_controller_specs() {
-  echo "== the other specs of the controllers, beside the following stages"
-  with_api_server controllers -short "${controller_suites[@]}" -ginkgo.label-filter='!guard && !slow'
+  echo "== the other specs of Harbor and of the smaller controllers"
+  with_api_server controllers -short ./test/envtest/{harbor,controllers} -ginkgo.label-filter='!guard && !slow'
 }
 
 other_suites() {
@@ -174,20 +238,11 @@ other_suites() {
   with_api_server suites -short -skip "^$built_manager_test\$" $packages
 }
 
-fast() { run guard_specs product_tests; }
+fast() { side_by_side guard_specs product_tests; }
 
-# rest has two lanes. The specs of the controllers take longest, so they start first. The suites with webhooks follow the unit
-# tests, because beside those a webhook could miss the API server's deadline.
-rest() {
-  (
-    failed=()
-    run other_controller_specs
-    ((${#failed[@]} == 0))
-  ) &
-  local lane=$!
-  run other_unit_tests other_suites
-  wait "$lane" || failed+=(other_controller_specs)
-}
+# The stages that wait most come first, so that the last ones keep every core busy. The suites with webhooks share a lane
+# with the unit tests, because beside those a webhook could miss the API server's deadline.
+rest() { side_by_side other_gitlab_specs "other_suites other_controller_specs other_unit_tests"; }
 
 full() {
   fast
@@ -200,7 +255,7 @@ slow() {
 }
 
 # kwok has a module of its own, which is compiled for nothing else.
-kwok_stages() {
+kwok() {
   echo "== the stages of simulated pods"
   cd test/cluster/kwok && bash "$record" kwok ./...
 }
@@ -226,6 +281,25 @@ race() {
   [[ -z ${ALL_TRIALS:-} ]] || with_race test -timeout 60m ./internal/lint/... ./test/changes
 }
 
+# The end-to-end specs and the demo mostly wait for their clusters, so the other stages run beside them.
+# The nightly workflow has a job for each stage.
+all_lanes=("e2e demo kwok" "envtest unit untagged race")
+
+# all [STAGE] runs every stage, or one.
+all() {
+  # A spec of envtest skips without kube-controller-manager, which only comes with a whole cluster.
+  if [[ ${1:-envtest} == envtest ]]; then
+    go run -C test/cluster . up --name programs >/dev/null
+    go run -C test/cluster . down --purge --name programs >/dev/null
+  fi
+
+  if (($#)); then
+    run "$1"
+  else
+    side_by_side "${all_lanes[@]}"
+  fi
+}
+
 summary() { go run ./scripts/test-summary ".${results#"$PWD"}" || failed+=(summary); }
 
 # recorded COMMAND ... runs stages on newly built programs, and then counts their results.
@@ -249,7 +323,7 @@ left_to_you() {
 }
 
 trap 'exit 130' INT
-(($# <= 1)) || [[ $1 == quick ]] || usage
+(($# <= 1)) || [[ $1 == quick || $1 == all ]] || usage
 case ${1:-} in
 "")
   recorded fast
@@ -262,15 +336,14 @@ full | rest)
   left_to_you
   ;;
 all)
+  (($# == 1)) || [[ $# == 2 && $2 != *" "* && " ${all_lanes[*]} " == *" $2 "* ]] || usage
   unset KUBEBUILDER_ASSETS
   export TEST_CLUSTER_PINNED=1
-  # e2e comes before envtest because it gets kube-controller-manager, without which a spec of envtest skips.
-  recorded run product_tests other_unit_tests e2e envtest untagged kwok_stages demo race
+  recorded all "${@:2}"
   ((EUID == 0)) && unshare --mount true 2>/dev/null || left_out "the operator's pods from the release image" "the same command as root"
   left_to_you
   ;;
-unit) recorded run product_tests other_unit_tests ;;
-envtest | slow) recorded run "$1" ;;
+unit | envtest | slow) recorded run "$1" ;;
 core | flux | e2e | demo)
   rm -rf "$results"
   run "$1"

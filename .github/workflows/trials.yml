@@ -12,10 +12,24 @@ defaults:
     shell: bash
 jobs:
   all:
+    name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: ${{ matrix.minutes }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # Each limit is an hour for a first build, and the time after which the tests of the stage give up by themselves.
+        include:
+          - { stage: e2e, minutes: 240 }
+          - { stage: demo, minutes: 90 }
+          - { stage: kwok, minutes: 70 }
+          - { stage: envtest, minutes: 240 }
+          - { stage: unit, minutes: 160 }
+          - { stage: untagged, minutes: 80 }
+          - { stage: race, minutes: 180 }
     env:
       ALL_TRIALS: "1"
+      STAGE: ${{ matrix.stage }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
@@ -28,5 +42,6 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: ./.github/actions/micromamba
       - name: Build the previous release, which the tests upgrade from
+        if: contains(fromJSON('["e2e", "envtest", "unit"]'), matrix.stage)
         run: bash scripts/previous_release.sh "$RUNNER_TEMP/previous" >>"$GITHUB_ENV"
-      - run: bash .ci/run all
+      - run: bash .ci/run all "$STAGE"

@@ -1,5 +1,5 @@
-// Command test-summary counts the results that go test -json wrote into the files of a folder. It names the failed
-// tests, counts the skipped ones by reason, and lists those in the folder's skipped.txt.
+// Command test-summary counts the results in a folder: the *.json files of go test -json, and Ginkgo's reports in
+// *.ginkgo. It names the failed tests, counts the skipped ones by reason, and lists those in the folder's skipped.txt.
 package main
 
 import (
@@ -26,15 +26,17 @@ func run(folder string, out io.Writer) error {
 		return fmt.Errorf("list the results: %w", err)
 	}
 	all := results{skipped: map[string][]string{}}
+	counters := map[string]func([]byte) error{".json": all.add, ".ginkgo": all.addSpecs}
 	for _, file := range files {
-		if filepath.Ext(file.Name()) != ".json" {
+		count, isResult := counters[filepath.Ext(file.Name())]
+		if !isResult {
 			continue
 		}
 		events, err := os.ReadFile(filepath.Join(folder, file.Name()))
 		if err != nil {
 			return fmt.Errorf("read the results: %w", err)
 		}
-		if err := all.add(events); err != nil {
+		if err := count(events); err != nil {
 			return fmt.Errorf("%s: %w", file.Name(), err)
 		}
 	}
