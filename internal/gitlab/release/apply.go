@@ -134,6 +134,7 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 
 	// Without the check, the workloads and ConfigMaps are not applied, so the previous copy still describes them.
 	mounts := e.checkMounts(ctx, inst, checked, nil)
+	lacksCopy := false
 	if mounts.err == nil {
 		recordDigest := e.saveLastApplied(ctx, inst, rendering, lastApplied{
 			Version:               req.Target.Version(),
@@ -144,12 +145,16 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 			Generators:            req.Rendering.Generators,
 		})
 		result.LastAppliedDigest = &recordDigest
+		lacksCopy = recordDigest == "" && inst.keepsLastApplied()
 	}
 
 	takesOverFromHelm := e.Reader().takesOverFromHelm(ctx, inst)
 	applied := e.applyUncontested(ctx, inst, rendering, mounts, req.Target.digest)
-	if req.Hooks.completed != nil {
-		applied.finishedHooks = &finishedHooks{token: req.Hooks.token, hooks: req.Rendering.Hooks}
+	if run := req.Hooks.completed; run != nil {
+		applied.finishedHooks = &finishedHooks{run: *run, hooks: req.Rendering.Hooks}
+
+		// Only the first apply of a change is repeated for its copy, because storing that may fail for good.
+		applied.More = lacksCopy
 	}
 
 	// Even an apply that fails for one object has taken over the others.

@@ -45,7 +45,7 @@ type HooksResult struct {
 
 // finishedHooks are the hooks of a completed run, which stay in the cluster until the status has recorded that run.
 type finishedHooks struct {
-	token string
+	run   decision.HookRun
 	hooks []render.Hook
 }
 
@@ -99,16 +99,17 @@ func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) 
 }
 
 // DeleteFinishedHooks does for a release that needs no apply what RunHooks does once a run is recorded.
-// The Rest must come from Unchanged, which makes sure that the status has that record.
+// A status from the cache may still lack that record, and the hooks would then run again.
 func (e *Engine) DeleteFinishedHooks(ctx context.Context, inst Instance, rest Rest) {
 	finished := rest.finishedHooks
-	if finished == nil {
+	if finished == nil || !finished.run.Done(&inst.OldStatus) {
 		return
 	}
 
 	tenant, err := e.ClientFor(inst.Owner.Release.Namespace)
 	if err == nil {
-		err = hookexec.Cleanup(ctx, tenant, e.newHookExecution(inst, finished.token), finished.hooks)
+		execution := e.newHookExecution(inst, inst.hookToken(finished.run))
+		err = hookexec.Cleanup(ctx, tenant, execution, finished.hooks)
 	}
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "a finished hook stays until the next reconcile")
