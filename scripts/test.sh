@@ -66,8 +66,8 @@ side_by_side() {
   local lane lanes=() failures stage
   failures=$(mktemp)
   for lane in "$@"; do
-    # Without this trap, a command in the background would ignore Ctrl-C.
     (
+      # Without this trap, the commands of a lane would ignore Ctrl-C.
       trap 'exit 130' INT
       failed=()
       # shellcheck disable=SC2086 # a list of stages
@@ -240,8 +240,8 @@ other_suites() {
 
 fast() { side_by_side guard_specs product_tests; }
 
-# The stages that wait most come first, so that the last ones keep every core busy. The suites with webhooks share a lane
-# with the unit tests, because beside those a webhook could miss the API server's deadline.
+# The stages that wait most come first, so that the last ones keep every core busy. With a third lane, a webhook could
+# miss the API server's deadline.
 rest() { side_by_side other_gitlab_specs "other_suites other_controller_specs other_unit_tests"; }
 
 full() {
@@ -322,7 +322,8 @@ left_to_you() {
   left_out "real Argo CD" "bash scripts/judge.sh argocd"
 }
 
-trap 'exit 130' INT
+# The bash of macOS does not let a lane trap Ctrl-C, so it would go on with its next stage.
+trap 'kill $(jobs -p) 2>/dev/null || true; exit 130' INT
 (($# <= 1)) || [[ $1 == quick || $1 == all ]] || usage
 case ${1:-} in
 "")

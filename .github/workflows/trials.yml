@@ -18,9 +18,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Each limit is an hour for a first build, and the time after which the tests of the stage give up by themselves.
+        # Each limit allows for a first build and for the timeouts in the scripts, so that a test that hangs is named.
         include:
-          - { stage: e2e, minutes: 240 }
+          - { stage: e2e, minutes: 300 }
           - { stage: demo, minutes: 90 }
           - { stage: kwok, minutes: 70 }
           - { stage: envtest, minutes: 240 }

@@ -2,6 +2,8 @@ package gitlabcore_test
 
 import (
 	"context"
+	"os"
+	"os/signal"
 	"strings"
 	"testing"
 	"time"
@@ -27,7 +29,14 @@ import (
 var w *engines.Releases
 
 func TestGitLabCore(t *testing.T) {
+	// Ginkgo handles Ctrl-C only once it runs. Before that, the signal would leave the API server behind.
+	starting, stop := signal.NotifyContext(t.Context(), os.Interrupt)
+	defer stop()
 	w = start(t)
+	if starting.Err() != nil {
+		t.Fatal("interrupted while the API server started")
+	}
+
 	logf.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))
 	RegisterFailHandler(Fail)
 	spec.Run(t, "GitLabCore against a real API server")
