@@ -60,6 +60,13 @@ run() {
   done
 }
 
+# as_one_stage STAGE ... is run for a stage that consists of others, and fails if one of them does.
+as_one_stage() {
+  failed=()
+  run "$@"
+  ((${#failed[@]} == 0))
+}
+
 # side_by_side LANE ... runs lanes at once. A lane is a list of stages, which run one after another.
 # Most stages leave a core idle at times, because their tests and servers wait for each other.
 side_by_side() {
@@ -124,11 +131,7 @@ other_unit_tests() {
   bash scripts/lib_test.sh
 }
 
-unit() {
-  failed=()
-  run product_tests other_unit_tests
-  ((${#failed[@]} == 0))
-}
+unit() { as_one_stage product_tests other_unit_tests; }
 
 untagged() {
   echo "== the programs without the GitLab kinds"
@@ -201,11 +204,7 @@ every_other_suite() {
   with_api_server envtest $packages
 }
 
-envtest() {
-  failed=()
-  side_by_side every_gitlab_spec every_other_suite
-  ((${#failed[@]} == 0))
-}
+envtest() { as_one_stage every_gitlab_spec every_other_suite; }
 
 # The longest suites start first, so that none of them is left to run alone.
 suites=(./test/envtest/{gitlabcore,manager,harbor,controllers})
@@ -240,9 +239,11 @@ other_suites() {
 
 fast() { side_by_side guard_specs product_tests; }
 
-# The stages that wait most come first, so that the last ones keep every core busy. With a third lane, a webhook could
-# miss the API server's deadline.
-rest() { side_by_side other_gitlab_specs "other_suites other_controller_specs other_unit_tests"; }
+# The specs of the GitLabCore keep every core busy by themselves. Beside other stages they cost a third more processor time.
+rest() {
+  run other_gitlab_specs
+  side_by_side other_suites "other_controller_specs other_unit_tests"
+}
 
 full() {
   fast

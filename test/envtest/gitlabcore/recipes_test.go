@@ -91,7 +91,10 @@ var _ = Describe("The table of recipes", Label("manual", "recipes"), func() {
 	})
 })
 
-var _ = Describe("An hour after a recipe", Label("manual", "recipes"), Ordered, ContinueOnFailure, func() {
+// startFirst keeps ordered specs, which all run in one process, from running on while the other processes are idle.
+const startFirst = SpecPriority(1)
+
+var _ = Describe("An hour after a recipe", Label("manual", "recipes"), Ordered, ContinueOnFailure, startFirst, func() {
 	var published, later recipeCharts
 	var prepared *reader
 	BeforeAll(func(ctx context.Context) {
