@@ -146,6 +146,13 @@ func (e *Engine) generateSecrets(ctx context.Context, owner apply.Owner, r Rende
 
 	again, o := e.renderLive(ctx, owner, r.Request, r.Result)
 	again.FixesForObject = r.FixesForObject
+
+	// As an ordinary object, a deleted GitLabSecrets would come back as drift, and replace lost keys by new ones.
+	generators := RefsOf(r.Generators)
+	again.Generators = r.Generators
+	again.Objects = slices.DeleteFunc(slices.Clone(again.Objects), func(obj *unstructured.Unstructured) bool {
+		return containsKindAndName(generators, object.RefOf(obj))
+	})
 	return again, o
 }
 

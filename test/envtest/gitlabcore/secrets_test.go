@@ -46,6 +46,23 @@ var _ = Describe("A GitLabCore whose chart renders a GitLabSecrets", func() {
 		Expect(i.declared(ctx).UID).To(Equal(secrets.UID))
 	})
 
+	It("keeps it out of drift correction, also after the chart has generated a Secret", func(ctx context.Context) {
+		gitlab := create(ctx, withSecrets)
+		gitlab.setValues(ctx, "gitlab: {toolbox: {enabled: true}}") // The toolbox looks up its Secret.
+		gitlab.reconcile(ctx)
+		gitlab.secretsReady(ctx)
+		gitlab.reconcile(ctx)
+		gitlab.completeJob(ctx, hookJob)
+		Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
+
+		gitlab.setValues(ctx, invalidEdition)
+		gitlab.restartOperator()
+		correction := gitlab.writesOfReconcile(ctx)
+
+		Expect(correction).To(ContainElement("apply " + webservice))
+		Expect(correction).NotTo(ContainElement("apply " + gitlab.declared(ctx).Name))
+	})
+
 	It("is not satisfied by what it said of an earlier generation", func(ctx context.Context) {
 		i := create(ctx, withSecrets)
 		i.pass(ctx)
