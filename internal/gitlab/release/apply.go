@@ -153,8 +153,9 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 	if run := req.Hooks.completed; run != nil {
 		applied.finishedHooks = &finishedHooks{run: *run, hooks: req.Rendering.Hooks}
 
-		// Only the first apply of a change is repeated for its copy, because storing that may fail for good.
-		applied.More = lacksCopy
+		// The render with newly generated Secrets lacks the caller's changes, such as Siphon's tables.
+		// Only the first apply of a change is repeated, because both causes can last.
+		applied.More = lacksCopy || req.Rendering.Fresh
 	}
 
 	// Even an apply that fails for one object has taken over the others.

@@ -119,6 +119,7 @@ func (c outdatedCache) Get(
 func appliedAfterHooks(ctx context.Context) *instance {
 	GinkgoHelper()
 	gitlab := create(ctx, withHooks)
+	gitlab.setValues(ctx, "gitlab: {toolbox: {enabled: false}}") // A newly generated Secret causes a second apply.
 	gitlab.reconcile(ctx)
 	gitlab.completeJob(ctx, secretsJob)
 
