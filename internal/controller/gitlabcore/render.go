@@ -81,11 +81,13 @@ func (r *Reconciler) prepare(ctx context.Context, inst instance, req deployReque
 		return deployed.endAt(decision.Planning.End(review.outcome)), rendered{}
 	}
 
-	if shared := r.guard().CheckSharedDatabase(ctx, inst, &review.Plan, review.History); shared.Stops() {
+	shared, keysPending := r.guard().CheckSharedDatabase(ctx, inst, &review.Plan, review.History)
+	if shared.Stops() {
 		return deployed.endAt(decision.Planning.End(shared)), rendered{}
 	}
 
 	rendering, checkpoint, ending := r.Engine.Prepare(ctx, inst.Instance, review.Plan)
+	rendering.KeysPending = keysPending
 	deployed.result.Checkpoint = checkpoint
 
 	return deployed.endAt(ending), rendered{Rendering: rendering, usage: usage}

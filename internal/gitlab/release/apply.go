@@ -33,6 +33,15 @@ type ApplyRequest struct {
 	Checkpoint Checkpoint
 }
 
+// changesOwnInputs reports whether a second render and check would come to another result than the request's.
+func (req ApplyRequest) changesOwnInputs(inst Instance) bool {
+	// A warning about the step from the running chart ends with that step.
+	changesChart := inst.OldStatus.Version != "" && inst.OldStatus.Version != req.Target.Version()
+
+	// The render with newly generated Secrets lacks the caller's changes, such as Siphon's tables.
+	return changesChart || req.Rendering.Fresh || req.Rendering.KeysPending
+}
+
 // Selection limits an apply to some of the rendered objects. The zero value applies all of them.
 type Selection struct {
 	// Pick returns the objects to apply.
@@ -97,6 +106,9 @@ func (e *Engine) Apply(ctx context.Context, inst Instance, req ApplyRequest) (Ap
 	if !result.pruned.isComplete() {
 		applied.PendingPrune = &wanted
 	}
+	if result.pruned.deletedAutoscaler {
+		applied.More = true
+	}
 
 	e.rememberApply(inst, applied, req.Check.Secrets)
 
@@ -153,9 +165,8 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 	if run := req.Hooks.completed; run != nil {
 		applied.finishedHooks = &finishedHooks{run: *run, hooks: req.Rendering.Hooks}
 
-		// The render with newly generated Secrets lacks the caller's changes, such as Siphon's tables.
-		// Only the first apply of a change is repeated, because both causes can last.
-		applied.More = lacksCopy || req.Rendering.Fresh
+		// Only the first apply of a change is repeated, because the causes can last.
+		applied.More = lacksCopy || req.changesOwnInputs(inst)
 	}
 
 	// Even an apply that fails for one object has taken over the others.

@@ -33,6 +33,8 @@ type Rendering struct {
 	Guarded []object.Ref
 	// Fresh says that one of them is not in the cluster yet, so that its content was made up in this very render.
 	Fresh bool
+	// KeysPending says that the Rails keys were not generated yet when the release was checked, so they are not on record.
+	KeysPending bool
 	// Generators are the GitLabSecrets that the caller has taken out of Objects, and applied ahead of the hooks.
 	Generators []*unstructured.Unstructured
 	// CompletedJobs are not created again.

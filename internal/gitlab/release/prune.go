@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -31,6 +32,8 @@ type pruneResult struct {
 	ran bool
 	// deletedObjects is true if the prune deleted any object.
 	deletedObjects bool
+	// deletedAutoscaler is true if it deleted an autoscaler. Only the next apply can set the replicas of its workload.
+	deletedAutoscaler bool
 	// kinds lists the kinds of objects that the release may still own.
 	kinds []string
 	// undeleted holds messages about the objects that remain. The Ready condition reports them.
@@ -54,7 +57,9 @@ func (e *Engine) prune(ctx context.Context, inst Instance, req PruneRequest, wan
 	if postponedMessage != "" {
 		result.undeleted = []string{postponedMessage}
 	} else {
-		result.deletedObjects = len(pruned.Changes.Of(apply.Deleted)) > 0
+		deleted := pruned.Changes.Of(apply.Deleted)
+		result.deletedObjects = len(deleted) > 0
+		result.deletedAutoscaler = slices.ContainsFunc(deleted, isOfAutoscaler)
 	}
 
 	for _, change := range pruned.Changes.Failed() {
@@ -67,6 +72,12 @@ func (e *Engine) prune(ctx context.Context, inst Instance, req PruneRequest, wan
 	}
 
 	return result
+}
+
+func isOfAutoscaler(change apply.Change) bool {
+	return slices.ContainsFunc(object.AutoscalerKinds(), func(kind schema.GroupVersionKind) bool {
+		return kind.GroupKind() == change.Ref.GVK.GroupKind()
+	})
 }
 
 // PruneWorkloads prunes only workloads and CronJobs. An upgrade cannot leave them to its final prune,

@@ -64,6 +64,9 @@ func (e *Engine) Resume(ctx context.Context, inst Instance, req ResumeRequest) (
 		if result.pruned.isComplete() {
 			e.Memory.update(inst.UID(), func(state *remembered) { state.pendingPrune = nil })
 		}
+		if result.pruned.deletedAutoscaler {
+			e.Memory.ForceFullPass(inst.UID())
+		}
 	}
 
 	rollout, ending := e.finishApply(ctx, inst, req.Rest.Workloads)

@@ -41,25 +41,26 @@ type recordedDatabase struct {
 //
 // The other namespace may belong to another tenant. So the message names nothing of it, the author can always accept
 // the database, and the webhook, which answers any caller, does not make this check.
+// It also reports whether the Rails keys are yet to be generated, so that a later call has to record them.
 func (g Guard) CheckSharedDatabase(
 	ctx context.Context,
 	inst Instance,
 	planned *plan.Plan,
 	history plan.History,
-) outcome.Outcome {
+) (_ outcome.Outcome, isPending bool) {
 	hasRun := inst.Core.Status.RanVersion() != ""
 	if hasRun && !history.NeverServed {
-		return outcome.Continue{}
+		return outcome.Continue{}, false
 	}
 
 	stopRecord, err := g.Reader.ReadRecord(ctx, inst.Core.Namespace, inst.Core.Name+stopRecordSuffix)
 	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, false
 	}
 
 	origin, err := g.identifyRailsKeys(ctx, inst, planned)
 	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, false
 	}
 
 	keepsDatabase := hasRun && history.ID == planned.DatabaseID()
@@ -76,19 +77,19 @@ func (g Guard) CheckSharedDatabase(
 		result = g.stopIfShared(ctx, inst, planned, stopRecord)
 	}
 	if result.Stops() {
-		return result
+		return result, false
 	}
 
 	if origin == keysPending {
 		if err := g.expectGeneratedKeys(ctx, inst, planned); err != nil {
-			return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
+			return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}, false
 		}
 	}
 
 	if err := g.Engine.DeleteRecord(ctx, inst.Owner.Release, stopRecord); err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
+		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}, false
 	}
-	return result
+	return result, origin == keysPending
 }
 
 // stopIfShared refuses a database that an instance of another namespace has used, and notes it in the stop record.

@@ -2,9 +2,11 @@ package gitlabcore_test
 
 import (
 	"context"
+	"fmt"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -12,8 +14,21 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-// teamLabel is an edit that changes every object of the release.
-const teamLabel = "global: {common: {labels: {team: platform}}}"
+const (
+	// teamLabel is an edit that changes every object of the release.
+	teamLabel = "global: {common: {labels: {team: platform}}}"
+	// withoutToolbox keeps the chart from generating a Secret, which causes a second apply.
+	withoutToolbox = "gitlab: {toolbox: {enabled: false}}"
+
+	// workerFormat is a Deployment with a number of replicas.
+	workerFormat = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: worker}, spec: {
+  replicas: %d,
+  selector: {matchLabels: {app: worker}},
+  template: {metadata: {labels: {app: worker}}, spec: {containers: [{name: worker, image: "worker:1"}]}}}}`
+	workerAutoscaler = `{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: worker}, spec: {
+  maxReplicas: 5,
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: worker}}}`
+)
 
 var _ = Describe("A release is applied once", func() {
 	It("for an installation, and once for an edit", func(ctx context.Context) {
@@ -91,6 +106,32 @@ var _ = Describe("A release is applied once", func() {
 		gitlab.reconciler.Engine.Client = gitlab.client
 		Expect(gitlab.reconcile(ctx).Status.LastAppliedDigest).NotTo(BeEmpty())
 	})
+
+	It("unless it has pruned the autoscaler of a workload", func(ctx context.Context) {
+		gitlab := newInstance(ctx, "10.4.0")
+		gitlab.setValues(ctx, fmt.Sprintf("extraResources: [%s, %s]", fmt.Sprintf(workerFormat, 1), workerAutoscaler))
+		gitlab.install(ctx)
+
+		gitlab.setValues(ctx, fmt.Sprintf("extraResources: [%s]", fmt.Sprintf(workerFormat, 3)))
+		gitlab.reconcileTwice(ctx)
+
+		worker := &appsv1.Deployment{}
+		gitlab.mustGet(ctx, worker, "worker")
+		Expect(worker.Spec.Replicas).To(HaveValue(BeEquivalentTo(3)))
+	})
+
+	It("unless its Rails keys appeared after it was checked", func(ctx context.Context) {
+		gitlab := create(ctx, withHooks)
+		gitlab.setValues(ctx, withoutToolbox)
+		gitlab.reconcile(ctx)
+		gitlab.completeJob(ctx, secretsJob)
+		Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
+
+		mustCreate(ctx, gitlab.newRailsSecret(railsSecretName))
+
+		Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
+		Expect(gitlab.writesOfReconcile(ctx)).NotTo(ContainElement("apply " + webservice))
+	})
 })
 
 // outdatedCache has an earlier state of the GitLabCore.
@@ -119,8 +160,9 @@ func (c outdatedCache) Get(
 func appliedAfterHooks(ctx context.Context) *instance {
 	GinkgoHelper()
 	gitlab := create(ctx, withHooks)
-	gitlab.setValues(ctx, "gitlab: {toolbox: {enabled: false}}") // A newly generated Secret causes a second apply.
+	gitlab.setValues(ctx, withoutToolbox)
 	gitlab.reconcile(ctx)
+	mustCreate(ctx, gitlab.newRailsSecret(railsSecretName))
 	gitlab.completeJob(ctx, secretsJob)
 
 	Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
