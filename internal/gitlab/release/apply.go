@@ -38,7 +38,7 @@ func (req ApplyRequest) changesOwnInputs(inst Instance) bool {
 	// A warning about the step from the running chart ends with that step.
 	changesChart := inst.OldStatus.Version != "" && inst.OldStatus.Version != req.Target.Version()
 
-	// The render with newly generated Secrets lacks the caller's changes, such as Siphon's tables.
+	// Rendering again with newly generated Secrets drops the caller's changes, such as Siphon's tables.
 	return changesChart || req.Rendering.Fresh || req.Rendering.KeysPending
 }
 
@@ -146,7 +146,7 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 
 	// Without the check, the workloads and ConfigMaps are not applied, so the previous copy still describes them.
 	mounts := e.checkMounts(ctx, inst, checked, nil)
-	lacksCopy := false
+	isCopyMissing := false
 	if mounts.err == nil {
 		recordDigest := e.saveLastApplied(ctx, inst, rendering, lastApplied{
 			Version:               req.Target.Version(),
@@ -157,7 +157,7 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 			Generators:            req.Rendering.Generators,
 		})
 		result.LastAppliedDigest = &recordDigest
-		lacksCopy = recordDigest == "" && inst.keepsLastApplied()
+		isCopyMissing = recordDigest == "" && inst.keepsLastApplied()
 	}
 
 	takesOverFromHelm := e.Reader().takesOverFromHelm(ctx, inst)
@@ -166,7 +166,7 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 		applied.finishedHooks = &finishedHooks{run: *run, hooks: req.Rendering.Hooks}
 
 		// Only the first apply of a change is repeated, because the causes can last.
-		applied.More = lacksCopy || req.changesOwnInputs(inst)
+		applied.More = isCopyMissing || req.changesOwnInputs(inst)
 	}
 
 	// Even an apply that fails for one object has taken over the others.

@@ -99,7 +99,7 @@ func (e *Engine) RunHooks(ctx context.Context, inst Instance, req HooksRequest) 
 }
 
 // DeleteFinishedHooks does for a release that needs no apply what RunHooks does once a run is recorded.
-// A status from the cache may still lack that record, and the hooks would then run again.
+// It keeps the hooks while a cached status does not have that record, because they would then run again.
 func (e *Engine) DeleteFinishedHooks(ctx context.Context, inst Instance, rest Rest) {
 	finished := rest.finishedHooks
 	if finished == nil || !finished.run.Done(&inst.OldStatus) {
