@@ -23,7 +23,8 @@ func checkDataLocations(r *review) []finding.Fault {
 	// Most updates match the record, which saves rendering the previous revision.
 	desired := r.readBindings(r.Revision)
 	changesFromRecord := binding.Compare(recorded, desired)
-	if hasRecord && len(changesFromRecord) == 0 && len(desired.Unread) == 0 {
+	matchesRecord := hasRecord && len(changesFromRecord) == 0 && !recorded.Misses(desired)
+	if matchesRecord && len(desired.Unread) == 0 {
 		return nil
 	}
 

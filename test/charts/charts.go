@@ -73,7 +73,7 @@ func GitLab() Chart {
 	return Chart{
 		name:      Name,
 		published: []string{"9.11.4", "10.0.2", "10.1.2", "10.2.1", "10.2.4", "10.3.0"},
-		onRequest: []string{"9.10.0", "10.6.0"},
+		onRequest: []string{"9.10.0", "10.6.0", "10.7.0"},
 		versions:  []string{"10.2.0", "10.2.1", "10.3.0", "10.4.0", "10.4.1", "10.5.0", "11.0.0"},
 		application: func(v *semver.Version) string {
 			return fmt.Sprintf("%d.%d.%d", v.Major()+majorsAhead, v.Minor(), v.Patch())

@@ -2,12 +2,16 @@ package routes_test
 
 import (
 	"cmp"
+	"maps"
 	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
 // valuesEdit is a change of the chart values of a running instance.
@@ -275,6 +279,114 @@ func TestAnEditOfAConnectionIsReportedOnlyIfItLeadsToOtherData(t *testing.T) {
 			wantWarningAt: "global.appConfig.ldap.servers.corp.host",
 		},
 	})
+}
+
+func TestAnotherFolderOfGitalyIsRefused(t *testing.T) {
+	const (
+		field      = "gitlab.gitaly.storagePathFormat"
+		perStorage = `gitlab: {gitaly: {storagePathFormat: "/home/git/repositories/%s"}}`
+	)
+
+	tests := []valuesEdit{
+		{name: "refuses a new format", after: perStorage, wantErrorAt: field},
+		{name: "refuses to remove the format", before: perStorage, wantErrorAt: field},
+		{
+			name:        "refuses another format",
+			before:      perStorage,
+			after:       strings.Replace(perStorage, "%s", "git-%s", 1),
+			wantErrorAt: field,
+		},
+		{
+			name:   "accepts another spelling of the folder",
+			before: perStorage,
+			after:  strings.Replace(perStorage, "%s", "%s/", 1),
+		},
+		{name: "accepts the empty format", after: `gitlab: {gitaly: {storagePathFormat: ""}}`},
+		{
+			name:   "accepts a further storage",
+			before: perStorage,
+			after:  perStorage + ", global: {gitaly: {internal: {names: [default, archive]}}}",
+		},
+	}
+	for i := range tests {
+		tests[i].version = "10.7.0"
+	}
+
+	t.Run("stand-in", func(t *testing.T) {
+		checkEdits(t, newReviewer(t, build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.7.0"))), tests)
+	})
+	t.Run("published", func(t *testing.T) {
+		skipWithoutChart(t, "10.7.0")
+		checkEdits(t, newReviewer(t, publishedCharts(t)), tests)
+	})
+}
+
+func TestAnotherFolderOfGitalyIsRefusedIfTheRecordHasNone(t *testing.T) {
+	const perStorage = `gitlab: {gitaly: {storagePathFormat: "/home/git/repositories/%s"}}`
+	facts := build.Facts{Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.7.0"))}
+	stored := runningCore(t, "10.7.0", nginxIngress, chartValues(perStorage))
+	installed := reviewCreate(t, newReviewer(t, facts.Charts), stored).Plan
+
+	// Release 97b20817 did not record the folder.
+	recorded := installed.Bindings()
+	maps.DeleteFunc(recorded.Places, func(id binding.ID, _ binding.Place) bool {
+		return id.Kind == binding.GitalyFolder
+	})
+	withRecordedBindings(t, &installed, recorded)(&facts)
+	webhook := build.Reviewer(t, facts, render.NewInProcess().Render)
+
+	review := reviewUpdate(t, webhook, stored, gitLabCore(t, "10.7.0", nginxIngress))
+
+	expectFindings(t, dataFindings(review), "error DataDetached spec.chart.values.gitlab.gitaly.storagePathFormat")
+}
+
+// Chart 10.3 generates its Secrets in a hook, and chart 10.7 with a GitLabSecrets.
+func TestRenamingAPersistentSecretIsReported(t *testing.T) {
+	const pages = "pages: {enabled: true, accessControl: true}"
+	praefect := func(fields string) string { return "global: {praefect: {enabled: true, " + fields + "}}" }
+
+	tests := []valuesEdit{
+		{
+			name:          "warns of another Secret for the Runner's token",
+			after:         "global: {runner: {registrationToken: {secret: other}}}",
+			wantWarningAt: "global.runner.registrationToken.secret",
+		},
+		{
+			name:          "warns of another Secret for the login of Pages",
+			before:        "global: {" + pages + "}",
+			after:         "global: {" + pages + ", oauth: {gitlab-pages: {secret: other}}}",
+			wantWarningAt: "global.oauth.gitlab-pages.secret",
+		},
+		{name: "accepts turning Pages off", before: "global: {" + pages + "}"},
+		{name: "accepts another Secret for a shared token", after: "global: {workhorse: {secret: other}}"},
+		{
+			name:        "refuses another Secret for Praefect's generated password",
+			before:      praefect(""),
+			after:       praefect("dbSecret: {secret: other}"),
+			wantErrorAt: "global.praefect.dbSecret.secret",
+		},
+		{
+			name:        "refuses another key for Praefect's generated password",
+			before:      praefect(""),
+			after:       praefect("dbSecret: {key: other}"),
+			wantErrorAt: "global.praefect.dbSecret.key",
+		},
+		{
+			name:   "accepts the user's own password for Praefect",
+			before: praefect(""),
+			after:  praefect("psql: {host: postgresql}, dbSecret: {secret: own}"),
+		},
+	}
+
+	for _, version := range []string{"10.3.0", "10.7.0"} {
+		t.Run(version, func(t *testing.T) {
+			skipWithoutChart(t, version)
+			for i := range tests {
+				tests[i].version = version
+			}
+			checkEdits(t, newReviewer(t, publishedCharts(t)), tests)
+		})
+	}
 }
 
 // checkEdits reviews each edit in a subtest. A refused edit must pass with the annotation that its error advises.

@@ -225,6 +225,10 @@ func (e valueEditor) planWithChanged(t *testing.T, paths ...string) plan.Plan {
 
 // knownHarmless reports whether harmlessValues lists a path.
 func knownHarmless(path string) bool {
+	if path == "global.runner.registrationToken.secret" {
+		return false // Unlike the other shared credentials, this one is stored in the database.
+	}
+
 	for _, pattern := range harmlessValues {
 		if regexp.MustCompile(pattern).MatchString(path) {
 			return true

@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
@@ -124,7 +125,14 @@ func TestARenamedInstanceMustRenameOpenBaosAuditDevice(t *testing.T) {
 func withRecordOf(t *testing.T, installed *plan.Plan) func(*build.Facts) {
 	t.Helper()
 
-	bindings, err := json.Marshal(installed.Bindings())
+	return withRecordedBindings(t, installed, installed.Bindings())
+}
+
+// withRecordedBindings is withRecordOf for a record with other bindings.
+func withRecordedBindings(t *testing.T, installed *plan.Plan, recorded binding.Set) func(*build.Facts) {
+	t.Helper()
+
+	bindings, err := json.Marshal(recorded)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,6 +3,7 @@ package release
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -57,23 +58,33 @@ func (b *Baseline) Applied(ctx context.Context, next *plan.Plan) (plan.Applied, 
 }
 
 // Bindings returns where the release has kept its data so far, such as its database and buckets. The
-// version record normally lists them. Helm and older operators did not record them, so for their
-// releases the bindings are read from the live objects.
+// version record normally lists them. Helm recorded none and older operators not all, so for their
+// releases the other bindings are read from the live objects.
 func (b *Baseline) Bindings(ctx context.Context, next *plan.Plan, record plan.History) (binding.Set, error) {
-	if record.Owner == next.Release.Name && len(record.Bindings.Places) > 0 {
-		return record.Bindings, nil
+	var recorded binding.Set
+	if record.Owner == next.Release.Name {
+		recorded = record.Bindings
+	}
+
+	hasRecord := len(recorded.Places) > 0
+	if hasRecord && !recorded.Misses(next.Bindings()) {
+		return recorded, nil
 	}
 
 	runningVersion := next.Resource.Object().GetReleaseStatus().RanVersion()
 	if runningVersion == "" && !b.inst.Owner.AdoptHelm {
-		return binding.Set{}, nil // A new release has no data yet.
+		return recorded, nil // A new release has no live objects yet.
 	}
 	if runningVersion == next.Target && b.inst.OldStatus.EffectiveValuesDigest == next.ValuesDigest() {
-		return binding.Set{}, nil // The same chart with the same values moves no data.
+		return recorded, nil // The same chart with the same values moves no data.
 	}
 
-	live, err := b.readLiveCounterparts(ctx, next)
-	return binding.Of(live, next.Release.Namespace), err
+	liveObjects, err := b.readLiveCounterparts(ctx, next)
+	live := binding.Of(liveObjects, next.Release.Namespace)
+	if hasRecord {
+		return recorded.CompletedBy(live), err
+	}
+	return live, err
 }
 
 // Written returns the values of the last apply, or nil if their copy is lost or cannot be read.
@@ -137,17 +148,19 @@ func (b *Baseline) loadStored(ctx context.Context) (lastApplied, error) {
 	return b.stored, b.storedErr
 }
 
-// readLiveCounterparts returns the live version of each rendered ConfigMap and workload that exists.
+// readLiveCounterparts returns the live version of each rendered ConfigMap, workload and GitLabSecrets that exists.
 func (b *Baseline) readLiveCounterparts(ctx context.Context, next *plan.Plan) ([]*unstructured.Unstructured, error) {
 	tenant, err := b.reader.tenantReader(next.Release.Namespace)
 	if err != nil {
 		return nil, err
 	}
 
+	kinds := []string{"ConfigMap", "Deployment", "StatefulSet", v2alpha1.KindGitLabSecrets}
+
 	var counterparts []*unstructured.Unstructured
 	for _, rendered := range next.Rendered.Objects {
 		kind := rendered.GetKind()
-		if kind != "ConfigMap" && kind != "Deployment" && kind != "StatefulSet" {
+		if !slices.Contains(kinds, kind) {
 			continue
 		}
 

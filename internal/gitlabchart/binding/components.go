@@ -120,18 +120,26 @@ func (r *reader) isInternalGitalyEnabled() bool {
 	return len(storages) > 0 && !r.isSet("global.gitaly.host") && !turnedOff
 }
 
-// gitalyFacts checks that the volume with the repositories was found for each StatefulSet.
+// gitalyFacts checks that the volume with the repositories was found for each StatefulSet, and their folder if the
+// values choose one.
 func (r *reader) gitalyFacts() []fact {
 	statefulSets := r.gitalyStatefulSets()
 	hasUnknownVolume := slices.ContainsFunc(statefulSets, func(statefulSet *unstructured.Unstructured) bool {
 		return !r.hasBinding(ID{Kind: Volume, Name: statefulSet.GetName()})
 	})
 
-	return []fact{{
-		name:     "the mount of " + layout.RepositoriesFolder,
-		protects: "the volume of the repositories",
-		missing:  hasUnknownVolume || len(statefulSets) == 0,
-	}}
+	return []fact{
+		{
+			name:     "the mount of " + layout.RepositoriesFolder,
+			protects: "the volume of the repositories",
+			missing:  hasUnknownVolume || len(statefulSets) == 0,
+		},
+		{
+			name:     "the storage's path in " + layout.GitalySettings,
+			protects: "the folder of the repositories",
+			missing:  r.isSet("gitlab.gitaly.storagePathFormat") && !r.hasKind(GitalyFolder),
+		},
+	}
 }
 
 // registryFacts checks that the locations of the images and of their metadata were found.
@@ -213,5 +221,5 @@ func (r *reader) sharedSecretsFacts() []fact {
 // mayGenerateSecrets reports whether an object is a GitLabSecrets resource or a Helm hook.
 func mayGenerateSecrets(object *unstructured.Unstructured) bool {
 	isHook := values.StringAt(object.Object, "metadata", "annotations", "helm.sh/hook") != ""
-	return isHook || object.GetKind() == "GitLabSecrets"
+	return isHook || isGitLabSecrets(object)
 }

@@ -53,7 +53,7 @@ type PlaceType string
 
 // Names, Secrets and keys.
 const (
-	typeNamed     PlaceType = "named"     // The bucket, Rails environment, LDAP host or token claim called Name.
+	typeNamed     PlaceType = "named"     // The bucket, folder, Rails environment, LDAP host or token claim Name.
 	typeLDAPHosts PlaceType = "ldapHosts" // The list of hosts of the LDAP server Name.
 	typeSecret    PlaceType = "secret"    // The Secret Name. Namespace is set only to compare across namespaces.
 	typeSecretKey PlaceType = "secretKey" // One Key of the Secret Name.

@@ -50,6 +50,7 @@ func (r *reader) readKeySecret(kind Kind, matches func(layout.SecretFile) bool, 
 func (r *reader) readDataVolumes() {
 	for _, gitaly := range r.gitalyStatefulSets() {
 		r.add(Volume, gitaly.GetName(), repositoriesVolume(gitaly))
+		r.readGitalyFolder(gitaly)
 	}
 
 	dataFolders := map[string]string{"minio": "/export", "postgresql": "/bitnami/postgresql"}

@@ -134,7 +134,7 @@ func (r *reader) readRailsEnvironment() {
 
 	// A GitLabSecrets resource can generate the keys instead of the script.
 	for _, object := range r.objects {
-		if object.GetKind() != "GitLabSecrets" {
+		if !isGitLabSecrets(object) {
 			continue
 		}
 

@@ -60,6 +60,7 @@ func (r *reader) readBindings(chartValues Values) {
 	r.readRegistry()
 	r.readOpenBao()
 	r.readRailsEnvironment()
+	r.readPersistentValues()
 }
 
 // add is like addByID for a binding that its kind and name identify.

@@ -3,6 +3,7 @@ package binding
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 )
 
 // storedSet is the JSON form of a Set. The operator stores it in the version record, a ConfigMap for each GitLab
@@ -57,4 +58,33 @@ func ParseSet(data []byte) Set {
 		}
 	}
 	return set
+}
+
+// Misses reports whether a record may be silent about a binding of the desired set only because release 97b20817 or an
+// earlier one wrote it. Such a record does not show whether the binding is new or moves.
+func (s Set) Misses(desired Set) bool {
+	for id := range desired.Places {
+		if isMissingInOldRecords(id.Kind) && s.Places[id].IsZero() {
+			return true
+		}
+	}
+	return false
+}
+
+// CompletedBy returns a record together with the bindings that it misses, as the live objects have them.
+func (s Set) CompletedBy(live Set) Set {
+	places := map[ID]Place{}
+	for id, place := range live.Places {
+		if isMissingInOldRecords(id.Kind) {
+			places[id] = place
+		}
+	}
+
+	maps.Copy(places, s.Places)
+	s.Places = places
+	return s
+}
+
+func isMissingInOldRecords(kind Kind) bool {
+	return kind == GitalyFolder || kind == PraefectPassword || kind == PersistentValue
 }

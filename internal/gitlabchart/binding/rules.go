@@ -102,6 +102,31 @@ func rules() map[Kind]rule {
 				"gitlab.gitaly",
 			},
 		},
+		GitalyFolder: {
+			subject:     "the folder of the repositories in %s",
+			classify:    always(lost),
+			isExempt:    hadNoLastingVolume,
+			preparation: "move the repositories to the new folder on each of Gitaly's volumes",
+			effect:      "nothing moves the repositories, so Gitaly does not start or no longer finds them",
+			valuePaths:  []string{"gitlab.gitaly.storagePathFormat"},
+		},
+		PraefectPassword: {
+			subject:          "the source of Praefect's database password",
+			classify:         always(lost),
+			preparation:      copySecret,
+			keySourceMessage: "Praefect would read its database password",
+			effect: "the chart generates another password, which the database refuses, " +
+				"so Praefect serves no repository",
+			valuePaths: []string{"global.praefect.dbSecret"},
+		},
+		PersistentValue: {
+			subject:       "the source of the generated %s",
+			customSubject: persistentValueSubject,
+			classify:      always(moved),
+			preparation:   copySecret,
+			effect:        "the chart generates another value, although GitLab's database has stored the old one",
+			valuePaths:    []string{"global.runner.registrationToken", "global.oauth"},
+		},
 		PraefectNode: {
 			subject:     "Praefect's node %s",
 			classify:    always(moved),

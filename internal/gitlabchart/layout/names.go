@@ -41,6 +41,7 @@ const (
 	RedisSettings      = "resque.yml.erb"
 	RedisOverrides     = "redis.yml.erb"
 	RegistrySettings   = "config.yml.tpl"
+	GitalySettings     = "config.toml.tpl"
 	PraefectSettings   = "config.toml.tpl"
 	OpenBaoSettings    = "config.json"
 )

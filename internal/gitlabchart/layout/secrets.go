@@ -102,6 +102,13 @@ func (f SecretFile) IsDatabasePassword() bool {
 	return f.hasPathSuffix("database_password") || f.hasPathSuffix("db_password")
 }
 
+// IsStoredByMigrations reports whether the migrations write the value of the file into GitLab's database. That applies
+// to the Runner's registration token and to the OAuth application of Pages.
+func (f SecretFile) IsStoredByMigrations() bool {
+	isPagesLogin := f.hasPathSuffix("gitlab-pages/appid") || f.hasPathSuffix("gitlab-pages/appsecret")
+	return isPagesLogin || f.hasPathSuffix("gitlab_shared_runners_registration_token")
+}
+
 // IsForPostgreSQLOrRedis reports whether Rails reads a password or a certificate for those servers from the file.
 func (f SecretFile) IsForPostgreSQLOrRedis() bool {
 	folder := path.Base(path.Dir(f.Path))

@@ -2,6 +2,9 @@ enabled: true
 annotations: {}
 nodeSelector: {}
 replicas: 1
+[%- if since "10.7.0" %]
+storagePathFormat: ""
+[%- end %]
 persistence:
   enabled: true
   size: 1Gi

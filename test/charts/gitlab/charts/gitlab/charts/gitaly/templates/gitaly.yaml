@@ -9,6 +9,20 @@ metadata:
 data:
   config.toml: |
     listen_addr = "0.0.0.0:8075"
+[%- if since "10.6.0" %]
+  config.toml.tpl: |
+    [[storage]]
+    name = "{% $name %}"
+[%- if since "10.7.0" %]
+    {{- with .Values.storagePathFormat }}
+    path = "{% printf {{ quote . }} $name %}"
+    {{- else }}
+    path = "/home/git/repositories"
+    {{- end }}
+[%- else %]
+    path = "/home/git/repositories"
+[%- end %]
+[%- end %]
 ---
 apiVersion: v1
 kind: Service
