@@ -190,6 +190,7 @@ class Preflight
 
   def check_redis(name, config)
     return unchecked('redis', name, 'it uses Sentinel, a cluster or its own certificates') if %w[sentinels cluster ssl_params].any? { |key| config[key] }
+    return unchecked('redis', name, 'it takes tokens from a credentials provider') if config['credentials_provider']
 
     url = URI.parse(config.fetch('url'))
     return unchecked('redis', name, 'it is not reached by TCP') unless %w[redis rediss tcp].include?(url.scheme) && url.hostname

@@ -131,6 +131,14 @@ func TestThePreflightScriptAgainstRealServers(t *testing.T) {
 			wantUnchecked: []string{"Redis"},
 		},
 		{
+			name: "Redis that takes tokens",
+			files: map[string]string{
+				"resque.yml.erb": fmt.Sprintf(
+					"production: {url: 'redis://127.0.0.1:%v', credentials_provider: {provider: azure}}", redisPort),
+			},
+			wantUnchecked: []string{"Redis"},
+		},
+		{
 			name:          "settings that are not YAML",
 			files:         map[string]string{"database.yml.erb": "production: {password: " + wrongPassword + ": ["},
 			wantUnchecked: []string{"PostgreSQL"},

@@ -22,8 +22,9 @@ var (
 	protocolSetting = regexp.MustCompile(`rediss?://|:[<{]|sentinels:|Sentinel =|sslmode: .*`)
 	// userSetting matches the user of PostgreSQL, and the user in a URL of Redis.
 	userSetting = regexp.MustCompile(`username: .*|://[\w.-]+(?::[<{]|@)`)
-	// workhorseRedis matches the section [redis] of Workhorse, with the sections for its TLS such as [Sentinel.tls].
-	workhorseRedis = regexp.MustCompile(`(?m)^\[redis\](?:\s*\n *(?:\w+ = .*|\[(?:redis|Sentinel)\.\w+\]))*`)
+	// workhorseRedis matches the section [redis] of Workhorse, with the sections for its TLS and its tokens, such as
+	// [Sentinel.tls] and [redis.credentials_provider.azure].
+	workhorseRedis = regexp.MustCompile(`(?m)^\[redis\](?:\s*\n *(?:\w+ = .*|\[(?:redis|Sentinel)\.[\w.]+\]))*`)
 )
 
 // WithServerAddresses returns a configuration file that reaches the PostgreSQL and Redis of a newer version of that

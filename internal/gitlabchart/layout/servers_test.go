@@ -200,6 +200,13 @@ addr = ":8181"
 `,
 		},
 		{
+			name:  "takes the identity for the tokens of Workhorse together with the address",
+			file:  "workhorse-config.toml.tpl",
+			older: "[redis]\nURL = \"rediss://old\"\n[redis.credentials_provider.azure]\nobject_id = \"a\"",
+			newer: "[redis]\nURL = \"rediss://new\"\n[redis.credentials_provider.azure]\nobject_id = \"b\"",
+			want:  "[redis]\nURL = \"rediss://new\"\n[redis.credentials_provider.azure]\nobject_id = \"b\"",
+		},
+		{
 			name:  "keeps other hosts",
 			file:  "gitlab.yml.erb",
 			older: "host: old",
