@@ -204,6 +204,7 @@ rules:
     - traefik.io
     resources:
     - ingressroutetcps
+    - serverstransports
     verbs:
     - create
     - delete

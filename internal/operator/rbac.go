@@ -21,7 +21,7 @@ package operator
 // +kubebuilder:rbac:groups=autoscaling.k8s.io,resources=verticalpodautoscalers,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=app.k8s.io,resources=applications,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=cilium.io,resources=ciliumnetworkpolicies,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups=traefik.io;traefik.containo.us,resources=ingressroutetcps,verbs=get;list;watch;create;patch;delete
+// +kubebuilder:rbac:groups=traefik.io;traefik.containo.us,resources=ingressroutetcps;serverstransports,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=ingresses;networkpolicies,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=ingressclasses,verbs=get
 // +kubebuilder:rbac:groups=gateway.networking.k8s.io,resources=gatewayclasses;gateways;httproutes;grpcroutes;tcproutes;tlsroutes;backendtlspolicies;referencegrants,verbs=get;list;watch;create;patch;delete

@@ -39,8 +39,8 @@ var appliedKinds = map[string][]string{
 	"monitoring.coreos.com":     {"PodMonitor", "PrometheusRule", "ServiceMonitor"},
 	"networking.k8s.io":         {"Ingress", "NetworkPolicy"},
 	"policy":                    {"PodDisruptionBudget"},
-	"traefik.containo.us":       {"IngressRouteTCP"},
-	"traefik.io":                {"IngressRouteTCP"},
+	"traefik.containo.us":       {"IngressRouteTCP", "ServersTransport"},
+	"traefik.io":                {"IngressRouteTCP", "ServersTransport"},
 }
 
 // excludedKinds are the other kinds in the charts. The role has no right to them.

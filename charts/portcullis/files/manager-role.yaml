@@ -200,6 +200,7 @@ rules:
   - traefik.io
   resources:
   - ingressroutetcps
+  - serverstransports
   verbs:
   - create
   - delete
