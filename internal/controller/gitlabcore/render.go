@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/storeddata"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
@@ -26,6 +27,8 @@ type rendered struct {
 	secrets apply.ChangeSet
 	// selection chooses the objects to apply.
 	selection release.Selection
+	// keepWaitDeadline is true if the user has limited the chart's wait for batched background migrations.
+	keepWaitDeadline bool
 }
 
 // render does everything that precedes the hooks of a release: it renders and checks the chart, and has
@@ -90,7 +93,11 @@ func (r *Reconciler) prepare(ctx context.Context, inst instance, req deployReque
 	rendering.KeysPending = keysPending
 	deployed.result.Checkpoint = checkpoint
 
-	return deployed.endAt(ending), rendered{Rendering: rendering, usage: usage}
+	return deployed.endAt(ending), rendered{
+		Rendering:        rendering,
+		usage:            usage,
+		keepWaitDeadline: upgrade.SetsWaitDeadline(review.Plan.Effective),
+	}
 }
 
 // recheckClaims stops a deployment if one of its PVCs was deleted while the chart was being rendered.

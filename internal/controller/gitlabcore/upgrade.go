@@ -231,7 +231,12 @@ func (r *Reconciler) applyStep(ctx context.Context, inst instance, req deployReq
 
 // deployStep also removes the workloads that are no longer rendered. It applies a chart without migrations whole.
 func (r *Reconciler) deployStep(ctx context.Context, req deployRequest, out deployment, objects rendered) (deployment, *unstructured.Unstructured) {
-	attempt := upgrade.Attempt{Step: req.hop.Step, Version: req.hop.Version, Generation: out.inst.Core.Generation}
+	attempt := upgrade.Attempt{
+		Step:             req.hop.Step,
+		Version:          req.hop.Version,
+		Generation:       out.inst.Core.Generation,
+		KeepWaitDeadline: objects.keepWaitDeadline,
+	}
 	job := upgrade.Split(objects.Objects).Job(attempt)
 	if job == nil {
 		objects.selection.Pick = upgrade.AtRest

@@ -84,6 +84,23 @@ status: {availableReplicas: %d}`, tt.labels, tt.labels, tt.available)
 	}
 }
 
+func TestWhyJobFailedNamesTheDeadlineOfTheWaitForBatchedMigrations(t *testing.T) {
+	job := parseObjectf(t, `
+apiVersion: batch/v1
+kind: Job
+metadata: {name: wait, labels: {gitlab.com/batched-background-migrations-check: "true"}}
+spec: {activeDeadlineSeconds: 60}
+status: {conditions: [{type: Failed, status: "True", reason: DeadlineExceeded}]}`)
+
+	got := health.WhyJobFailed(health.Object{Live: job})
+
+	const want = "DeadlineExceeded: Job wait was stopped after 60 seconds; " +
+		"raise gitlab.migrations.batchedBackgroundMigrationsCheck.activeDeadlineSeconds"
+	if got != want {
+		t.Errorf("cause = %q, want %q", got, want)
+	}
+}
+
 func TestWhyJobFailedTellsTheCausesOfExitCode137Apart(t *testing.T) {
 	const deadlineSetting = "gitlab.migrations.activeDeadlineSeconds"
 	job := parseObjectf(t, `

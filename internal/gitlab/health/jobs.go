@@ -43,7 +43,7 @@ func explainRunningJob(job Object, progress string) readiness.Finding {
 // WhyJobFailed returns the message for a failed Job. A deadline, an eviction and a lack of memory can all end in
 // exit code 137, so the message starts with the cause in those cases.
 func WhyJobFailed(job Object) string {
-	if job.MigrationsTimedOut() {
+	if job.MigrationsTimedOut() || job.waitTimedOut() {
 		return DescribeDeadline(job)
 	}
 
@@ -64,11 +64,17 @@ func WhyJobFailed(job Object) string {
 	}
 }
 
-// DescribeDeadline returns the message for a migrations Job that has timed out. It names the chart value to raise.
+// DescribeDeadline returns the message for a Job that has timed out while it ran migrations or waited for them.
+// It names the chart value to raise.
 func DescribeDeadline(job Object) string {
+	setting := MigrationsDeadlineSetting
+	if upgrade.WaitsForBatched(job.Live) {
+		setting = upgrade.WaitDeadlineSetting
+	}
+
 	seconds := readiness.ExceededDeadline(job.Live, job.Pods)
 	return fmt.Sprintf("DeadlineExceeded: Job %s was stopped after %d seconds; raise %s",
-		job.Live.GetName(), seconds, MigrationsDeadlineSetting)
+		job.Live.GetName(), seconds, setting)
 }
 
 // IsMigrations reports whether the object is an existing Job that migrates GitLab's database.
@@ -85,6 +91,11 @@ func (o Object) IsMigrations() bool {
 // MigrationsTimedOut reports whether the object is a migrations Job whose last attempt was stopped at its deadline.
 func (o Object) MigrationsTimedOut() bool {
 	return o.IsMigrations() && readiness.ExceededDeadline(o.Live, o.Pods) > 0
+}
+
+// waitTimedOut reports whether a Job was stopped at its deadline while it waited for batched background migrations.
+func (o Object) waitTimedOut() bool {
+	return upgrade.WaitsForBatched(o.Live) && readiness.ExceededDeadline(o.Live, o.Pods) > 0
 }
 
 // awaitedMigrationsJob returns the name of the running migrations Job that a workload's pods wait for, or "".

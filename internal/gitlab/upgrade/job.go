@@ -14,6 +14,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // LabelStep marks the Jobs of an upgrade with their step.
@@ -32,6 +33,17 @@ type Attempt struct {
 	Step       v2alpha1.UpgradeStep
 	Version    string
 	Generation int64
+	// KeepWaitDeadline is true if the user has set WaitDeadlineSetting. The chart's default for it is dropped.
+	KeepWaitDeadline bool
+}
+
+// WaitDeadlineSetting is the chart value that limits the chart's own wait for batched background migrations.
+const WaitDeadlineSetting = "gitlab.migrations.batchedBackgroundMigrationsCheck.activeDeadlineSeconds"
+
+// SetsWaitDeadline reports whether the user's values set WaitDeadlineSetting.
+func SetsWaitDeadline(effective values.Effective) bool {
+	deadline, found := effective.Lookup(strings.Split(WaitDeadlineSetting, "."))
+	return found && deadline != nil
 }
 
 // maxName is the longest name of a Job: its pods carry it in a label.
@@ -51,17 +63,7 @@ func (p Parts) Job(a Attempt) *unstructured.Unstructured {
 	case v2alpha1.UpgradeMigrations:
 		rename(job, a, "all")
 	case v2alpha1.UpgradeBatchedMigrations:
-		if p.Batched != nil {
-			job = p.Batched.DeepCopy()
-			break
-		}
-		changeContainer(job, "containers", containerMigrations, func(c map[string]any) {
-			c["env"] = append(withoutEnv(c, envBypass), map[string]any{"name": envWait, "value": waitForBatched})
-			c["args"] = []any{"/bin/bash", "-c", batchedScript(c)}
-		})
-		// The chart's deadline is meant for migrations; this wait may take days.
-		unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
-		rename(job, a, "bbm")
+		job = p.waitJob(a)
 	case v2alpha1.UpgradeRollout, v2alpha1.UpgradeRestart, v2alpha1.UpgradeWindow, v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup:
 	}
 	keepFailedPods(job)
@@ -69,6 +71,27 @@ func (p Parts) Job(a Attempt) *unstructured.Unstructured {
 	if a.Step == v2alpha1.UpgradeMigrations {
 		_ = unstructured.SetNestedField(job.Object, p.Migrations.GetName(), "metadata", "annotations", annotationReplaces)
 	}
+	return job
+}
+
+// waitJob returns the Job that waits for batched background migrations: the chart's own, or else a changed copy of
+// the migrations Job. The wait may take days, so it has no deadline unless the user has set one.
+func (p Parts) waitJob(a Attempt) *unstructured.Unstructured {
+	if p.Batched != nil {
+		job := p.Batched.DeepCopy()
+		if !a.KeepWaitDeadline {
+			unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
+		}
+		return job
+	}
+
+	job := p.Migrations.DeepCopy()
+	changeContainer(job, "containers", containerMigrations, func(c map[string]any) {
+		c["env"] = append(withoutEnv(c, envBypass), map[string]any{"name": envWait, "value": waitForBatched})
+		c["args"] = []any{"/bin/bash", "-c", batchedScript(c)}
+	})
+	unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
+	rename(job, a, "bbm")
 	return job
 }
 

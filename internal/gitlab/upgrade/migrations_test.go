@@ -63,6 +63,43 @@ func TestKeepMigrationsPodsChangesNoImmutableFieldOfALiveJob(t *testing.T) {
 	}
 }
 
+func TestTheChartsWaitJobKeepsOnlyADeadlineOfTheUser(t *testing.T) {
+	parts := upgrade.Parts{Migrations: migrationsWithDeadline(t, 3600), Batched: migrationsWithDeadline(t, 21600)}
+
+	tests := []struct {
+		name            string
+		check           map[string]any // The user's values for batchedBackgroundMigrationsCheck.
+		wantPodDeadline *int64
+	}{
+		{name: "drops the chart's default", check: map[string]any{"enabled": true}},
+		{
+			name:            "keeps the user's deadline, even if it equals the default",
+			check:           map[string]any{"enabled": true, "activeDeadlineSeconds": 21600},
+			wantPodDeadline: new(int64(21600)),
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			migrations := map[string]any{"batchedBackgroundMigrationsCheck": tt.check}
+			written := map[string]any{"gitlab": map[string]any{"migrations": migrations}}
+			effective := values.Merge(values.Tree(values.FreeForm, "spec.chart.values", written))
+			attempt := upgrade.Attempt{
+				Step:             v2alpha1.UpgradeBatchedMigrations,
+				KeepWaitDeadline: upgrade.SetsWaitDeadline(effective),
+			}
+
+			job := typed[batchv1.Job](t, parts.Job(attempt)).Spec
+
+			if job.ActiveDeadlineSeconds != nil {
+				t.Errorf("deadline of the Job = %d, want none", *job.ActiveDeadlineSeconds)
+			}
+			if diff := cmp.Diff(tt.wantPodDeadline, job.Template.Spec.ActiveDeadlineSeconds); diff != "" {
+				t.Errorf("deadline of the pod (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
 func TestWaitForBatchedMigrationsReplacesOnlyTheMigrateCommandOfAScript(t *testing.T) {
 	const (
 		wait          = `gitlab-rails runner "$WAIT_FOR_BATCHED_MIGRATIONS"`
