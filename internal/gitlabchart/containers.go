@@ -1,8 +1,6 @@
 package gitlabchart
 
 import (
-	"strings"
-
 	"github.com/Masterminds/semver/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -52,12 +50,7 @@ func gitLabContainers() []gitLabContainer {
 // versionIn returns the version in the container's image tag. It returns nil if no object has the container, or if
 // the tag is not a version.
 func (c gitLabContainer) versionIn(objects []*unstructured.Unstructured) *semver.Version {
-	// An image has the form HOST:PORT/NAME:TAG@sha256:DIGEST, so drop the other parts with a colon first.
-	withoutDigest, _, _ := strings.Cut(c.imageIn(objects), "@")
-	nameAndTag := withoutDigest[strings.LastIndex(withoutDigest, "/")+1:]
-	_, tag, _ := strings.Cut(nameAndTag, ":")
-
-	return versioning.OfTag(tag)
+	return versioning.OfImage(c.imageIn(objects))
 }
 
 // imageIn returns the container's image, or "" if no object has the container.

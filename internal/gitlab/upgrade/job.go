@@ -87,21 +87,22 @@ func (p Parts) waitJob(a Attempt) *unstructured.Unstructured {
 
 	job := p.Migrations.DeepCopy()
 	changeContainer(job, "containers", containerMigrations, func(c map[string]any) {
-		c["env"] = append(withoutEnv(c, envBypass), map[string]any{"name": envWait, "value": waitForBatched})
-		c["args"] = []any{"/bin/bash", "-c", batchedScript(c)}
+		command, program := waitCommand(values.StringAt(c, "image"), a.Version)
+		c["env"] = append(withoutEnv(c, envBypass), map[string]any{"name": envWait, "value": program})
+		c["args"] = []any{"/bin/bash", "-c", batchedScript(c, command)}
 	})
 	unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
 	rename(job, a, "bbm")
 	return job
 }
 
-// envWait carries waitForBatched, so that it needs no quoting in the user's script.
+// envWait carries the program that waits, so that it needs no quoting in the user's script.
 const envWait = "WAIT_FOR_BATCHED_MIGRATIONS"
 
 // batchedScript is the script of the migrations with the wait in place of the migrations. It keeps what the user put around them in
 // scriptTpl, such as starting and stopping a proxy.
-func batchedScript(container map[string]any) string {
-	const migrate, wait = "/scripts/db-migrate", `gitlab-rails runner "$` + envWait + `"`
+func batchedScript(container map[string]any, wait string) string {
+	const migrate = "/scripts/db-migrate"
 	if args, _ := container["args"].([]any); len(args) == 3 && args[1] == "-c" {
 		if script, _ := args[2].(string); migrateCommand.MatchString(script) {
 			return strings.ReplaceAll(script, migrate, wait)
@@ -113,7 +114,7 @@ func batchedScript(container map[string]any) string {
 var migrateCommand = regexp.MustCompile(`(?m)^(?:[^#"\n]*[\s;&])?/scripts/db-migrate(?:[\s;&|]|$)`)
 
 // waitForBatched ends when GitLab has no batched background migration left to do, in any of its databases. Failed ones never finish by
-// themselves, and the next version refuses to migrate with them.
+// themselves, and the next version refuses to migrate with them. It uses private classes, for images without the Rake task.
 const waitForBatched = `failures = 0
 loop do
   left = failed = 0

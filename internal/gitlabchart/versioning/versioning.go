@@ -40,6 +40,16 @@ func OfTag(tag string) *semver.Version {
 	return version
 }
 
+// OfImage returns the GitLab version in the tag of an image, or nil if the tag is missing or has no version.
+func OfImage(image string) *semver.Version {
+	// An image has the form HOST:PORT/NAME:TAG@sha256:DIGEST, so drop the other parts with a colon first.
+	withoutDigest, _, _ := strings.Cut(image, "@")
+	nameAndTag := withoutDigest[strings.LastIndex(withoutDigest, "/")+1:]
+	_, tag, _ := strings.Cut(nameAndTag, ":")
+
+	return OfTag(tag)
+}
+
 // GitLabMinor returns the minor version of GitLab that a chart version deploys, such as "19.3" for "10.3.1".
 // It returns "" if the chart version is invalid.
 func GitLabMinor(chartVersion string) string {
