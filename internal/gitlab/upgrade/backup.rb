@@ -33,6 +33,7 @@ class Backup
     skipped.each { |name| note('missing', name) }
     unreadable.each { |name| in_use?(name) ? failed('unreadable', name) : note('missing', name) }
     other_databases.each { |name| note('missing', name) }
+    note('missing', 'duo_session_capsules') if enabled?('duo_session_capsules') # backup-utility has no step for them.
     note('unknown-output') if @unknown_output
     archive ? verify(archive) : failed('archive-unnamed')
     finish(report)
@@ -143,6 +144,13 @@ class Backup
     name == 'uploads' || !feature.is_a?(Hash) || feature['enabled'] != false
   rescue StandardError
     true
+  end
+
+  # Unlike in_use?, this is false for a feature that the settings do not have, as in an older GitLab.
+  def enabled?(name)
+    settings('gitlab.yml').dig(name, 'enabled') == true
+  rescue StandardError
+    false
   end
 
   # The chart mounts the address of such a database, and credentials only where the user gave some for backups.

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,7 +59,7 @@ func TestBackupScriptVerifiesOnlyOptionsAndOutputThatItKnows(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			result := runBackupScript(t, tt.args, tt.output)
+			result := runBackupScript(t, tt.args, tt.output, "production: {}")
 
 			if result.State != tt.wantState {
 				t.Errorf("state = %v, want %v", result.State, tt.wantState)
@@ -69,6 +70,37 @@ func TestBackupScriptVerifiesOnlyOptionsAndOutputThatItKnows(t *testing.T) {
 			}
 			if !strings.Contains(message, tt.wantMessage) {
 				t.Errorf("message = %q, want it to contain %q", message, tt.wantMessage)
+			}
+		})
+	}
+}
+
+func TestBackupListsSessionCapsulesAsMissingIfTheyAreEnabled(t *testing.T) {
+	skipWithoutRuby(t)
+	const done = "[DONE] Backup can be found at s3://backups/1_gitlab_backup.tar"
+
+	tests := []struct {
+		name        string
+		gitLabYAML  string
+		wantMissing []string
+	}{
+		{
+			name:        "enabled",
+			gitLabYAML:  "production: {duo_session_capsules: {enabled: true}}",
+			wantMissing: []string{"duo_session_capsules"},
+		},
+		{name: "disabled", gitLabYAML: "production: {duo_session_capsules: {enabled: false}}"},
+		{name: "an older GitLab", gitLabYAML: "production: {}"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			result := runBackupScript(t, nil, done, tt.gitLabYAML)
+
+			if result.State != readiness.Complete {
+				t.Errorf("state = %v, want Complete", result.State)
+			}
+			if !slices.Equal(result.Missing, tt.wantMissing) {
+				t.Errorf("missing = %q, want %q", result.Missing, tt.wantMissing)
 			}
 		})
 	}
@@ -105,12 +137,13 @@ func TestCompleteBackupWithoutAReportIsNotVerified(t *testing.T) {
 }
 
 // runBackupScript runs the Job's script with a backup-utility that prints the output, and an s3cmd that finds anything.
-func runBackupScript(t *testing.T, args []string, output string) upgrade.Result {
+func runBackupScript(t *testing.T, args []string, output, gitLabYAML string) upgrade.Result {
 	t.Helper()
 
 	dir := t.TempDir()
 	writeFile(t, dir, "backup-utility", "#!/bin/sh\n"+`printf '%s\n' "$OUTPUT"`)
 	writeFile(t, dir, "s3cmd", "#!/bin/sh\n"+`echo "$2"`)
+	writeFile(t, dir, "gitlab.yml", gitLabYAML)
 	reportFile := filepath.Join(dir, "report")
 
 	job := backupJob(t, upgrade.Backup{Args: args})

@@ -156,6 +156,7 @@ func buckets() []bucket {
 			backupName:  "ci_catalog_bundles",
 		},
 		{path: "global.appConfig.dependencyProxy.bucket", defaultName: "gitlab-dependency-proxy"},
+		{path: "global.appConfig.duoSessionCapsules.bucket", defaultName: "gitlab-duo-session-capsules"},
 		{path: pagesBucketPath, defaultName: "gitlab-pages", backupName: "pages"},
 		{path: backupBucketPath, defaultName: "gitlab-backups"},
 		{path: restoreBucketPath, defaultName: "tmp"},

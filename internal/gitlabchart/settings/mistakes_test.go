@@ -62,6 +62,13 @@ var mistakes = []mistake{
 		want:      "warning bucket",
 	},
 	{
+		name:      "bucket/default name for Duo's session capsules",
+		context:   besideCustomBuckets,
+		wrong:     "duoSessionCapsules: {enabled: true}",
+		corrected: "duoSessionCapsules: {enabled: true, bucket: capsules}",
+		want:      "warning bucket",
+	},
+	{
 		name:      "bucket/default name beside two custom ones, not one",
 		context:   inAppConfig,
 		wrong:     "artifacts: {bucket: a}, lfs: {bucket: b}, terraformState: {enabled: true}",

@@ -36,6 +36,7 @@ global:
     artifacts: {bucket: gitlab-artifacts}
     lfs: {bucket: git-lfs}
     terraformState: {enabled: false, bucket: gitlab-terraform-state}
+    duoSessionCapsules: {enabled: false, bucket: gitlab-duo-session-capsules}
     backups: {bucket: gitlab-backups, tmpBucket: tmp}
 gitlab:
   webservice: {enabled: true}
