@@ -3,12 +3,14 @@ package plan
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // CheckDeclaredSecrets validates each GitLabSecrets that the chart renders, and returns the errors. The API server
@@ -35,7 +37,8 @@ func (p *Plan) CheckDeclaredSecrets(
 		verdict := finding.Verdict{Faults: validate(secrets)}
 		for _, fault := range verdict.Errors() {
 			message := fmt.Sprintf("GitLabSecrets %s: %s: %s", obj.GetName(), fault.Field, fault.Text())
-			faults = append(faults, chartcheck.Fault(finding.Error, finding.ObjectInvalid, "spec", message))
+			invalid := chartcheck.Fault(finding.Error, finding.ObjectInvalid, "spec", message)
+			faults = append(faults, p.locateDeclaredFault(invalid, fault.Field))
 		}
 	}
 
@@ -44,4 +47,16 @@ func (p *Plan) CheckDeclaredSecrets(
 
 	// The messages can quote values, so withhold any that the reader is not allowed to see.
 	return p.disclosed(ctx, tools, faults)
+}
+
+// locateDeclaredFault points an error in a field of a GitLabSecrets to the chart value behind that field, if it is
+// known. The chart copies shared-secrets.env into the field env of the generator for the Rails keys.
+func (p *Plan) locateDeclaredFault(fault finding.Fault, secretsField string) finding.Fault {
+	environment := values.Path{"shared-secrets", "env"}
+
+	_, isWritten := p.Effective.Lookup(environment)
+	if !isWritten || !strings.HasSuffix(secretsField, ".env") {
+		return fault
+	}
+	return fault.At(p.Effective.Origin(environment)).Advise("remove the value, or name the Rails environment")
 }
