@@ -37,6 +37,8 @@ type retrieval struct {
 	onlyNewest bool
 	// onlyMaintained retrieves the maintained minors of the GitLab chart in place of the list.
 	onlyMaintained bool
+	// withPrevious adds the minor before the maintained ones.
+	withPrevious bool
 	// out gets the line that would pin each chart without a pin, and log the progress.
 	out, log io.Writer
 	// indexes are those that were read, by address and chart.
@@ -68,6 +70,7 @@ func main() {
 	flag.BoolVar(&r.onlyPinned, "pinned", false, "retrieve only the charts that the list pins, as a release does")
 	flag.BoolVar(&r.onlyNewest, "newest-patches", false, "retrieve nothing, and print the list with the newest patch of each minor of the GitLab chart")
 	flag.BoolVar(&r.onlyMaintained, "maintained", false, "retrieve the newest patch of each maintained minor of the GitLab chart, and read no list")
+	flag.BoolVar(&r.withPrevious, "with-previous", false, "with -maintained, also retrieve the minor before those")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := r.run(ctx)

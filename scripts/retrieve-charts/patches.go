@@ -63,8 +63,13 @@ func (r retrieval) wantedVersions(ctx context.Context) ([]wanted, error) {
 	var out []wanted
 	for _, version := range from.index.Versions() {
 		parsed, err := semver.StrictNewVersion(version)
-		maintained := err == nil && parsed.Prerelease() == "" && !parsed.LessThan(oldest)
-		if maintained && from.index.NewerPatch(version).Version == "" {
+		if err != nil || parsed.Prerelease() != "" {
+			continue
+		}
+
+		isPrevious := versioning.MinorAfter(parsed).Equal(oldest)
+		isWanted := !parsed.LessThan(oldest) || r.withPrevious && isPrevious
+		if isWanted && from.index.NewerPatch(version).Version == "" {
 			out = append(out, wanted{name: pull.PulledChart, version: version})
 		}
 	}

@@ -63,6 +63,30 @@ func TestTheMaintainedVersionsAreTheNewestPatchesOfTheLastThreeMinors(t *testing
 	}
 }
 
+func TestWithPreviousAddsTheNewestPatchOfTheMinorBeforeTheMaintainedOnes(t *testing.T) {
+	r := retrieval{
+		repository:     serveGitLabIndex(t, "10.2.9", "10.3.5", "10.3.6", "10.4.2", "10.6.0"),
+		allowHTTP:      true,
+		onlyMaintained: true,
+		withPrevious:   true,
+		indexes:        map[[2]string]source{},
+	}
+
+	charts, err := r.wantedVersions(t.Context())
+	if err != nil {
+		t.Fatalf("wantedVersions() error = %v", err)
+	}
+
+	var got []string
+	for _, chart := range charts {
+		got = append(got, chart.version)
+	}
+	slices.Sort(got)
+	if want := []string{"10.3.6", "10.4.2", "10.6.0"}; !slices.Equal(got, want) {
+		t.Errorf("wantedVersions() = %q, want %q", got, want)
+	}
+}
+
 // serveGitLabIndex starts a chart repository that lists these versions of the chart gitlab, and returns its URL.
 func serveGitLabIndex(t *testing.T, versions ...string) string {
 	t.Helper()
