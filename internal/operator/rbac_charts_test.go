@@ -6,7 +6,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +13,8 @@ import (
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/test/additions"
 )
 
 // appliedKinds has, by API group, the kinds that GitLab's charts can render and that the operator applies.
@@ -112,14 +113,15 @@ func templatesByKind(t *testing.T, archive string) map[string]string {
 		t.Fatalf("loading the chart: %v", err)
 	}
 
-	kindLine := regexp.MustCompile(`(?m)^kind: *"?(\w+)`)
 	templates := map[string]string{}
 	for _, file := range loaded.Raw {
 		if !strings.Contains(file.Name, "templates/") {
 			continue
 		}
-		for _, match := range kindLine.FindAllSubmatch(file.Data, -1) {
-			templates[string(match[1])] = file.Name
+		for kind := range additions.KindsIn(string(file.Data)) {
+			if isComputed := strings.HasPrefix(kind, "{{"); !isComputed {
+				templates[kind] = file.Name
+			}
 		}
 	}
 	if len(templates) == 0 {
