@@ -128,7 +128,7 @@ tasks:
     cmd: go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts {{.CLI_ARGS}}
 
   check-charts:
-    desc: Say whether the archives of GitLab's chart in the folder CHARTS are supported. Without CHARTS, retrieve the maintained minors and check those.
+    desc: Say whether the archives of GitLab's chart in the folder CHARTS are supported, and their additions classified. Without CHARTS, retrieve the maintained minors and the one before.
     dir: '{{.USER_WORKING_DIR}}'
     cmd: bash "{{.ROOT_DIR}}/scripts/check_support.sh" "{{.CHARTS}}"
 

@@ -29,7 +29,7 @@ fi
 bash scripts/check_bundle.sh "$work/charts"
 # The operator also pulls the maintained minors that a release does not bundle.
 cp -R "$work/charts" "$work/supported"
-"$work/retrieve-charts" -maintained -to "$work/supported" >/dev/null
+"$work/retrieve-charts" -maintained -with-previous -to "$work/supported" >/dev/null
 bash scripts/check_support.sh "$work/supported"
 
 # A second pin of one version must agree with the first, which the list checks when it is read.
