@@ -13,17 +13,23 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
+// annotationRevision counts the rollouts of a Deployment. Kubernetes writes it with the status, so it shows no drift.
+const annotationRevision = "deployment.kubernetes.io/revision"
+
 // MetaDigest returns a digest of who and whose an object is: its UID, labels, annotations and owners, and whether it is
 // being deleted. managedFields, resourceVersion and generation are left out, so a write to status or spec does not
 // change it. The UID is in it because an object deleted and made again by hand starts at generation 1 like the first.
 func MetaDigest(m metav1.Object) string {
+	annotations := maps.Clone(m.GetAnnotations())
+	delete(annotations, annotationRevision)
+
 	return digest("object metadata", struct {
 		UID         types.UID               `json:"uid"`
 		Labels      map[string]string       `json:"labels,omitempty"`
 		Annotations map[string]string       `json:"annotations,omitempty"`
 		Owners      []metav1.OwnerReference `json:"owners,omitempty"`
 		Terminating bool                    `json:"terminating,omitempty"`
-	}{m.GetUID(), m.GetLabels(), m.GetAnnotations(), m.GetOwnerReferences(), m.GetDeletionTimestamp() != nil})
+	}{m.GetUID(), m.GetLabels(), annotations, m.GetOwnerReferences(), m.GetDeletionTimestamp() != nil})
 }
 
 // Fingerprint returns what has to stay equal for an object to count as unchanged since the last apply: MetaDigest and

@@ -165,7 +165,7 @@ func (e *Engine) applyRendering(ctx context.Context, inst Instance, req ApplyReq
 	if run := req.Hooks.completed; run != nil {
 		applied.finishedHooks = &finishedHooks{run: *run, hooks: req.Rendering.Hooks}
 
-		// Only the first apply of a change is repeated, because the causes can last.
+		// Only the first apply of a change is repeated. A cause that remains would otherwise repeat it for ever.
 		applied.More = isCopyMissing || req.changesOwnInputs(inst)
 	}
 

@@ -8,6 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -41,6 +42,18 @@ var _ = Describe("A release is applied once", func() {
 		gitlab.setValues(ctx, teamLabel)
 
 		Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
+		Expect(gitlab.writesOfReconcile(ctx)).NotTo(ContainElement("apply " + webservice))
+	})
+
+	It("although Kubernetes numbers the rollout of a Deployment", func(ctx context.Context) {
+		gitlab := newInstance(ctx, "10.4.0")
+		gitlab.createServerSecrets(ctx)
+		gitlab.reconcile(ctx)
+
+		deployment := gitlab.webservice(ctx)
+		metav1.SetMetaDataAnnotation(&deployment.ObjectMeta, "deployment.kubernetes.io/revision", "1")
+		Expect(gitlab.client.Status().Update(ctx, deployment)).To(Succeed())
+
 		Expect(gitlab.writesOfReconcile(ctx)).NotTo(ContainElement("apply " + webservice))
 	})
 
