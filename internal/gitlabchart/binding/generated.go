@@ -32,8 +32,9 @@ func (r *reader) readPersistentValues() {
 			}
 
 			switch {
-			case isPersistent && isPraefectPassword:
+			case isPraefectPassword: // The user's own password is recorded too, so that the record stays current.
 				r.add(PraefectPassword, "", secretKeyPlace(file))
+				r.set.generatesPraefectPassword = isPersistent
 			case isPersistent:
 				r.add(PersistentValue, path.Base(file.Path), secretKeyPlace(file))
 			}
@@ -75,13 +76,17 @@ func isGitLabSecrets(object *unstructured.Unstructured) bool {
 	return object.GetKind() == "GitLabSecrets"
 }
 
-// persistentValueSubject names the values by their keys, which are the names that the user knows.
+// persistentValueSubject names only the first of the changes, because two pods can mount one value under two names.
 func persistentValueSubject(changes []Change) string {
-	var keys []string
-	for _, change := range changes {
-		if !slices.Contains(keys, change.To.Key) {
-			keys = append(keys, change.To.Key)
-		}
-	}
-	return "the source of the generated " + joinNames(keys)
+	return "the source of the generated " + changes[0].Name
+}
+
+// isOwnPraefectPassword reports whether the user provides the new password, so that the chart generates none.
+func isOwnPraefectPassword(_ Change, _, after Set) bool {
+	return !after.generatesPraefectPassword
+}
+
+// provideOwnPraefectPassword returns the edit after which the chart generates no password.
+func provideOwnPraefectPassword([]Change) string {
+	return "put the database's password into that Secret and key, and name the server in global.praefect.psql.host"
 }

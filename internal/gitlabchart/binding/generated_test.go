@@ -91,6 +91,19 @@ func TestAnotherSourceOfAPersistentValueIsReported(t *testing.T) {
 	}
 }
 
+func TestTheRecordFollowsPraefectToTheUsersOwnPassword(t *testing.T) {
+	generated := generatedValue{component: "praefect", file: "db_password", secret: "generated", key: "k"}
+	ownWithoutHost := generated.inSecret("own")
+	own := ownWithoutHost
+	own.hasPraefectHost = true
+
+	recorded := own.bindings(t).MergeOver(generated.bindings(t))
+
+	if changes := Compare(recorded, ownWithoutHost.bindings(t)); len(changes) > 0 {
+		t.Errorf("changes after the host is removed = %v, want none", changes)
+	}
+}
+
 func (v generatedValue) inSecret(name string) generatedValue {
 	v.secret = name
 	return v

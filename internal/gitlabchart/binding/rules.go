@@ -107,24 +107,26 @@ func rules() map[Kind]rule {
 			classify:    always(lost),
 			isExempt:    hadNoLastingVolume,
 			preparation: "move the repositories to the new folder on each of Gitaly's volumes",
-			effect:      "nothing moves the repositories, so Gitaly does not start or no longer finds them",
-			valuePaths:  []string{"gitlab.gitaly.storagePathFormat"},
+			effect: "gitlab.gitaly.storagePathFormat chooses the folder but moves nothing, " +
+				"so Gitaly does not start or no longer finds the repositories",
+			valuePaths: []string{"gitlab.gitaly.storagePathFormat"},
 		},
 		PraefectPassword: {
 			subject:          "the source of Praefect's database password",
 			classify:         always(lost),
-			preparation:      copySecret,
+			isExempt:         isOwnPraefectPassword,
+			companionEdit:    provideOwnPraefectPassword,
 			keySourceMessage: "Praefect would read its database password",
-			effect: "the chart generates another password, which the database refuses, " +
-				"so Praefect serves no repository",
+			effect: "if that key is missing, the chart generates another password, " +
+				"which the database refuses, so Praefect serves no repository",
 			valuePaths: []string{"global.praefect.dbSecret"},
 		},
 		PersistentValue: {
 			subject:       "the source of the generated %s",
 			customSubject: persistentValueSubject,
 			classify:      always(moved),
-			preparation:   copySecret,
-			effect:        "the chart generates another value, although GitLab's database has stored the old one",
+			preparation:   "copy the value to the new Secret and key",
+			effect:        "if that key is missing, the chart generates a value that differs from the stored one",
 			valuePaths:    []string{"global.runner.registrationToken", "global.oauth"},
 		},
 		PraefectNode: {
