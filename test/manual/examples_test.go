@@ -40,6 +40,10 @@ func validateExamples(t *testing.T) {
 			t.Run(fmt.Sprint(page, "#", n+1), func(t *testing.T) {
 				document, err := yaml.YAMLToJSONStrict([]byte(example))
 				must(t, err)
+				if isList := strings.HasPrefix(string(document), "["); isList {
+					return // Only a map can be a resource or a configuration.
+				}
+
 				var keys header
 				must(t, yaml.Unmarshal(document, &keys))
 
