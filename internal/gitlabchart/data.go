@@ -115,7 +115,8 @@ type dataMove struct {
 
 // lowerIfUncertain calls lowerForDoubt for the error about a move if an unknown value can keep the data where it is.
 func (b dataBaseline) lowerIfUncertain(r *review, fault finding.Fault, move dataMove) finding.Fault {
-	paths := b.preventingValues(r.Revision, move)
+	exempting := r.resolvePaths(move.changes[0].Kind.ExemptingValues())
+	paths := append(b.preventingValues(r.Revision, move), exempting...)
 	if r.Unknown.CanSet(paths...) {
 		return r.lowerIfUnknown(fault, paths...)
 	}

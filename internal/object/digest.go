@@ -19,6 +19,7 @@ const annotationRevision = "deployment.kubernetes.io/revision"
 // MetaDigest returns a digest of who and whose an object is: its UID, labels, annotations and owners, and whether it is
 // being deleted. managedFields, resourceVersion and generation are left out, so a write to status or spec does not
 // change it. The UID is in it because an object deleted and made again by hand starts at generation 1 like the first.
+// annotationRevision is left out too.
 func MetaDigest(m metav1.Object) string {
 	annotations := maps.Clone(m.GetAnnotations())
 	delete(annotations, annotationRevision)

@@ -389,6 +389,21 @@ func TestRenamingAPersistentSecretIsReported(t *testing.T) {
 	}
 }
 
+func TestAnotherPasswordOfPraefectIsOnlyAWarningIfASecretMayNameTheServer(t *testing.T) {
+	const fromSecret = "chart: {valuesFrom: [{kind: Secret, name: more}]}"
+	password := func(secret string) string {
+		return chartValues("global: {praefect: {enabled: true, dbSecret: {secret: " + secret + "}}}")
+	}
+	skipWithoutChart(t, "10.7.0")
+	webhook := asWebhook(newReviewer(t, publishedCharts(t)))
+	stored := runningCore(t, "10.7.0", nginxIngress, fromSecret, password("own"))
+	updated := gitLabCore(t, "10.7.0", nginxIngress, fromSecret, password("other"))
+
+	faults := withCode(reviewUpdate(t, webhook, stored, updated).Verdict.Faults, finding.DataDetached)
+
+	expectFindings(t, faults, "warning DataDetached spec.chart.values.global.praefect.dbSecret.secret")
+}
+
 // checkEdits reviews each edit in a subtest. A refused edit must pass with the annotation that its error advises.
 func checkEdits(t *testing.T, reviewer *admit.Reviewer, tests []valuesEdit) {
 	t.Helper()

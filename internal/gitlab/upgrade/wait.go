@@ -11,7 +11,7 @@ import (
 // firstGitLabWithWaitTask is the version that introduced the Rake task gitlab:background_migrations:wait.
 const firstGitLabWithWaitTask = "19.5.0"
 
-// waitWithRakeTask is a Bash script that runs that task, and repeats it after an error of the database.
+// waitWithRakeTask is a Bash script that runs that task, and repeats it after an exception.
 //
 //go:embed wait.sh
 var waitWithRakeTask string

@@ -57,7 +57,7 @@ type Set struct {
 	// Unread lists the rendered files that could not be parsed. Their bindings are missing from Places.
 	Unread []string
 
-	// generatesPraefectPassword means that the chart generates that password if it is missing. It is not recorded.
+	// generatesPraefectPassword means that the chart fills a missing password of Praefect. It is not recorded.
 	generatesPraefectPassword bool
 	// coarse means that the set comes from the first record format (commit bbbcee83), which stored less detail.
 	// For example, that format has a single Redis server, without a port.

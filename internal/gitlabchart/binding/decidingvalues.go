@@ -18,6 +18,11 @@ func (k Kind) Values() []string {
 	return rules()[k].valuePaths
 }
 
+// ExemptingValues returns the dotted paths of the chart values that can make a move of this kind of data harmless.
+func (k Kind) ExemptingValues() []string {
+	return rules()[k].exemptingPaths
+}
+
 // OverridingValues returns the paths from Values that can cancel the effect of an edited value.
 // It returns all paths if the edited value is unknown or matches none of them.
 func (k Kind) OverridingValues(edited values.Leaf) []string {

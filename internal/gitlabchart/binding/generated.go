@@ -15,6 +15,7 @@ import (
 
 // readPersistentValues records the source of each persistent value that a pod mounts. The name of the mounted file
 // identifies the value, because the user can rename both the Secret and its key.
+// Praefect's password is recorded even if it is the user's own, so that the record does not keep an earlier source.
 func (r *reader) readPersistentValues() {
 	marked, hasList := r.listPersistentKeys()
 
@@ -26,13 +27,11 @@ func (r *reader) readPersistentValues() {
 
 		for _, file := range layout.SecretFiles(podSpecOf(object)) {
 			isPraefectPassword := component == layout.Praefect && file.IsDatabasePassword()
-			isPersistent := slices.Contains(marked, secretKeyPlace(file))
-			if !hasList {
-				isPersistent = r.isPersistentInHook(file, isPraefectPassword)
-			}
+			isMarked := slices.Contains(marked, secretKeyPlace(file))
+			isPersistent := isMarked || !hasList && r.isPersistentInHook(file, isPraefectPassword)
 
 			switch {
-			case isPraefectPassword: // The user's own password is recorded too, so that the record stays current.
+			case isPraefectPassword:
 				r.add(PraefectPassword, "", secretKeyPlace(file))
 				r.set.generatesPraefectPassword = isPersistent
 			case isPersistent:
@@ -88,5 +87,5 @@ func isOwnPraefectPassword(_ Change, _, after Set) bool {
 
 // provideOwnPraefectPassword returns the edit after which the chart generates no password.
 func provideOwnPraefectPassword([]Change) string {
-	return "put the database's password into that Secret and key, and name the server in global.praefect.psql.host"
+	return "put the database's password into the new Secret and key, and set global.praefect.psql.host"
 }

@@ -18,6 +18,8 @@ type rule struct {
 	classify func(Change) verdict
 	// isExempt, if set, recognises a change that needs no finding, such as a new address for the same server.
 	isExempt func(change Change, before, after Set) bool
+	// exemptingPaths lists the chart values that can make a change exempt without being part of the location.
+	exemptingPaths []string
 	// strands, if set, recognises a change that probably leaves the data behind, although classify cannot tell.
 	strands func(change Change, before, after Set) bool
 	// valuePaths lists the chart values that decide the location, the most specific first. A "*" stands for any key.
@@ -115,9 +117,10 @@ func rules() map[Kind]rule {
 			subject:          "the source of Praefect's database password",
 			classify:         always(lost),
 			isExempt:         isOwnPraefectPassword,
+			exemptingPaths:   []string{"global.praefect.psql.host", "shared-secrets.enabled"},
 			companionEdit:    provideOwnPraefectPassword,
 			keySourceMessage: "Praefect would read its database password",
-			effect: "if that key is missing, the chart generates another password, " +
+			effect: "if the new key is missing, the chart generates another password, " +
 				"which the database refuses, so Praefect serves no repository",
 			valuePaths: []string{"global.praefect.dbSecret"},
 		},
@@ -126,7 +129,7 @@ func rules() map[Kind]rule {
 			customSubject: persistentValueSubject,
 			classify:      always(moved),
 			preparation:   "copy the value to the new Secret and key",
-			effect:        "if that key is missing, the chart generates a value that differs from the stored one",
+			effect:        "if the new key is missing, the chart generates a value that differs from the stored one",
 			valuePaths:    []string{"global.runner.registrationToken", "global.oauth"},
 		},
 		PraefectNode: {
