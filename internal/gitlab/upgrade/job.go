@@ -14,7 +14,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/layout"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // LabelStep marks the Jobs of an upgrade with their step.
@@ -37,15 +36,6 @@ type Attempt struct {
 	KeepWaitDeadline bool
 }
 
-// WaitDeadlineSetting is the chart value that limits the chart's own wait for batched background migrations.
-const WaitDeadlineSetting = "gitlab.migrations.batchedBackgroundMigrationsCheck.activeDeadlineSeconds"
-
-// SetsWaitDeadline reports whether the user's values set WaitDeadlineSetting.
-func SetsWaitDeadline(effective values.Effective) bool {
-	deadline, found := effective.Lookup(strings.Split(WaitDeadlineSetting, "."))
-	return found && deadline != nil
-}
-
 // maxName is the longest name of a Job: its pods carry it in a label.
 const maxName = 63
 
@@ -64,35 +54,15 @@ func (p Parts) Job(a Attempt) *unstructured.Unstructured {
 		rename(job, a, "all")
 	case v2alpha1.UpgradeBatchedMigrations:
 		job = p.waitJob(a)
-	case v2alpha1.UpgradeRollout, v2alpha1.UpgradeRestart, v2alpha1.UpgradeWindow, v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup:
+	case v2alpha1.UpgradeRollout, v2alpha1.UpgradeRestart, v2alpha1.UpgradeWindow,
+		v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup:
 	}
 	keepFailedPods(job)
 	mark(job, a)
 	if a.Step == v2alpha1.UpgradeMigrations {
-		_ = unstructured.SetNestedField(job.Object, p.Migrations.GetName(), "metadata", "annotations", annotationReplaces)
+		replaced := p.Migrations.GetName()
+		_ = unstructured.SetNestedField(job.Object, replaced, "metadata", "annotations", annotationReplaces)
 	}
-	return job
-}
-
-// waitJob returns the Job that waits for batched background migrations: the chart's own, or else a changed copy of
-// the migrations Job. The wait may take days, so it has no deadline unless the user has set one.
-func (p Parts) waitJob(a Attempt) *unstructured.Unstructured {
-	if p.Batched != nil {
-		job := p.Batched.DeepCopy()
-		if !a.KeepWaitDeadline {
-			unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
-		}
-		return job
-	}
-
-	job := p.Migrations.DeepCopy()
-	changeContainer(job, "containers", containerMigrations, func(c map[string]any) {
-		command, program := waitCommand(values.StringAt(c, "image"), a.Version)
-		c["env"] = append(withoutEnv(c, envBypass), map[string]any{"name": envWait, "value": program})
-		c["args"] = []any{"/bin/bash", "-c", batchedScript(c, command)}
-	})
-	unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
-	rename(job, a, "bbm")
 	return job
 }
 
@@ -153,8 +123,12 @@ func rename(job *unstructured.Unstructured, a Attempt, suffix string) {
 func mark(job *unstructured.Unstructured, a Attempt) {
 	metadata, _ := job.Object["metadata"].(map[string]any)
 	for field, entries := range map[string]map[string]string{
-		"labels":      {LabelStep: string(a.Step)},
-		"annotations": {annotationVersion: a.Version, annotationGeneration: strconv.FormatInt(a.Generation, 10), annotationTemplate: templateDigest(job)},
+		"labels": {LabelStep: string(a.Step)},
+		"annotations": {
+			annotationVersion:    a.Version,
+			annotationGeneration: strconv.FormatInt(a.Generation, 10),
+			annotationTemplate:   templateDigest(job),
+		},
 	} {
 		written, ok := metadata[field].(map[string]any)
 		if !ok {
@@ -192,7 +166,8 @@ func Migrates(job *unstructured.Unstructured) bool {
 // Interrupted reports whether a live Deployment or Job has a mark that only an unfinished upgrade leaves.
 func Interrupted(live *unstructured.Unstructured) bool {
 	if !slices.Contains(Components(), live.GetLabels()[labelComponent]) {
-		return live.GetLabels()[LabelStep] != "" && live.GetAnnotations()[annotationReplaces] == "" // That one outlives the upgrade.
+		outlivesUpgrade := live.GetAnnotations()[annotationReplaces] != ""
+		return live.GetLabels()[LabelStep] != "" && !outlivesUpgrade
 	}
 	paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
 	pod, err := templateOf(live)
@@ -204,7 +179,9 @@ func Interrupted(live *unstructured.Unstructured) bool {
 	}
 	// An upgrade sets the variable in one init container. The chart gives a user's extraEnv to the other containers too.
 	permanent := slices.ContainsFunc(pod.Spec.Containers, bypasses)
-	marked := slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == containerDependencies && bypasses(c) })
+	marked := slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool {
+		return c.Name == containerDependencies && bypasses(c)
+	})
 	if permanent {
 		return paused
 	}
