@@ -197,29 +197,38 @@ func (s warnedStates) newAdmin(ctx context.Context) *administrator {
 	return admin
 }
 
-// runUnderPreviousRelease returns a Ready instance in the states, and no operator. PREVIOUS_MANAGER installs it. Without
-// that program this operator does, and its record is given the earlier form.
+// runUnderPreviousRelease returns a Ready instance in the states, and no operator. PREVIOUS_MANAGER installs it, unless
+// that release refuses the states already. Otherwise this operator does, and its record is given the earlier form.
 func (s warnedStates) runUnderPreviousRelease(ctx context.Context) *administrator {
 	GinkgoHelper()
-	admin := s.newAdmin(ctx)
-
-	if os.Getenv("PREVIOUS_MANAGER") == "" {
-		admin.startOperator()
-		admin.reconcileUntilIdle(ctx)
-		removeFromCheck(ctx, admin.lastAppliedSecret(ctx), "warned")
-		admin.setReferencedValues(ctx, s.values)
-		admin.reconcileUntilIdle(ctx)
-		admin.stopOperator()
-		removeFromCheck(ctx, admin.lastAppliedSecret(ctx), "errors", "warned")
-	} else {
+	if os.Getenv("PREVIOUS_MANAGER") != "" {
+		admin := s.newAdmin(ctx)
 		admin.setReferencedValues(ctx, s.values)
 		admin.runPreviousManagerUntil(ctx, lenientCharts(), func(core *v2alpha1.GitLabCore) bool {
-			return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady)
+			return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady) || isRefused(core)
 		})
+		if !isRefused(admin.core(ctx)) {
+			return admin
+		}
 	}
+
+	admin := s.newAdmin(ctx)
+	admin.startOperator()
+	admin.reconcileUntilIdle(ctx)
+	removeFromCheck(ctx, admin.lastAppliedSecret(ctx), "warned")
+	admin.setReferencedValues(ctx, s.values)
+	admin.reconcileUntilIdle(ctx)
+	admin.stopOperator()
+	removeFromCheck(ctx, admin.lastAppliedSecret(ctx), "errors", "warned")
 
 	admin.expectReady(ctx)
 	return admin
+}
+
+// isRefused reports whether the checks block a GitLabCore.
+func isRefused(core *v2alpha1.GitLabCore) bool {
+	ready := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionReady)
+	return ready != nil && ready.Reason == v2alpha1.ReasonAdmissionRefused
 }
 
 // createAgain deletes the GitLabCore, and creates it from its spec. The webhook must admit that.
