@@ -83,6 +83,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
 	stored := release.NewInstance(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore, r.Now())
+	if r.Engine.Reader().IsCacheBehindApply(ctx, stored) {
+		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, nil
+	}
 	r.Engine.Track(stored)
 	if stored.Requested() {
 		r.preflights.Delete(core.UID)

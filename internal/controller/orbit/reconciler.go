@@ -63,6 +63,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
 	inst := release.NewInstance(plan.OfOrbit(orbit), v2alpha1.KindOrbit, r.Now())
+	if r.Engine.Reader().IsCacheBehindApply(ctx, inst) {
+		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, nil
+	}
 	r.Engine.Track(inst)
 	inst = r.Engine.Announce(ctx, inst, r.Cached)
 

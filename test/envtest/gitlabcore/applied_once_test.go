@@ -82,6 +82,17 @@ var _ = Describe("A release is applied once", func() {
 		gitlab.expectAbsent(ctx, &batchv1.Job{}, secretsJob)
 	})
 
+	It("although the cache still has the status from before the apply", func(ctx context.Context) {
+		gitlab := runningInstance(ctx, "10.4.0")
+		gitlab.setValues(ctx, teamLabel)
+		beforeApply := gitlab.read(ctx)
+		Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
+
+		gitlab.reconciler.Cached = outdatedCache{Reader: gitlab.client, core: beforeApply}
+
+		Expect(gitlab.writesOfReconcile(ctx)).To(BeEmpty())
+	})
+
 	It("and its hooks stay while the cache has a status without their run", func(ctx context.Context) {
 		gitlab := create(ctx, withHooks)
 		source := gitlab.newConfigMap("site", map[string]string{"values.yaml": "{}"})
@@ -98,8 +109,7 @@ var _ = Describe("A release is applied once", func() {
 		Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
 
 		gitlab.reconciler.Cached = outdatedCache{Reader: gitlab.client, core: whileHooksRun}
-		gitlab.reconcile(ctx)
-
+		Expect(gitlab.writesOfReconcile(ctx)).To(BeEmpty())
 		gitlab.expectPresent(ctx, &batchv1.Job{}, secretsJob)
 	})
 
