@@ -83,7 +83,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
 	stored := release.NewInstance(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore, r.Now())
-	if r.Engine.Reader().IsCacheBehindApply(ctx, stored) {
+	if r.Engine.Memory.IsCacheBehind(stored) {
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, nil
 	}
 	r.Engine.Track(stored)

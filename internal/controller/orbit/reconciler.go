@@ -63,7 +63,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
 	inst := release.NewInstance(plan.OfOrbit(orbit), v2alpha1.KindOrbit, r.Now())
-	if r.Engine.Reader().IsCacheBehindApply(ctx, inst) {
+	if r.Engine.Memory.IsCacheBehind(inst) {
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, nil
 	}
 	r.Engine.Track(inst)

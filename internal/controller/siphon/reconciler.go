@@ -71,7 +71,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	inst := release.NewInstance(plan.OfSiphon(siphon), v2alpha1.KindSiphon, r.Now())
 	inst.Workloads = pipeline(siphon)
-	if r.Engine.Reader().IsCacheBehindApply(ctx, inst) {
+	if r.Engine.Memory.IsCacheBehind(inst) {
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, nil
 	}
 	r.Engine.Track(inst)

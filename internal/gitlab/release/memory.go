@@ -78,6 +78,8 @@ type remembered struct {
 	finishedHooks *finishedHooks
 	// jobs has the Jobs that were read since, by name.
 	jobs map[string]seenJob
+	// statusWrite is the last write to the resource's status since the pass.
+	statusWrite statusWrite
 }
 
 // NewMemory returns an empty memory.

@@ -47,6 +47,7 @@ func (e *Engine) WriteStatus(
 
 	written, result, err = report(ctx, e.Client, base, updated, finalOutcome, retryAfter)
 	if written {
+		e.Memory.rememberStatusWrite(inst, updated.GetResourceVersion())
 		e.sendEvents(inst, updated, evidence)
 	} else {
 		// The status does not record this apply, and a reconcile that skips the apply would not add it.

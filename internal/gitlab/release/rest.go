@@ -39,20 +39,6 @@ func (r Reader) Unchanged(ctx context.Context, inst Instance, target Target) (Re
 	return rest, unchanged && inst.HooksDone(target.Version())
 }
 
-// IsCacheBehindApply reports whether the cached resource is older than the status of the last apply. A reconcile
-// would then apply the release again and fail to write its status, so the caller waits for the cache instead.
-func (r Reader) IsCacheBehindApply(ctx context.Context, inst Instance) bool {
-	finished := r.memory.recall(inst.UID()).finishedHooks
-	if finished == nil || finished.run.Done(&inst.OldStatus) {
-		return false
-	}
-
-	// Waiting would not help if that status was never written, or is lost. After an error, the reconcile goes on too.
-	latest := inst.copyObject()
-	err := r.Live.Get(ctx, client.ObjectKeyFromObject(inst.Object), latest)
-	return err == nil && latest.GetResourceVersion() != inst.Object.GetResourceVersion()
-}
-
 // ResumeRequest describes a release that needs no apply.
 type ResumeRequest struct {
 	Target Target

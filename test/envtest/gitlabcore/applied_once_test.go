@@ -3,6 +3,7 @@ package gitlabcore_test
 import (
 	"context"
 	"fmt"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -88,9 +89,16 @@ var _ = Describe("A release is applied once", func() {
 		beforeApply := gitlab.read(ctx)
 		Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
 
+		By("waiting for the cache")
+		currentCache := gitlab.reconciler.Cached
 		gitlab.reconciler.Cached = outdatedCache{Reader: gitlab.client, core: beforeApply}
-
 		Expect(gitlab.writesOfReconcile(ctx)).To(BeEmpty())
+
+		By("going on once the cache has caught up")
+		gitlab.reconciler.Cached = currentCache
+		Expect(gitlab.writesOfReconcile(ctx)).NotTo(ContainElement("apply " + webservice))
+		gitlab.deleteService(ctx, webservice)
+		Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
 	})
 
 	It("and its hooks stay while the cache has a status without their run", func(ctx context.Context) {
@@ -109,7 +117,9 @@ var _ = Describe("A release is applied once", func() {
 		Expect(gitlab.writesOfReconcile(ctx)).To(ContainElement("apply " + webservice))
 
 		gitlab.reconciler.Cached = outdatedCache{Reader: gitlab.client, core: whileHooksRun}
-		Expect(gitlab.writesOfReconcile(ctx)).To(BeEmpty())
+		gitlab.now = gitlab.now.Add(time.Minute) // The operator no longer waits for the cache.
+		gitlab.reconcile(ctx)
+
 		gitlab.expectPresent(ctx, &batchv1.Job{}, secretsJob)
 	})
 

@@ -208,8 +208,10 @@ func (s warnedStates) runUnderPreviousRelease(ctx context.Context) *administrato
 			return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionReady) || isRefused(core)
 		})
 		if !isRefused(admin.core(ctx)) {
+			admin.expectReady(ctx)
 			return admin
 		}
+		AddReportEntry("PREVIOUS_MANAGER refuses these values, so the earlier release is simulated")
 	}
 
 	admin := s.newAdmin(ctx)
